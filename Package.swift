@@ -105,14 +105,15 @@ let support: [Target] = [
         ]),
     testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"]),
     testSupport(
-        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LocalCluster"]),
+        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LinuxSystem", "LocalCluster"]),
     // Fuzz targets for all parsers. See Sources/TestSupport/Fuzzing/Fuzzing.docc.
     testSupport(
         "Fuzzing",
         [
             "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft", "Storage",
             "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
-            "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1",
+            "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
+            "Simulation", "TLSTestKit",
         ]),
 ]
 

@@ -156,7 +156,7 @@ static int is_at_end(void) {
 
 // Gives the certificates behind the first to the context.
 static int add_chain(void *context, void *file) {
-    for (void *next; (next = PEM_read_bio_X509(file, NULL, NULL, NULL));) {
+    for (void *next; (next = PEM_read_bio_X509(file, NULL, copenssl_no_password, NULL));) {
         if (SSL_CTX_ctrl(context, CTRL_CHAIN_CERTIFICATE, 0, next) == 1) continue;
         X509_free(next);
         return 0;
@@ -168,7 +168,7 @@ int copenssl_context_identify(
     copenssl_context *context, const void *certificates, size_t certificates_count, const void *key, size_t key_count) {
     ERR_clear_error();
     void *file = BIO_new_mem_buf(certificates, (int)certificates_count);
-    void *certificate = PEM_read_bio_X509(file, NULL, NULL, NULL);
+    void *certificate = PEM_read_bio_X509(file, NULL, copenssl_no_password, NULL);
     int is_good = certificate && SSL_CTX_use_certificate(context, certificate) == 1 && add_chain(context, file);
     BIO_free(file);
     if (!is_good) {
@@ -198,7 +198,7 @@ int copenssl_context_trust(copenssl_context *context, const void *authorities, s
     if (!authorities) return SSL_CTX_set_default_verify_paths(context) == 1;
     void *file = BIO_new_mem_buf(authorities, (int)count);
     int is_good = 1, found = 0;
-    for (void *next; is_good && (next = PEM_read_bio_X509(file, NULL, NULL, NULL)); found++) {
+    for (void *next; is_good && (next = PEM_read_bio_X509(file, NULL, copenssl_no_password, NULL)); found++) {
         is_good = X509_STORE_add_cert(store, next) == 1 && SSL_CTX_add_client_CA(context, next) == 1;
         X509_free(next);
     }
@@ -215,7 +215,7 @@ int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t
     struct rules *rules = rules_of(context);
     if (!rules) return 0;
     void *file = BIO_new_mem_buf(lists, (int)count);
-    void *list = PEM_read_bio_X509_CRL(file, NULL, NULL, NULL);
+    void *list = PEM_read_bio_X509_CRL(file, NULL, copenssl_no_password, NULL);
     int is_text = list != NULL;
     if (!is_text) {
         BIO_free(file);
@@ -233,7 +233,7 @@ int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t
         }
         rules->revocations = longer;
         rules->revocations[rules->revocation_count++] = list;
-        list = is_text ? PEM_read_bio_X509_CRL(file, NULL, NULL, NULL) : NULL;
+        list = is_text ? PEM_read_bio_X509_CRL(file, NULL, copenssl_no_password, NULL) : NULL;
     }
     BIO_free(file);
     return is_good && (!is_text || is_at_end());

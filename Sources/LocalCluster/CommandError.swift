@@ -1,3 +1,4 @@
+internal import Bytes
 internal import LinuxSystem
 
 /// Why a program failed: one line for standard error, and the exit code.
@@ -14,6 +15,9 @@ public struct CommandError: Error, Hashable, Sendable, CustomStringConvertible {
         self.description = description
         self.exitCode = exitCode
     }
+
+    /// An invalid command line. The text may contain the user's arguments.
+    public static func usage(_ text: String) -> CommandError { CommandError(text.printable, exitCode: usageCode) }
 
     /// Runs `body` and converts its system errors.
     static func translating<Result: ~Copyable>(

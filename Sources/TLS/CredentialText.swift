@@ -4,8 +4,8 @@ internal import LinuxSystem
 ///
 /// People copy these files through mail, editors and YAML. So it ignores byte order marks, UTF-16 encoding, and spaces and carriage returns around
 /// lines.
-struct CredentialText {
-    enum Content {
+package struct CredentialText {
+    package enum Content: CaseIterable {
         case certificates
         case key
         /// As part of a certificate, or on its own.
@@ -15,13 +15,12 @@ struct CredentialText {
     }
 
     let path: String
-    let bytes: [UInt8]
+    package let bytes: [UInt8]
 
     /// The system's CA bundle has about 256 KiB.
     static let bytesMax = 16 << 20
 
     init(_ path: String, _ content: Content) throws(TLSError) {
-        self.path = path
         let read: [UInt8]?
         do throws(SystemError) {
             read = try File.contents(of: path, bytesMax: Self.bytesMax)
@@ -29,6 +28,12 @@ struct CredentialText {
             throw TLSError("\(error)")
         }
         guard let read else { throw TLSError("\(path) is longer than \(Self.bytesMax >> 20) MiB") }
+        try self.init(read, path: path, content)
+    }
+
+    /// - Parameter path: names the file in errors.
+    package init(_ read: [UInt8], path: String, _ content: Content) throws(TLSError) {
+        self.path = path
         if case .revocations = content, Self.isBinary(read) {
             bytes = read
             return

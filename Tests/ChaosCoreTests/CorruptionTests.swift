@@ -32,6 +32,7 @@ import Testing
     @Test("three or five members may be asked for, and nothing that is not there")
     func options() throws {
         let options = try CorruptionOptions(["--members", "5", "--seed", "9", "--data", "/x"])
+        #expect(try CorruptionOptions(["--members=5", "--seed=9", "--data=/x"]) == options)
         #expect(options.members == 5 && options.seed == 9 && options.data == "/x")
         #expect(options.command.hasSuffix("chaos corrupt --members 5 --seed 9"))
         #expect(try ChaosCommand(["corrupt"]) == .corrupt(CorruptionOptions()))

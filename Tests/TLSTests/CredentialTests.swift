@@ -67,6 +67,18 @@ import Testing
         }
     }
 
+    @Test("a certificate with the header of an encrypted key is rejected without a prompt for a passphrase")
+    func encryptedCertificate() throws {
+        let header = "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00112233445566778899AABBCCDDEEFF\n\u{0B}\n"
+        let text = TestCertificate.member.text.replacing("-----\n", with: "-----\n" + header, maxReplacements: 1)
+        let path = try write("encrypted", Array(text.utf8))
+        for file in [\TLSOptions.certificateFile, \.trustedCAFile] {
+            let error = try #require(try complaint { $0[keyPath: file] = path })
+            // OpenSSL's errors for a failed prompt are different.
+            #expect(error.hasPrefix("\(path): bad "), "\(error)")
+        }
+    }
+
     @Test("what is wrong with a file is said in words, with its name")
     func mistakes() throws {
         let binary = try write("der", [0x30, 0x82, 1, 2, 3])
@@ -108,16 +120,7 @@ import Testing
     }
 
     /// The lists contain the serial number of ann's certificate. They expired in 2021.
-    private static let revoked = """
-        -----BEGIN X509 CRL-----
-        MIHOMHYCAQEwCgYIKoZIzj0EAwIwGTEXMBUGA1UEAwwOSG9sZGZhc3QgdGVzdHMX
-        DTIwMDEwMTAwMDAwMFoXDTIxMDEwMTAwMDAwMFowHDAaAgkAiPWhyskz8H8XDTIw
-        MDEwMTAwMDAwMFqgDjAMMAoGA1UdFAQDAgEBMAoGCCqGSM49BAMCA0gAMEUCIQDx
-        OJcb0ZriAUX+HJxTff4t1UV+hAYimLsbyU+xrR+b+wIge7DnCQ9cmqD1nfx4qUaR
-        /uYjab+4ws6LBhaHCgY+oQ0=
-        -----END X509 CRL-----
-
-        """
+    private static let revoked = TestCertificate.revocations
     private static let revokedByStranger = """
         -----BEGIN X509 CRL-----
         MIHOMHUCAQEwCgYIKoZIzj0EAwIwGDEWMBQGA1UEAwwNU29tZWJvZHkgZWxzZRcN

@@ -1,3 +1,5 @@
+internal import Bytes
+
 extension ClusterCommand {
     private enum Flag: String, CaseIterable {
         case members = "--members"
@@ -37,13 +39,13 @@ extension ClusterCommand {
         case "stop": self = .stop(data: try Self.dataOnly(rest, command: first))
         default:
             guard let change = MemberChange(rawValue: first) else {
-                throw Self.usage("cluster: unknown command \(Self.quoted(first)): use \(Self.allCommands)")
+                throw .usage("cluster: unknown command \(Self.quoted(first)): use \(Self.allCommands)")
             }
             let (words, flags) = try Self.split(rest, allowed: [.data], command: first)
             guard words.count == 1, let member = MemberSelector(words[0]) else {
                 let found =
                     words.isEmpty ? "missing MEMBER" : "invalid MEMBER \(words.map(Self.quoted).joined(separator: " "))"
-                throw Self.usage("cluster \(first): \(found): use m1 to m\(ClusterLayout.membersMax), or leader")
+                throw .usage("cluster \(first): \(found): use m1 to m\(ClusterLayout.membersMax), or leader")
             }
             self = .change(change, member, data: flags[.data] ?? Self.defaultData)
         }
@@ -56,7 +58,7 @@ extension ClusterCommand {
     private static func upOptions(_ arguments: [String]) throws(CommandError) -> UpOptions {
         let (words, flags) = try split(arguments, allowed: Flag.allCases, command: "up")
         if let word = words.first {
-            throw usage("cluster up: unexpected argument \(quoted(word)): use only flags")
+            throw .usage("cluster up: unexpected argument \(quoted(word)): use only flags")
         }
         var options = UpOptions()
         if let data = flags[.data] { options.data = data }
@@ -66,7 +68,7 @@ extension ClusterCommand {
         options.peerPortBase = try number(.peerPort, flags, in: 0...Int(UInt16.max) - 1)
         options.timing.heartbeatInterval = try number(.heartbeatInterval, flags, in: 1...millisecondsMax)
         options.timing.electionTimeout = try number(.electionTimeout, flags, in: 1...millisecondsMax)
-        if let contradiction = options.timing.contradiction { throw usage("cluster up: \(contradiction)") }
+        if let contradiction = options.timing.contradiction { throw .usage("cluster up: \(contradiction)") }
         // Reports options that are invalid for any number of members before anything is changed.
         var fewest = options
         fewest.memberCount = options.memberCount ?? 1
@@ -77,7 +79,7 @@ extension ClusterCommand {
     private static func dataOnly(_ arguments: [String], command: String) throws(CommandError) -> String {
         let (words, flags) = try split(arguments, allowed: [.data], command: command)
         if let word = words.first {
-            throw usage("cluster \(command): unexpected argument \(quoted(word)): use only --data DIR")
+            throw .usage("cluster \(command): unexpected argument \(quoted(word)): use only --data DIR")
         }
         return flags[.data] ?? defaultData
     }
@@ -98,20 +100,20 @@ extension ClusterCommand {
             let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
             guard let flag = Flag(rawValue: parts[0]), allowed.contains(flag) else {
                 let names = allowed.map(\.rawValue).joined(separator: ", ")
-                throw usage("cluster \(command): unknown flag \(quoted(parts[0])): use \(names)")
+                throw .usage("cluster \(command): unknown flag \(quoted(parts[0])): use \(names)")
             }
             let value: String
             if flag == .fresh {
-                guard parts.count == 1 else { throw usage("cluster \(command): --fresh takes no value") }
+                guard parts.count == 1 else { throw .usage("cluster \(command): --fresh takes no value") }
                 value = ""
             } else {
                 guard let given = parts.count == 2 ? parts[1] : rest.popFirst(), !given.isEmpty else {
-                    throw usage("cluster \(command): \(flag.rawValue) requires a value")
+                    throw .usage("cluster \(command): \(flag.rawValue) requires a value")
                 }
                 value = given
             }
             guard flags.updateValue(value, forKey: flag) == nil else {
-                throw usage("cluster \(command): \(flag.rawValue) is given twice")
+                throw .usage("cluster \(command): \(flag.rawValue) is given twice")
             }
         }
         return (words, flags)
@@ -122,7 +124,7 @@ extension ClusterCommand {
     ) throws(CommandError) -> Int? {
         guard let text = flags[flag] else { return nil }
         guard let number = Int(text), range.contains(number) else {
-            throw usage(
+            throw .usage(
                 "cluster up: \(flag.rawValue) \(quoted(text)): use a number from \(range.lowerBound) to"
                     + " \(range.upperBound)")
         }
@@ -131,12 +133,6 @@ extension ClusterCommand {
 
     /// The text as it appears in messages: without control characters, and in quotes if it is empty or contains spaces.
     private static func quoted(_ text: String) -> String {
-        var shown = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars {
-            shown.append(scalar.properties.generalCategory == .control ? "?" : scalar)
-        }
-        return text.isEmpty || text.contains(" ") ? "\"\(String(shown))\"" : String(shown)
+        text.isEmpty || text.contains(" ") ? "\"\(text.printable)\"" : text.printable
     }
-
-    private static func usage(_ text: String) -> CommandError { CommandError(text, exitCode: CommandError.usageCode) }
 }

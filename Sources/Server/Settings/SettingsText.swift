@@ -1,13 +1,11 @@
+internal import Bytes
+
 /// Parses and prints the values of flags. All functions are total.
 enum SettingsText {
     /// The text for a one-line message: in quotes, without control characters, cut after 80 characters.
     static func quoted(_ text: some StringProtocol) -> String {
-        var shown = "\""
-        for scalar in text.unicodeScalars.prefix(80) {
-            let isControl = scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
-            shown.unicodeScalars.append(isControl || scalar == "\u{2028}" || scalar == "\u{2029}" ? "?" : scalar)
-        }
-        return shown + (text.unicodeScalars.count > 80 ? "…\"" : "\"")
+        let shown = String(String.UnicodeScalarView(text.unicodeScalars.prefix(80))).printable
+        return "\"" + shown + (text.unicodeScalars.count > 80 ? "…\"" : "\"")
     }
 
     /// The name as it is, or in quotes if it is empty, long, or has other than printable ASCII characters.

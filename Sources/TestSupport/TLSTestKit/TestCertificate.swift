@@ -13,8 +13,20 @@ public enum TestCertificate: String, CaseIterable, Sendable {
     /// An untrusted CA.
     case stranger
 
+    /// A revocation list of ``authority`` in PEM. It names ``ann``.
+    public static let revocations = """
+        -----BEGIN X509 CRL-----
+        MIHOMHYCAQEwCgYIKoZIzj0EAwIwGTEXMBUGA1UEAwwOSG9sZGZhc3QgdGVzdHMX
+        DTIwMDEwMTAwMDAwMFoXDTIxMDEwMTAwMDAwMFowHDAaAgkAiPWhyskz8H8XDTIw
+        MDEwMTAwMDAwMFqgDjAMMAoGA1UdFAQDAgEBMAoGCCqGSM49BAMCA0gAMEUCIQDx
+        OJcb0ZriAUX+HJxTff4t1UV+hAYimLsbyU+xrR+b+wIge7DnCQ9cmqD1nfx4qUaR
+        /uYjab+4ws6LBhaHCgY+oQ0=
+        -----END X509 CRL-----
+
+        """
+
     /// The certificate in PEM.
-    var text: String {
+    public var text: String {
         switch self {
         case .authority:
             """
@@ -110,7 +122,7 @@ public enum TestCertificate: String, CaseIterable, Sendable {
     }
 
     /// The private key in PEM.
-    var keyText: String {
+    public var keyText: String {
         switch self {
         case .authority:
             """

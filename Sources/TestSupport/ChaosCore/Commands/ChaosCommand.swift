@@ -45,18 +45,14 @@ public enum ChaosCommand: Hashable, Sendable {
         case Self.trialCommand: self = .trial(rest)
         case "replay":
             guard rest.count == 1, let directory = rest.first, !directory.isEmpty, !directory.hasPrefix("-") else {
-                throw CommandError(
-                    "chaos replay requires one argument: the directory of a kept run",
-                    exitCode: CommandError.usageCode)
+                throw .usage("chaos replay requires one argument: the directory of a kept run")
             }
             self = .replay(directory: directory)
         case ChildEntry.serve: self = .serve(rest)
         case Self.becomeCommand: self = .become(rest)
         case HolderFlags.command: self = .hold(rest)
         case let unknown?:
-            throw CommandError(
-                "unknown command \(unknown); use list, run, all, soak, corrupt, replay or help",
-                exitCode: CommandError.usageCode)
+            throw .usage("unknown command \(unknown); use list, run, all, soak, corrupt, replay or help")
         }
     }
 }

@@ -9,68 +9,68 @@ extension RunOptions {
         while let argument = rest.popFirst() {
             guard argument.hasPrefix("-") else {
                 guard workload == nil else {
-                    throw Self.usage("unexpected argument \(argument): only one workload is allowed")
+                    throw .usage("unexpected argument \(argument): only one workload is allowed")
                 }
                 workload = try Self.choice("workload", argument)
                 continue
             }
             let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
             if ["--keep", Self.networksFlag].contains(parts[0]) {
-                guard parts.count == 1 else { throw Self.usage("\(parts[0]) takes no value") }
+                guard parts.count == 1 else { throw .usage("\(parts[0]) takes no value") }
                 if parts[0] == Self.networksFlag { hasNetworks = true } else { keepsData = true }
                 continue
             }
             guard Self.flags.contains(parts[0]) else {
-                throw Self.usage("unknown flag \(parts[0]); see chaos help")
+                throw .usage("unknown flag \(parts[0]); see chaos help")
             }
             guard let value = parts.count == 2 ? parts[1] : rest.popFirst() else {
-                throw Self.usage("\(parts[0]) requires a value")
+                throw .usage("\(parts[0]) requires a value")
             }
             try take(parts[0], value)
         }
-        guard let workload else { throw Self.usage("missing workload; see chaos list") }
+        guard let workload else { throw .usage("missing workload; see chaos list") }
         self.workload = workload
         guard rate * seconds <= Self.operationsMax else {
-            throw Self.usage(
+            throw .usage(
                 "--rate \(rate) with --time \(seconds): the limit is \(Self.operationsMax) requests in a run")
         }
         guard rate * seconds * padding.bytes <= Self.bytesMax else {
-            throw Self.usage(
+            throw .usage(
                 "--rate \(rate) with --time \(seconds) and values of \(padding.bytes) bytes: the limit is"
                     + " \(Self.bytesMax >> 30) GiB in a run, because members keep all revisions in memory")
         }
         if nemeses.contains(.damage) { try checkDamage() }
         for nemesis in nemeses where members < nemesis.membersMin {
-            throw Self.usage(
+            throw .usage(
                 "--members \(members): the nemesis \(nemesis.rawValue) requires at least \(nemesis.membersMin) members")
         }
         if nemeses.contains(.compact), !workload.bearsCompaction {
-            throw Self.usage(
+            throw .usage(
                 "--nemesis compact cannot be used with the workload \(workload.rawValue), which reads old revisions")
         }
         if etcd != nil, let nemesis = nemeses.first(where: \.isForOurMembers) {
-            throw Self.usage("--nemesis \(nemesis.rawValue) cannot be used with --etcd")
+            throw .usage("--nemesis \(nemesis.rawValue) cannot be used with --etcd")
         }
         if nemeses.contains(.setback), let nemesis = nemeses.first(where: { $0 == .disk || $0 == .power }) {
-            throw Self.usage(
+            throw .usage(
                 "--nemesis setback cannot be combined with \(nemesis.rawValue), which discards writes to files that setback replaces"
             )
         }
         if etcd != nil, let breakage, breakage.isOfMembers {
-            throw Self.usage("--break \(breakage.rawValue) cannot be used with --etcd")
+            throw .usage("--break \(breakage.rawValue) cannot be used with --etcd")
         }
         if breakage == .flushing, !nemeses.contains(.power) {
-            throw Self.usage("--break flushing requires --nemesis power")
+            throw .usage("--break flushing requires --nemesis power")
         }
         if etcd != nil, !workload.isForEtcd {
-            throw Self.usage("the workload \(workload.rawValue) cannot be used with --etcd")
+            throw .usage("the workload \(workload.rawValue) cannot be used with --etcd")
         }
         if let breakage, !breakage.workloads.contains(workload) {
             let known = breakage.workloads.map(\.rawValue).joined(separator: " or ")
-            throw Self.usage("--break \(breakage.rawValue) requires the workload \(known)")
+            throw .usage("--break \(breakage.rawValue) requires the workload \(known)")
         }
         if workload != .register, nemeses.contains(.damage) || valueBytes != nil && workload != .watch {
-            throw Self.usage(
+            throw .usage(
                 "--nemesis damage requires the workload register, --value-bytes requires register or watch")
         }
     }
@@ -81,17 +81,17 @@ extension RunOptions {
     ) throws(CommandError) -> Choice where Choice.RawValue == String {
         guard let choice = Choice(rawValue: name) else {
             let known = Choice.allCases.map(\.rawValue).joined(separator: ", ")
-            throw usage("unknown \(kind) \(name); use one of \(known)")
+            throw .usage("unknown \(kind) \(name); use one of \(known)")
         }
         return choice
     }
 
     private func checkDamage() throws(CommandError) {
         guard nemeses == [.damage] else {
-            throw Self.usage("--nemesis damage must be used alone: other faults would interrupt the repairs")
+            throw .usage("--nemesis damage must be used alone: other faults would interrupt the repairs")
         }
         guard seconds >= Self.damageSecondsMin else {
-            throw Self.usage(
+            throw .usage(
                 "--time \(seconds): the nemesis damage requires at least \(Self.damageSecondsMin) seconds, to fill log segments"
             )
         }
@@ -113,17 +113,17 @@ extension RunOptions {
         case "--break": breakage = try Self.choice("bug for --break:", value)
         case "--seed":
             guard let seed = UInt64(value) else {
-                throw Self.usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
+                throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
             }
             self.seed = seed
         case "--etcd":
-            guard !value.isEmpty else { throw Self.usage("--etcd requires the path of an etcd program") }
+            guard !value.isEmpty else { throw .usage("--etcd requires the path of an etcd program") }
             etcd = value
         case "--report":
-            guard !value.isEmpty else { throw Self.usage("--report requires a file") }
+            guard !value.isEmpty else { throw .usage("--report requires a file") }
             report = value
         default:
-            guard !value.isEmpty else { throw Self.usage("--data requires a directory") }
+            guard !value.isEmpty else { throw .usage("--data requires a directory") }
             data = value
         }
     }
@@ -134,7 +134,7 @@ extension RunOptions {
         for name in value.split(separator: ",", omittingEmptySubsequences: false) {
             guard let nemesis = Nemesis(rawValue: String(name)) else {
                 let known = Nemesis.allCases.map(\.rawValue).joined(separator: ", ")
-                throw usage("--nemesis \(value): unknown nemesis \"\(name)\"; use one of \(known), or \(noNemesis)")
+                throw .usage("--nemesis \(value): unknown nemesis \"\(name)\"; use one of \(known), or \(noNemesis)")
             }
             if !nemeses.contains(nemesis) { nemeses.append(nemesis) }
         }
@@ -145,10 +145,8 @@ extension RunOptions {
         _ flag: String, _ value: String, _ allowed: ClosedRange<Int>
     ) throws(CommandError) -> Int {
         guard let number = Int(value), allowed.contains(number) else {
-            throw usage("\(flag) \(value): must be a number from \(allowed.lowerBound) to \(allowed.upperBound)")
+            throw .usage("\(flag) \(value): must be a number from \(allowed.lowerBound) to \(allowed.upperBound)")
         }
         return number
     }
-
-    private static func usage(_ text: String) -> CommandError { CommandError(text, exitCode: CommandError.usageCode) }
 }

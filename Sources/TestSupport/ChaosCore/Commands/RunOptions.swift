@@ -1,3 +1,4 @@
+internal import LinuxSystem
 internal import LocalCluster
 
 /// The options of a run.
@@ -71,7 +72,7 @@ public struct RunOptions: Hashable, Sendable {
     /// The command that repeats this run.
     public var command: String {
         let flags = breakage?.isOfMembers == true ? "--traits Mutations --scratch-path .build/mutations" : "-c release"
-        return "swift run \(flags) chaos run \(words.joined(separator: " "))"
+        return "swift run \(flags) chaos run \(words.map(ShellWord.quoted).joined(separator: " "))"
     }
 
     static let networksFlag = "--netns"

@@ -17,20 +17,16 @@ public struct CorruptionOptions: Hashable, Sendable {
     /// Parses the arguments after `corrupt`.
     public init(_ arguments: [String]) throws(CommandError) {
         var rest = arguments[...]
-        while let flag = rest.popFirst() {
-            guard ["--members", "--seed", "--data"].contains(flag) else {
-                throw Self.usage("unknown flag or argument \(flag); see chaos help")
-            }
-            guard let value = rest.popFirst(), !value.isEmpty else { throw Self.usage("\(flag) requires a value") }
+        while let (flag, value) = try rest.popFlag(of: ["--members", "--seed", "--data"]) {
             switch flag {
             case "--members":
                 guard let number = Int(value), [3, 5].contains(number) else {
-                    throw Self.usage("--members \(value): must be 3 or 5")
+                    throw .usage("--members \(value): must be 3 or 5")
                 }
                 members = number
             case "--seed":
                 guard let number = UInt64(value) else {
-                    throw Self.usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
+                    throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
                 }
                 seed = number
             default: data = value
@@ -54,6 +50,4 @@ public struct CorruptionOptions: Hashable, Sendable {
         run.seed = seed
         return run
     }
-
-    private static func usage(_ text: String) -> CommandError { CommandError(text, exitCode: CommandError.usageCode) }
 }

@@ -32,17 +32,13 @@ public struct MatrixOptions: Hashable, Sendable {
 
     private mutating func take(_ arguments: [String], _ flags: [String]) throws(CommandError) {
         var rest = arguments[...]
-        while let flag = rest.popFirst() {
-            guard flags.contains(flag) else {
-                throw Self.usage("unknown flag or argument \(flag); see chaos help")
-            }
-            guard let value = rest.popFirst(), !value.isEmpty else { throw Self.usage("\(flag) requires a value") }
+        while let (flag, value) = try rest.popFlag(of: flags) {
             switch flag {
             case "--time": seconds = try Self.seconds(flag, value, Self.secondsAllowed)
             case "--run": secondsPerRun = try Self.seconds(flag, value, RunOptions.damageSecondsMin...3_600)
             case "--seed":
                 guard let number = UInt64(value) else {
-                    throw Self.usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
+                    throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
                 }
                 seed = number
             default:
@@ -61,12 +57,10 @@ public struct MatrixOptions: Hashable, Sendable {
         let number = Int(unit == nil ? value : String(value.dropLast())) ?? -1
         let (seconds, overflow) = number.multipliedReportingOverflow(by: unit ?? 1)
         guard !overflow, allowed.contains(seconds) else {
-            throw usage(
+            throw .usage(
                 "\(flag) \(value): must be from \(allowed.lowerBound)s to \(allowed.upperBound)s, such as 90s, 30m or 2h"
             )
         }
         return seconds
     }
-
-    private static func usage(_ text: String) -> CommandError { CommandError(text, exitCode: CommandError.usageCode) }
 }

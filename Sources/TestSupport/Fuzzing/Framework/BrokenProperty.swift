@@ -18,3 +18,11 @@ func requireSame<Note: Equatable>(_ cut: [Note], _ whole: [Note], _ property: St
     func shown(_ notes: [Note]) -> String { notes.indices.contains(place) ? "\(notes[place])" : "nothing" }
     throw BrokenProperty("\(property); result \(place) is \(shown(cut)), not \(shown(whole))")
 }
+
+/// Error messages must contain no control characters. Some have a second line that refers to the help.
+func requirePlainText(_ message: String) throws {
+    let isPlain = message.unicodeScalars.allSatisfy {
+        $0 == "\n" || $0 == "\t" || $0.value >= 0x20 && !(0x7F...0x9F).contains($0.value)
+    }
+    try require(!message.isEmpty && isPlain, "an error is plain text: \(message.debugDescription)")
+}

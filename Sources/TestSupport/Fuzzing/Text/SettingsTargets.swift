@@ -37,7 +37,7 @@ enum SettingsTargets {
         }
         switch SettingsParsers.settings(inFile: input) {
         case .run, .usage, .version: break
-        case .rejected(let error): try checkMessage("\(error)")
+        case .rejected(let error): try requirePlainText("\(error)")
         }
     }
 
@@ -47,14 +47,6 @@ enum SettingsTargets {
         case .list(let nodes): 1 + (nodes.map(depth).max() ?? 0)
         case .map(let entries): 1 + (entries.map { depth(of: $0.value) }.max() ?? 0)
         }
-    }
-
-    /// Error messages must contain no control characters. Those of the client have a second line that refers to the help.
-    private static func checkMessage(_ message: String) throws {
-        let isHarmless = message.unicodeScalars.allSatisfy {
-            $0 == "\n" || $0 == "\t" || $0.value >= 0x20 && !(0x7F...0x9F).contains($0.value)
-        }
-        try require(!message.isEmpty && isHarmless, "a complaint is plain text: \(message.debugDescription)")
     }
 
     private static let files = [
@@ -87,9 +79,7 @@ enum SettingsTargets {
     @Sendable
     private static func checkLine(_ input: [UInt8]) throws {
         guard let first = input.first else { return }
-        let arguments = String(decoding: input.dropFirst(), as: UTF8.self).split(
-            separator: "\n", omittingEmptySubsequences: false
-        ).map(String.init)
+        let arguments = input.dropFirst().lines
         let complaint: String?
         switch first % 6 {
         case 0:
@@ -109,7 +99,7 @@ enum SettingsTargets {
             }
         default: complaint = CommandParsers.complaint(on: arguments, isEtcdctl: first % 6 == 5)
         }
-        if let complaint { try checkMessage(complaint) }
+        if let complaint { try requirePlainText(complaint) }
     }
 
     @Sendable

@@ -21,7 +21,8 @@ public struct RunRequest: Hashable, Sendable {
         return ([build] + words).joined(separator: " ")
     }
 
-    var words: [String] {
+    /// The arguments that repeat the run.
+    public var words: [String] {
         var words = ["--seed", "\(seed)"]
         if profile != .full { words += ["--profile", profile.rawValue] }
         if let mutation { words += mutation.words }

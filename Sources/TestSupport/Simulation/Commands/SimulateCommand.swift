@@ -89,6 +89,10 @@ public enum SimulateCommand: Hashable, Sendable {
             guard !flags.has("--unmasked") else { throw UsageError("--unmasked requires --mutation") }
             return nil
         }
+        // The ID is printed in commands that users copy.
+        guard !id.isEmpty, id.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber) }) else {
+            throw UsageError("--mutation \(id): must be an ID such as Z21")
+        }
         return ChosenMutation(id, isUnmasked: flags.has("--unmasked"))
     }
 
