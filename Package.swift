@@ -39,13 +39,14 @@ let basics: [Target] = [
     .target(name: "CZlib"),
     module("Bytes", ["CLinux", mutations]),
     module("Determinism"),
+    module("Identifiers"),
     module("LinuxSystem", ["CLinux", "Bytes"]),
 ]
 
 // MARK: Pure cores
 
 let cores: [Target] = [
-    module("Raft", ["Determinism", "Bytes", mutations]),
+    module("Raft", ["Determinism", "Bytes", "Identifiers", mutations]),
     module("MVCC", ["Bytes", mutations]),
     module("Coordination", ["MVCC", "Bytes", mutations]),
     module("Storage", ["Raft", "Bytes", mutations]),
@@ -55,13 +56,15 @@ let cores: [Target] = [
     module("HTTP2", ["HPACK", "Bytes"]),
     module("GRPC", ["HTTP2", "HPACK", "Bytes"]),
     module("Protobuf", ["Bytes"]),
+    // Its `Protos` is a link for scripts that know the former place of `holdfast.proto`.
     module("EtcdAPI", ["Protobuf"], exclude: ["Protos"]),
+    module("HoldfastAPI", ["EtcdAPI", "Protobuf"], exclude: ["Protos"]),
     module("JSON", ["Bytes"]),
-    module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes"]),
+    module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
     module("WebSocket", ["Bytes"]),
     module("Security", ["JSON", "Bytes"]),
     module("YAML"),
-    module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf"]),
+    module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
 ]
 
 // MARK: Shells
@@ -69,20 +72,31 @@ let cores: [Target] = [
 let shells: [Target] = [
     module("TLS", ["COpenSSL", "LinuxSystem", "Bytes"]),
     module("Reactor", ["TLS", "LinuxSystem", "Bytes", "Determinism"]),
-    module("Transport", ["Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TLS"]),
+    module("Transport", ["Bytes", "Determinism", "Identifiers", "LinuxSystem", "Reactor", "TLS"]),
     module("Observability"),
+    module(
+        "ServerConfiguration",
+        ["Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security", "TLS", "YAML"]),
+    module(
+        "Services",
+        [
+            "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
+            "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
+        ]),
     module(
         "Server",
         [
-            "Replica", "Raft", "Storage", "Coordination", "MVCC", "GRPC", "HTTP2", "HTTP1", "HPACK", "Protobuf",
-            "EtcdAPI", "Transport", "Reactor", "TLS", "Observability", "LinuxSystem", "Determinism", "Bytes", "Gateway",
-            "JSON",
-            "Security", "YAML", "WebSocket", "CZlib",
+            "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1", "HTTP2",
+            "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
+            "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML",
         ]),
     module(
         "Holdfast",
-        ["ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism", "Bytes"]),
-    module("ClientCommands", ["EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes"]),
+        [
+            "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
+            "Bytes", "HoldfastAPI",
+        ]),
+    module("ClientCommands", ["EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI"]),
     module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf", "TLS"]),
 ]
 
@@ -113,7 +127,7 @@ let support: [Target] = [
             "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft", "Storage",
             "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
             "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
-            "Simulation", "TLSTestKit",
+            "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration",
         ]),
 ]
 
@@ -124,7 +138,7 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
 }
 
 let programs: [Target] = [
-    program("HoldfastCLI", ["ClientCommands", "LocalCluster", "Server"]),
+    program("HoldfastCLI", ["ClientCommands", "LocalCluster", "Server", "ServerConfiguration"]),
     program("cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster"),
     program(
         "SimulateCLI", ["LinuxSystem", "Simulation", "ModelChecking", "Bytes", mutations],
@@ -165,31 +179,38 @@ let testTargets: [Target] = [
     tests("HTTP1Tests", ["HTTP1", "Determinism"]),
     tests("GRPCTests", ["GRPC", "HTTP2", "HPACK"]),
     tests("ProtobufTests", ["Protobuf"]),
-    tests("EtcdAPITests", ["EtcdAPI", "Protobuf"], exclude: ["Golden"]),
+    tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
     tests("JSONTests", ["JSON"]),
     tests("YAMLTests", ["YAML"]),
-    tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf"]),
+    tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
     tests("WebSocketTests", ["WebSocket"]),
     tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),
     tests("ReactorTests", ["Reactor", "TLS", "TLSTestKit", "LinuxSystem", "Determinism", "TimeTestKit"]),
     tests(
         "TransportTests",
-        ["Transport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit"]),
+        ["Transport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit", "Identifiers"]),
+    tests(
+        "ServicesTests",
+        [
+            "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
+            "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "Services",
+            "Storage", "StorageTestKit",
+        ]),
     tests(
         "ServerTests",
         [
             "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft", "Replica",
-            "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security",
-            "TLS",
-            "TimeTestKit", "HTTP1",
+            "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security", "TLS",
+            "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services",
         ]),
     tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
-    tests("HoldfastTests", ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TimeTestKit"]),
+    tests(
+        "HoldfastTests", ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TimeTestKit", "ServerConfiguration"]),
     tests(
         "ClientCommandsTests",
         [
             "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS", "TLSTestKit",
-            "TimeTestKit",
+            "TimeTestKit", "ServerConfiguration",
         ]),
     // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
     .testTarget(

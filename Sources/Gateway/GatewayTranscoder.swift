@@ -1,5 +1,6 @@
 internal import Bytes
 public import EtcdAPI
+internal import HoldfastAPI
 public import JSON
 
 /// Converts requests and responses of the gateway between JSON and encoded gRPC messages.

@@ -2,6 +2,7 @@ internal import ClientCommands
 internal import Glibc
 internal import LocalCluster
 internal import Server
+internal import ServerConfiguration
 
 /// `holdfast`: the server, the client and the backup tool in one program.
 ///

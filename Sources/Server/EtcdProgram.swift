@@ -1,4 +1,5 @@
 internal import LinuxSystem
+internal import ServerConfiguration
 
 /// The program as it runs through a link named `etcd`: a member, or etcd's gateway.
 public enum EtcdProgram {

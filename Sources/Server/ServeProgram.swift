@@ -1,6 +1,7 @@
 internal import Determinism
 internal import LinuxSystem
 internal import Observability
+public import ServerConfiguration
 internal import YAML
 
 /// A member as a program: `holdfast serve`. `cluster` and `chaos` start it as separate processes.

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import ClientCommands
+@testable import ServerConfiguration
 
 /// Invalid command lines fail before any request is sent, and the error says what is allowed.
 @Suite struct LineTests {

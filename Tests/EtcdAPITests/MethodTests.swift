@@ -1,4 +1,5 @@
 import EtcdAPI
+import HoldfastAPI
 import Testing
 
 @Suite struct MethodTests {

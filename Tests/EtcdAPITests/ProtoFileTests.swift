@@ -1,5 +1,6 @@
 import EtcdAPI
 import Foundation
+import HoldfastAPI
 import Testing
 
 /// The `.proto` files for clients in other languages must match the tables of this server.
@@ -8,7 +9,7 @@ import Testing
     func same() throws {
         let file = try #require(APISchema.files.first { $0.package == "holdfast.v1" })
         let path = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../Sources/EtcdAPI/Protos/\(file.name)").standardized
+            .appending(path: "../../Sources/HoldfastAPI/Protos/\(file.name)").standardized
         let written = try String(contentsOf: path, encoding: .utf8).split(separator: "\n")
             .map { $0.prefix(upTo: $0.firstRange(of: "//")?.lowerBound ?? $0.endIndex) }
         let words = written.joined(separator: " ").replacing("{}", with: "{ }").split(separator: " ").map(String.init)

@@ -2,6 +2,7 @@ import EtcdAPI
 import Testing
 
 @testable import Gateway
+@testable import HoldfastAPI
 
 @Suite struct TranscodingGoldenTests {
     @Test("every message goes to JSON and comes back as the same bytes")

@@ -1,6 +1,7 @@
 import Holdfast
 import LinuxSystem
 import Server
+import ServerConfiguration
 import Testing
 import TimeTestKit
 

@@ -3,6 +3,7 @@ import Replica
 import Testing
 
 @testable import Server
+@testable import Services
 
 @Suite struct MemberExitTests {
     @Test("a member that may not go on says which member it is, what happened, and the way back; exit code 1")

@@ -4,6 +4,7 @@ import Testing
 import TimeTestKit
 
 @testable import Server
+@testable import ServerConfiguration
 
 /// The names that configurations, scripts and dashboards for the first released commit, 0b02eb4, use must still exist. Never remove a name.
 @Suite("Names of the first release", .ownTime(.seconds(60))) struct ReleasedNamesTests {
@@ -119,7 +120,7 @@ import TimeTestKit
     @Test("every field of log lines is still written") func logFields() throws {
         let root = (0..<3).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         var code = ""
-        for module in ["Server", "Transport"] {
+        for module in ["Server", "Services", "Transport"] {
             let folder = root.appending(path: "Sources/\(module)")
             let files = try FileManager.default.subpathsOfDirectory(atPath: folder.path).filter {
                 $0.hasSuffix(".swift")

@@ -1,5 +1,5 @@
 import Determinism
-import Raft
+import Identifiers
 import Testing
 
 @testable import Transport

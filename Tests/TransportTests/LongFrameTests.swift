@@ -1,6 +1,6 @@
 import Bytes
 import LinuxSystem
-import Raft
+import Identifiers
 import Reactor
 import Testing
 import TimeTestKit

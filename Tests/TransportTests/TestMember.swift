@@ -1,5 +1,5 @@
 import LinuxSystem
-import Raft
+import Identifiers
 import Reactor
 import Testing
 

@@ -1,5 +1,6 @@
 internal import Bytes
-public import EtcdAPI
+internal import EtcdAPI
+public import HoldfastAPI
 internal import Protobuf
 
 /// The partition table of a group: which member owns which partition. Read once, then updated with the events of a watch.

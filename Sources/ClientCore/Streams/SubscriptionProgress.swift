@@ -1,4 +1,5 @@
-public import EtcdAPI
+internal import EtcdAPI
+public import HoldfastAPI
 
 /// The position of a subscription in each of its topics.
 public struct SubscriptionProgress: StreamProgress {

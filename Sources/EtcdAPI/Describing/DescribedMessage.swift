@@ -1,6 +1,6 @@
 public import Protobuf
 
-/// A message that is defined by one table of fields. The table decodes it, encodes it, and provides its description for ``APISchema``.
+/// A message that is defined by one table of fields. The table decodes it, encodes it, and provides its description for `APISchema`.
 ///
 /// Some tens of nanoseconds slower than hand-written code for each field, so it is meant for messages that are sent rarely.
 public protocol DescribedMessage: ProtobufMessage {
@@ -26,5 +26,5 @@ extension DescribedMessage {
         for field in Self.fields { field.write(self, &bytes) }
     }
 
-    static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.map(\.descriptor)) }
+    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.map(\.descriptor)) }
 }

@@ -20,7 +20,7 @@ public struct MessageField<Message: ProtobufMessage>: Sendable {
 
 /// Short constructors for the tables, one for each type of field.
 extension MessageField {
-    static func bool(_ number: Int, _ name: String, _ path: Path<Bool>) -> Self {
+    package static func bool(_ number: Int, _ name: String, _ path: Path<Bool>) -> Self {
         Self(.bool(number, name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -28,7 +28,7 @@ extension MessageField {
         }
     }
 
-    static func uint32(_ number: Int, _ name: String, _ path: Path<UInt32>) -> Self {
+    package static func uint32(_ number: Int, _ name: String, _ path: Path<UInt32>) -> Self {
         Self(.uint32(number, name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -36,7 +36,7 @@ extension MessageField {
         }
     }
 
-    static func uint64(_ number: Int, _ name: String, _ path: Path<UInt64>) -> Self {
+    package static func uint64(_ number: Int, _ name: String, _ path: Path<UInt64>) -> Self {
         Self(.uint64(number, name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -44,7 +44,7 @@ extension MessageField {
         }
     }
 
-    static func int64(_ number: Int, _ name: String, _ path: Path<Int64>) -> Self {
+    package static func int64(_ number: Int, _ name: String, _ path: Path<Int64>) -> Self {
         Self(.int64(number, name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -52,7 +52,7 @@ extension MessageField {
         }
     }
 
-    static func uint64s(_ number: Int, _ name: String, _ path: Path<[UInt64]>) -> Self {
+    package static func uint64s(_ number: Int, _ name: String, _ path: Path<[UInt64]>) -> Self {
         Self(.uint64(number, name, repeated: true)) { message, reader throws(ProtobufError) in
             try reader.append(to: &message[keyPath: path])
         } write: {
@@ -60,7 +60,7 @@ extension MessageField {
         }
     }
 
-    static func int64s(_ number: Int, _ name: String, _ path: Path<[Int64]>) -> Self {
+    package static func int64s(_ number: Int, _ name: String, _ path: Path<[Int64]>) -> Self {
         Self(.int64(number, name, repeated: true)) { message, reader throws(ProtobufError) in
             try reader.append(to: &message[keyPath: path])
         } write: {
@@ -68,7 +68,7 @@ extension MessageField {
         }
     }
 
-    static func string(_ number: Int, _ name: String, _ path: Path<String>) -> Self {
+    package static func string(_ number: Int, _ name: String, _ path: Path<String>) -> Self {
         Self(.string(number, name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -76,7 +76,7 @@ extension MessageField {
         }
     }
 
-    static func strings(_ number: Int, _ name: String, _ path: Path<[String]>) -> Self {
+    package static func strings(_ number: Int, _ name: String, _ path: Path<[String]>) -> Self {
         Self(.string(number, name, repeated: true)) { message, reader throws(ProtobufError) in
             try reader.append(to: &message[keyPath: path])
         } write: {
@@ -84,7 +84,7 @@ extension MessageField {
         }
     }
 
-    static func bytes(_ number: Int, _ name: String, _ path: Path<[UInt8]>) -> Self {
+    package static func bytes(_ number: Int, _ name: String, _ path: Path<[UInt8]>) -> Self {
         Self(.bytes(number, name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -92,7 +92,7 @@ extension MessageField {
         }
     }
 
-    static func byteStrings(_ number: Int, _ name: String, _ path: Path<[[UInt8]]>) -> Self {
+    package static func byteStrings(_ number: Int, _ name: String, _ path: Path<[[UInt8]]>) -> Self {
         Self(.bytes(number, name, repeated: true)) { message, reader throws(ProtobufError) in
             try reader.append(to: &message[keyPath: path])
         } write: {
@@ -101,7 +101,9 @@ extension MessageField {
     }
 
     /// An enum field; `type` is the full name of the enum.
-    static func enumeration<Value: ProtobufEnum>(_ number: Int, _ name: String, _ type: String, _ path: Path<Value>)
+    package static func enumeration<Value: ProtobufEnum>(
+        _ number: Int, _ name: String, _ type: String, _ path: Path<Value>
+    )
         -> Self
     {
         Self(.enumeration(number, name, type)) { message, reader throws(ProtobufError) in
@@ -111,7 +113,7 @@ extension MessageField {
         }
     }
 
-    static func message<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<Part?>) -> Self {
+    package static func message<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<Part?>) -> Self {
         Self(.message(number, name, Part.name)) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
@@ -119,7 +121,7 @@ extension MessageField {
         }
     }
 
-    static func messages<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<[Part]>) -> Self {
+    package static func messages<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<[Part]>) -> Self {
         Self(.message(number, name, Part.name, repeated: true)) { message, reader throws(ProtobufError) in
             try reader.append(to: &message[keyPath: path])
         } write: {
@@ -128,10 +130,12 @@ extension MessageField {
     }
 
     /// Field 1 of every response of etcd.
-    static func responseHeader(_ path: Path<ResponseHeader?>) -> Self { header("etcdserverpb.ResponseHeader", path) }
+    package static func responseHeader(_ path: Path<ResponseHeader?>) -> Self {
+        header("etcdserverpb.ResponseHeader", path)
+    }
 
     /// Field 1 of every response of `holdfast.v1`, with the fields of etcd's response header.
-    static func header(_ path: Path<ResponseHeader?>) -> Self { header("holdfast.v1.Header", path) }
+    package static func header(_ path: Path<ResponseHeader?>) -> Self { header("holdfast.v1.Header", path) }
 
     private static func header(_ type: String, _ path: Path<ResponseHeader?>) -> Self {
         Self(.message(1, "header", type)) { message, reader throws(ProtobufError) in

@@ -5,7 +5,7 @@ public struct EnumDescriptor: Hashable, Sendable {
     /// The names of the values from zero on. No enum of the API has gaps.
     public let values: [String]
 
-    init(_ name: String, _ values: [String]) {
+    package init(_ name: String, _ values: [String]) {
         self.name = name
         self.values = values
     }

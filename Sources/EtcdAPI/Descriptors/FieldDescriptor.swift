@@ -48,41 +48,41 @@ public struct FieldDescriptor: Hashable, Sendable {
 
 /// Short constructors for the tables, one for each type of field.
 extension FieldDescriptor {
-    static func bool(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func bool(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .bool, oneof, repeated)
     }
 
-    static func int32(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func int32(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .int32, oneof, repeated)
     }
 
-    static func int64(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func int64(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .int64, oneof, repeated)
     }
 
-    static func uint32(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func uint32(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .uint32, oneof, repeated)
     }
 
-    static func uint64(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func uint64(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .uint64, oneof, repeated)
     }
 
-    static func string(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func string(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .string, oneof, repeated)
     }
 
-    static func bytes(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
+    package static func bytes(_ number: Int, _ name: String, oneof: String? = nil, repeated: Bool = false) -> Self {
         Self(number, name, .bytes, oneof, repeated)
     }
 
-    static func enumeration(
+    package static func enumeration(
         _ number: Int, _ name: String, _ type: String, oneof: String? = nil, repeated: Bool = false
     ) -> Self {
         Self(number, name, .enumeration(type), oneof, repeated)
     }
 
-    static func message(
+    package static func message(
         _ number: Int, _ name: String, _ type: String, oneof: String? = nil, repeated: Bool = false
     ) -> Self {
         Self(number, name, .message(type), oneof, repeated)

@@ -7,7 +7,7 @@ public struct FileDescriptor: Hashable, Sendable {
     public let messages: [MessageDescriptor]
     public let enums: [EnumDescriptor]
 
-    init(
+    package init(
         _ name: String, package: String, dependencies: [String] = [], messages: [MessageDescriptor],
         enums: [EnumDescriptor] = []
     ) {
@@ -20,4 +20,12 @@ public struct FileDescriptor: Hashable, Sendable {
 
     /// The methods of the package, in the order of ``EtcdMethod``.
     public var methods: [EtcdMethod] { EtcdMethod.allCases.filter { $0.package == package } }
+}
+
+extension EtcdMethod {
+    /// The package of the service.
+    public var package: Substring {
+        guard let dot = service.lastIndex(of: ".") else { return service }
+        return service[..<dot]
+    }
 }

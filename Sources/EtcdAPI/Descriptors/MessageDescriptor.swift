@@ -5,7 +5,7 @@ public struct MessageDescriptor: Hashable, Sendable {
     /// The fields, in the order of their numbers.
     public let fields: [FieldDescriptor]
 
-    init(_ name: String, _ fields: [FieldDescriptor]) {
+    package init(_ name: String, _ fields: [FieldDescriptor]) {
         self.name = name
         self.fields = fields
     }

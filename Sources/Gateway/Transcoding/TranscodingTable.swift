@@ -1,4 +1,5 @@
 public import EtcdAPI
+public import HoldfastAPI
 
 /// The API's messages, prepared for conversion between JSON and protobuf without generated code for each type.
 ///

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// What happened to a write.
 public enum RequestOutcome: Hashable, Sendable {

@@ -2,6 +2,7 @@ internal import ClientCore
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import Protobuf
 internal import Reactor
 

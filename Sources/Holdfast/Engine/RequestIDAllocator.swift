@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 
 /// Assigns request IDs to writes. At the first write it gets a client ID from the cluster. Writes wait while no request ID is available.

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// Stores the highest fencing token that was used for a resource outside the cluster, if the resource cannot store it.
 /// Get it with ``HoldfastClient/fence(for:)``.

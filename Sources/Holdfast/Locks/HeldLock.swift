@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// A lock that this client holds. It lasts at most as long as the scope that provided it.
 public struct HeldLock: Sendable {

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension Session {
     /// Waits for a lock, holds it while `body` runs, and releases it.

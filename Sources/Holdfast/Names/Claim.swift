@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// A value, such as a user name, that one owner has claimed.
 public struct Claim: Hashable, Sendable {

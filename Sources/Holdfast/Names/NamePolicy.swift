@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// Which values a namespace allows, and when two of them are the same.
 public struct NamePolicy: Hashable, Sendable {

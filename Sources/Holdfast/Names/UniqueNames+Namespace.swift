@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension UniqueNames {
     /// Creates the namespace, or replaces its policy. Claims are never merged: if two of them are equal under the new policy,

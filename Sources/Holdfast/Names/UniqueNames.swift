@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// Values that each belong to only one owner, such as user names. Get them with ``HoldfastClient/uniqueNames(in:)``.
 ///

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// The decision of an operator about the moves of a plan.
 public struct PartitionDecision: Hashable, Sendable {

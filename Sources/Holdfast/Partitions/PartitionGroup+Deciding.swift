@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension PartitionGroup {
     /// Returns the moves that wait for approval. There are none unless the group's settings require approval.

@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension PartitionGroup {
     /// Explains in a sentence which member owns a partition, where the partition moves, and why.

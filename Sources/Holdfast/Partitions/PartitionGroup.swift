@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 
 /// Divides work among the members of a group: each partition has one owner at a time. Get it with ``HoldfastClient/partitions(of:)``.

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// The settings of a partition group.
 public struct PartitionSettings: Hashable, Sendable {

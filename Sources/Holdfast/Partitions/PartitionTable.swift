@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// The owners of all partitions of a group, at one revision.
 public struct PartitionTable: Sendable {

@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// Runs the work of one member of a group. It starts the work on each partition that the member gets, cancels it when the partition is revoked,
 /// and then releases the partition.

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension Session {
     /// Joins a group, and works on every partition that this member gets, until the task is cancelled.

@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension Topic {
     /// Where a subscription starts.

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// A named sequence of messages, which all subscribers receive in the same order. Get it with ``HoldfastClient/topic(_:)``.
 public struct Topic: Sendable {

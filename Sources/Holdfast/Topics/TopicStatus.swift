@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 /// The state of a topic at one moment.
 public struct TopicStatus: Hashable, Sendable {

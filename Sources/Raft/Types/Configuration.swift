@@ -1,3 +1,5 @@
+// Nearly every type of this module names members, so its users get `MemberID` with it.
+@_exported public import Identifiers
 internal import Bytes
 
 /// The members of the cluster and their roles. Dissertation §4.1 to §4.3.

@@ -1,4 +1,5 @@
 internal import LinuxSystem
+internal import ServerConfiguration
 public import TLS
 
 /// The member that sends a backup, and how to connect to it.

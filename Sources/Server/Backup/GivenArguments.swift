@@ -1,3 +1,5 @@
+internal import ServerConfiguration
+
 /// The arguments of a command for one file: the file, and flags as `--name value`, `--name=value` or `--name`.
 struct GivenArguments {
     private var flags: [String: String] = [:]

@@ -3,6 +3,7 @@ internal import Coordination
 internal import LinuxSystem
 internal import Raft
 internal import Replica
+internal import ServerConfiguration
 internal import Storage
 
 /// Creates a member's data directory atomically: under a temporary name beside its place, and then renames it.

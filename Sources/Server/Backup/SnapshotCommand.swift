@@ -1,3 +1,5 @@
+internal import ServerConfiguration
+
 /// A command of `holdfast snapshot`.
 enum SnapshotCommand: Hashable {
     /// Fetches a backup from the first of these members that sends one.

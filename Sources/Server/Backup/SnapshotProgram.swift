@@ -2,6 +2,7 @@ internal import Coordination
 public import LinuxSystem
 internal import MVCC
 internal import Raft
+internal import ServerConfiguration
 public import TLS
 
 /// `holdfast snapshot`: fetches and checks backups, and restores them as new clusters.

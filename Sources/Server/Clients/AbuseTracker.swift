@@ -1,5 +1,6 @@
 internal import Determinism
 internal import LinuxSystem
+internal import Services
 
 /// Recent misuse by the clients of each address, and how long new connections from there must wait before they are read.
 ///
@@ -57,7 +58,7 @@ struct AbuseTracker {
 
     mutating func note(_ kind: Kind, of peer: SocketAddress, now: Instant) {
         guard kind.points > 0 else { return }
-        let host = Self.origin(peer)
+        let host = peer.origin
         settle(host, now)
         if entries[host] == nil, entries.count >= Self.addressesMax { forgetLeast() }
         var entry = entries[host] ?? Entry(halvedAt: now)
@@ -68,7 +69,7 @@ struct AbuseTracker {
 
     /// Decides about a new connection.
     mutating func judge(_ peer: SocketAddress, now: Instant) -> Verdict {
-        let host = Self.origin(peer)
+        let host = peer.origin
         guard entries[host] != nil else { return .welcome }
         settle(host, now)
         guard let entry = entries[host], entry.points > Self.freePoints else { return .welcome }
@@ -78,7 +79,7 @@ struct AbuseTracker {
     }
 
     /// Call this when a connection no longer waits, whatever the reason.
-    mutating func hasWaited(_ peer: SocketAddress) { entries[Self.origin(peer)]?.waiting -= 1 }
+    mutating func hasWaited(_ peer: SocketAddress) { entries[peer.origin]?.waiting -= 1 }
 
     private mutating func settle(_ host: SocketAddress.Host, _ now: Instant) {
         guard var entry = entries[host] else { return }
@@ -94,13 +95,5 @@ struct AbuseTracker {
         let idle = entries.filter { $0.value.waiting == 0 }
         guard let least = idle.min(by: { $0.value.points < $1.value.points }) else { return }
         entries[least.key] = nil
-    }
-
-    /// The host by which a client is counted. A client with one IPv6 address usually has the 2⁶⁴ addresses of its network.
-    static func origin(_ peer: SocketAddress) -> SocketAddress.Host {
-        switch peer.host {
-        case .v4, .path: peer.host
-        case .v6(let high, _, let scope): .v6(high: high, low: 0, scope: scope)
-        }
     }
 }

@@ -3,6 +3,8 @@ internal import GRPC
 internal import MVCC
 internal import HTTP2
 internal import Reactor
+internal import ServerConfiguration
+internal import Services
 
 /// Clients that read their responses slowly or not at all.
 ///
@@ -29,6 +31,12 @@ extension GRPCSession {
         metadata.append("holdfast-outcome", RequestError.Outcome.notApplied.rawValue)
         return metadata
     }()
+
+    var hasUnreadResponses: Bool { postponement != nil }
+
+    func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) {
+        postponed.reads.append((call, read))
+    }
 
     /// Whether to hold back events for a watch stream. The stream is notified when its client has read more.
     func holdsBack(_ call: CallID) -> Bool {
@@ -71,14 +79,14 @@ extension GRPCSession {
         case nil: break
         }
         while postponement == nil, let next = postponed.reads.popFirst() {
-            if server.progress(of: next.call) != nil { member.resume(next.read, Call(self, next.call)) }
+            if server.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
         }
         // Each stream at most once in a turn: it may be postponed again at once.
         for _ in 0..<postponed.streams.count where postponement == nil {
             if let call = postponed.streams.popFirst() { advance(call) }
         }
         for _ in 0..<postponed.watches.count where postponement == nil {
-            if let call = postponed.watches.popFirst() { member.services.watch.mayReadHistory(Call(self, call)) }
+            if let call = postponed.watches.popFirst() { member.host.resumeHistory(Call(self, call)) }
         }
         member.loop.requestTurn()
     }

@@ -6,9 +6,10 @@ internal import HPACK
 internal import HTTP2
 internal import LinuxSystem
 internal import Reactor
+internal import Services
 
 /// One client connection that speaks gRPC. It passes bytes from the loop to the protocol state machine, and calls from there to the member.
-final class GRPCSession: ConnectionHandler {
+final class GRPCSession: ConnectionHandler, CallConnection {
     let number: UInt32
     /// Which requests the connection's port serves.
     let scope: HTTPSession.Scope
@@ -101,7 +102,9 @@ final class GRPCSession: ConnectionHandler {
         member.ended(self)
     }
 
-    // MARK: From the member
+    // MARK: From the services
+
+    func methodIndex(of call: CallID) -> Int? { server.progress(of: call)?.method }
 
     /// The client's deadline for a call; nil if there is none.
     func deadline(of call: CallID) -> Instant? { server.deadline(of: call).map { Instant(nanoseconds: $0) } }
@@ -225,9 +228,6 @@ final class GRPCSession: ConnectionHandler {
             progress.method, code, after: member.loop.now.nanoseconds &- progress.begunAt)
     }
 
-    /// Registers a stream whose responses are sent together at the end of the turn.
-    func gathers(_ stream: WatchStream) { member.services.watch.outlet.gathers(stream) }
-
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
     func beginAnswer(_ call: CallID) {
         server.sendInitialMetadata(call)
@@ -321,7 +321,7 @@ final class GRPCSession: ConnectionHandler {
             hasAsked = true
             member.metrics.calls.began(method)
             member.metrics.calls.receivedMessage(method)
-            member.request(method, message, Call(self, call))
+            member.host.request(method, message, Call(self, call))
         case .cancelled(let call):
             forget(call)
             noteEnd(of: call, .cancelled)
@@ -334,14 +334,14 @@ final class GRPCSession: ConnectionHandler {
         case .call(let call, let method):
             hasAsked = true
             member.metrics.calls.began(method)
-            member.open(method, Call(self, call))
+            member.host.open(method, Call(self, call))
         case .message(let call, let message):
             guard let method = server.progress(of: call)?.method else { return }
             member.metrics.calls.receivedMessage(method)
-            member.message(method, message, Call(self, call))
+            member.host.message(method, message, Call(self, call))
         case .closed(let closure): wasAbused = closure.code != .noError
         case .halfClosed(let call):
-            if let method = server.progress(of: call)?.method { member.halfClosed(method, Call(self, call)) }
+            if let method = server.progress(of: call)?.method { member.host.halfClosed(method, Call(self, call)) }
         }
     }
 
@@ -350,14 +350,14 @@ final class GRPCSession: ConnectionHandler {
         if let exchange = exchanges.removeValue(forKey: call) { return exchange.isGone() }
         streams[call] = nil
         postponed.forget(call)
-        member.cancelled(Call(self, call))
+        member.host.cancelled(Call(self, call))
     }
 
     /// The client has read everything that the call has sent, or there is room again for a message that was refused.
     func isWritable(_ call: CallID) {
         if let exchange = exchanges[call] { return exchange.isWritable() }
         advance(call)
-        if let method = server.progress(of: call)?.method { member.services[method].writable(Call(self, call)) }
+        if let method = server.progress(of: call)?.method { member.host.writable(method, Call(self, call)) }
     }
 
     /// Sends messages of a response stream until it must wait for the client.
@@ -392,7 +392,7 @@ final class GRPCSession: ConnectionHandler {
                 if streaming.isFinished { finish(call) }
                 return
             case .rejected:
-                member.cancelled(Call(self, call))
+                member.host.cancelled(Call(self, call))
                 endStream(
                     call,
                     RequestError(.unavailable, "holdfast: the client reads its responses too slowly, and too many wait")
@@ -423,4 +423,8 @@ final class GRPCSession: ConnectionHandler {
         isDirty = true
         member.hasOutput(self)
     }
+}
+
+extension Call {
+    init(_ session: GRPCSession, _ id: CallID) { self.init(id, on: session, number: session.number) }
 }

@@ -5,6 +5,7 @@ internal import HTTP1
 internal import LinuxSystem
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
 internal import WebSocket
 
 /// Health, metrics and calls as JSON: a connection that speaks HTTP/1.1, or one request over HTTP/2.

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import GRPC
+internal import Services
 
 /// Responses that wait until the client has read more of the earlier ones.
 struct PostponedResponses {

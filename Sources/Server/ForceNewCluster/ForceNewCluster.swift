@@ -6,6 +6,7 @@ internal import MVCC
 internal import Observability
 internal import Raft
 internal import Replica
+internal import ServerConfiguration
 internal import Storage
 
 /// `--force-new-cluster`: a member whose cluster is lost starts a new one alone, with everything in its log.

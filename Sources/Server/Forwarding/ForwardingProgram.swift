@@ -2,6 +2,7 @@ internal import Determinism
 internal import LinuxSystem
 internal import Observability
 internal import Reactor
+internal import ServerConfiguration
 
 /// `etcd gateway start`: one address for the clients of a cluster.
 public enum ForwardingProgram {

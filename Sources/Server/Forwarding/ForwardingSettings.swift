@@ -1,5 +1,6 @@
 internal import LinuxSystem
 internal import Reactor
+internal import ServerConfiguration
 
 /// Settings of `gateway start`, with etcd's flags.
 struct ForwardingSettings: Equatable {

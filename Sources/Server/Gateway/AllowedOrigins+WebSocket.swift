@@ -1,4 +1,5 @@
 internal import HTTP1
+internal import ServerConfiguration
 internal import WebSocket
 
 extension AllowedOrigins {

@@ -6,6 +6,7 @@ internal import HTTP1
 internal import HTTP2
 internal import LinuxSystem
 internal import Reactor
+internal import ServerConfiguration
 
 /// The JSON gateway for one ``GatewayClient``: a gRPC client of this member in the same process, without a socket.
 ///

@@ -3,6 +3,7 @@ internal import GRPC
 internal import Gateway
 internal import HTTP1
 internal import Reactor
+internal import ServerConfiguration
 internal import WebSocket
 
 /// Requests on the client port that are not gRPC.

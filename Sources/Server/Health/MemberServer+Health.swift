@@ -5,6 +5,8 @@ internal import HTTP1
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 
 /// `/health`, `/livez`, `/readyz` and `/version`.
 extension MemberServer {
@@ -15,18 +17,18 @@ extension MemberServer {
         var facts = healthFacts()
         let reads = HealthEndpoints.reads(for: request, given: facts)
         if reads.contains(.serializable) {
-            facts.serializableRead = node == nil ? .failed(reason: "this member is starting") : .succeeded
+            facts.serializableRead = host.node == nil ? .failed(reason: "this member is starting") : .succeeded
         }
         guard reads.contains(.linearizable) else {
             session.answer(request, given: facts)
             return
         }
-        guard node != nil else {
+        guard host.node != nil else {
             facts.linearizableRead = .failed(reason: "this member is starting")
             session.answer(request, given: facts)
             return
         }
-        submit(.read, deadline: loop.now + Self.probePatience) { reply in
+        host.submit(.read, deadline: loop.now + Self.probePatience) { reply in
             switch reply {
             case .readable: facts.linearizableRead = .succeeded
             case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)
@@ -37,7 +39,7 @@ extension MemberServer {
     }
 
     private func healthFacts() -> HealthFacts {
-        guard let node else { return HealthFacts(hasLeader: false) }
+        guard let node = host.node else { return HealthFacts(hasLeader: false) }
         var facts = HealthFacts(
             hasLeader: node.raft.leader != nil, isLearner: node.raft.configuration.learners.contains(id))
         for kind in node.state.alarms.raised.map(\.alarm.kind) {

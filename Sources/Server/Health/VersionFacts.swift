@@ -1,3 +1,5 @@
+internal import ServerConfiguration
+
 /// The contents of `/version`.
 public struct VersionFacts: Hashable, Sendable {
     /// The version of etcd whose API this member supports.
@@ -12,4 +14,8 @@ public struct VersionFacts: Hashable, Sendable {
         self.cluster = cluster
         self.storage = storage
     }
+}
+
+extension EtcdCompatibility {
+    static let facts = VersionFacts(server: version, cluster: clusterVersion, storage: storageVersion)
 }

@@ -2,6 +2,7 @@ internal import Determinism
 internal import LinuxSystem
 internal import Raft
 internal import Reactor
+internal import ServerConfiguration
 internal import Transport
 
 /// Asks the listed members for this member's identity, in rounds.

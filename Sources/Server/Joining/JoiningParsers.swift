@@ -1,3 +1,5 @@
+internal import Services
+
 /// Parsers of small files and messages that a member reads before it joins, for the fuzz targets.
 package enum JoiningParsers {
     /// Decodes a ``ClusterInfo`` and encodes it again.

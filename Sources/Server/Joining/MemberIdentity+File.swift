@@ -1,6 +1,7 @@
 internal import Bytes
 internal import LinuxSystem
 internal import Raft
+internal import ServerConfiguration
 
 /// The file of a data directory that stores the member's identity.
 ///

@@ -1,5 +1,6 @@
 internal import Raft
 internal import Replica
+internal import ServerConfiguration
 
 /// A member's identity, and how it came to its cluster: decided at its first start, and stored in its directory.
 ///

@@ -4,6 +4,7 @@ internal import Observability
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import Services
 internal import Transport
 
 /// Finds peers that have moved to addresses which this member's log does not have yet.
@@ -29,7 +30,9 @@ extension MemberServer {
 
     /// If another member has a newer log, dials unreachable peers at the addresses in it.
     private func follow(_ account: ClusterInfo) {
-        guard let node, let links, let known = knownConfiguration, account.commitIndex > node.raft.commitIndex else {
+        guard let node = host.node, let links, let known = knownConfiguration,
+            account.commitIndex > node.raft.commitIndex
+        else {
             return
         }
         for address in account.configuration.addresses where address.member != id && !links.isLinked(to: address.member)

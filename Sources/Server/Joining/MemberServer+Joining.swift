@@ -5,6 +5,8 @@ internal import Observability
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 internal import Storage
 
 /// Determines this member's identity: from its directory, from its flags, or from the existing members.
@@ -127,7 +129,8 @@ extension MemberServer {
         log.info(
             "joining the cluster: requesting this member's ID from the other members",
             ["peer_urls": .text(settings.advertisePeerURLs.map(\.description).joined(separator: ","))])
-        let search = JoinProbe(settings, certificates, on: loop, patience: requestTimeout) { [unowned self] outcome in
+        let search = JoinProbe(settings, certificates, on: loop, patience: host.requestTimeout) {
+            [unowned self] outcome in
             self.search = nil
             switch outcome {
             case .rejected(let reason): stop(.failed(code: 1, "cannot join: \(reason)"))
@@ -154,7 +157,7 @@ extension MemberServer {
 
     /// The encoded ``ClusterInfo`` for information requests; nil while this member does not take part in the cluster.
     func account() -> [UInt8]? {
-        guard let node, node.isAdmitted else { return nil }
+        guard let node = host.node, node.isAdmitted else { return nil }
         let configuration = node.raft.committedConfiguration
         let started = configuration.members.filter { node.state.members[$0.rawValue] != nil }
         return ClusterInfo(

@@ -3,6 +3,7 @@ internal import LinuxSystem
 internal import MVCC
 internal import Reactor
 internal import Replica
+internal import Services
 internal import Synchronization
 
 /// Faults that tests inject into a member.
@@ -33,8 +34,9 @@ extension EmbeddedMember {
     public func endLeases(_ named: [Int64]? = nil, then done: @escaping @Sendable () -> Void) {
         post(otherwise: done) { member in
             let leases = named?.map(LeaseID.init) ?? member.leasesByDeadline
-            for lease in leases { member.propose(.revokeLease(lease)) }
-            member.wait(until: { member in leases.allSatisfy { member.node?.state.leases[$0] == nil } }, then: done)
+            for lease in leases { member.host.propose(.revokeLease(lease)) }
+            member.wait(
+                until: { member in leases.allSatisfy { member.host.node?.state.leases[$0] == nil } }, then: done)
         }
     }
 
@@ -49,10 +51,10 @@ extension EmbeddedMember {
 }
 
 extension MemberServer {
-    fileprivate var leasesByDeadline: [LeaseID] { node?.state.leases.byDeadline.map(\.id) ?? [] }
+    fileprivate var leasesByDeadline: [LeaseID] { host.node?.state.leases.byDeadline.map(\.id) ?? [] }
 
     fileprivate var hasOverdueLease: Bool {
-        guard let node, let next = node.state.leases.byDeadline.first else { return false }
+        guard let node = host.node, let next = node.state.leases.byDeadline.first else { return false }
         return next.lease.deadline <= node.clusterTime(at: loop.now)
     }
 

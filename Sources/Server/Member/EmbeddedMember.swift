@@ -1,6 +1,7 @@
 internal import LinuxSystem
 internal import Observability
 internal import Reactor
+public import ServerConfiguration
 internal import Synchronization
 
 /// A member on its own thread within another program, for tests of code that uses the store.

@@ -1,5 +1,6 @@
 internal import LinuxSystem
 internal import Replica
+internal import ServerConfiguration
 internal import Storage
 
 /// Options for the parts of a member, derived from its settings.

@@ -5,6 +5,8 @@ internal import Observability
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 internal import Transport
 
 /// The connections to the other members.
@@ -15,7 +17,7 @@ extension MemberServer {
     static let group: UInt32 = 0
 
     func openPeerPort() throws(StartError) {
-        guard let node else { return }
+        guard let node = host.node else { return }
         if StaleDirectoryMarker.exists(in: settings.dataDirectory) { markOutdated(node.incarnation) }
         let identity = PeerIdentity(
             cluster: clusterID, member: id, store: node.storeID, incarnation: node.incarnation,
@@ -26,7 +28,7 @@ extension MemberServer {
         }
         links.handler = self
         links.admission = { [unowned self] peer in
-            self.node?.objection(to: Sender(peer)).map { Transport.HandshakeError($0) }
+            self.host.node?.objection(to: Sender(peer)).map { Transport.HandshakeError($0) }
         }
         links.account = { [unowned self] in self.account() }
         self.links = links
@@ -42,7 +44,7 @@ extension MemberServer {
     /// The configuration in the log. The log of a joining member contains none yet, and no peer contacts that member before it has dialed them:
     /// until then this is the configuration that it joined with.
     var knownConfiguration: Configuration? {
-        guard let configuration = node?.raft.configuration, !configuration.members.isEmpty else {
+        guard let configuration = host.node?.raft.configuration, !configuration.members.isEmpty else {
             return origin?.configuration
         }
         return configuration
@@ -71,7 +73,7 @@ extension MemberServer {
     private static let farewellTimeouts = 3
 
     private func dropStrangers() {
-        guard let links, let node else { return }
+        guard let links, let node = host.node else { return }
         for peer in links.peers where !node.raft.configuration.contains(peer) { links.removePeer(peer) }
     }
 
@@ -122,19 +124,19 @@ extension MemberServer {
 extension MemberServer: PeerLinksHandler {
     func linked(_ member: MemberID) {
         log.info("connected to peer", ["peer": .identifier(member.rawValue)])
-        collectedNotices.append(.connected(member))
+        host.collectedNotices.append(.connected(member))
     }
 
     func unlinked(_ member: MemberID) {
         log.info("lost the connection to peer", ["peer": .identifier(member.rawValue)])
-        collectedNotices.append(.disconnected(member))
+        host.collectedNotices.append(.disconnected(member))
     }
 
     func attemptFailed(_ member: MemberID) { searchAddresses() }
 
     func refused(_ member: MemberID) {
         log.info("peer refuses connections: its process is not running", ["peer": .identifier(member.rawValue)])
-        collectedNotices.append(.connectionRefused(member))
+        host.collectedNotices.append(.connectionRefused(member))
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
@@ -157,8 +159,8 @@ extension MemberServer: PeerLinksHandler {
         log.warn(
             "peer rejected the connection",
             ["peer": .identifier(member.rawValue), "because": .text(String(describing: rejection))])
-        guard let objection = PeerRejectionReason(rejection), let node else { return }
-        collectedNotices.append(.turnedAway(PeerRejection(node.sender, because: objection), by: member))
+        guard let objection = PeerRejectionReason(rejection), let node = host.node else { return }
+        host.collectedNotices.append(.turnedAway(PeerRejection(node.sender, because: objection), by: member))
     }
 }
 

@@ -4,6 +4,8 @@ internal import LinuxSystem
 internal import Observability
 internal import Raft
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 internal import Storage
 internal import Reactor
 
@@ -11,14 +13,14 @@ internal import Reactor
 extension MemberServer {
     /// Disk completions come first, because responses wait for them. Ticks come last, so that a message that arrived in time counts before a timeout.
     func endTurn() {
-        if node == nil {
+        if host.node == nil {
             takeCompletions { advanceRecovery($0) }
         }
-        guard node != nil else { return }
+        guard host.node != nil else { return }
         takeCompletions { step(.disk($0)) }
         stepMessages()
         stepNotices()
-        services.lease.proposeRenewals()
+        host.proposeRenewals()
         stepRequests()
         if isTickDue {
             isTickDue = false
@@ -28,8 +30,7 @@ extension MemberServer {
             hasMoreWork = false
             step(.proceed)
         }
-        resumeRevisionWaits()
-        for service in services.all { service.endTurn() }
+        host.endTurn()
         flushSessions()
         advanceGateways()
         backlog.endTurn()
@@ -51,16 +52,16 @@ extension MemberServer {
     }
 
     private func stepNotices() {
-        guard !collectedNotices.isEmpty else { return }
+        guard !host.collectedNotices.isEmpty else { return }
         var inputs: [Replica.Input] = []
-        swap(&inputs, &collectedNotices)
+        swap(&inputs, &host.collectedNotices)
         for input in inputs { step(input) }
     }
 
     private func stepRequests() {
-        guard !collectedRequests.isEmpty else { return }
+        guard !host.collectedRequests.isEmpty else { return }
         var requests: [Request] = []
-        swap(&requests, &collectedRequests)
+        swap(&requests, &host.collectedRequests)
         // Entries are stamped with a clock reading taken after the last byte of their batch was read.
         step(.requests(requests), now: loop.readClock())
     }
@@ -68,8 +69,8 @@ extension MemberServer {
     func step(_ input: Replica.Input, now: Instant? = nil) {
         // A leader lease is checked against the time of this step, however long ago the turn began.
         let boottime = settings.leaderLeaseReads ? Instant(nanoseconds: Clocks.boottime()) : nil
-        let (began, applied) = (Clocks.monotonic(), node?.appliedIndex)
-        guard let effects = node?.step(input, now: now ?? loop.now, boottime: boottime) else { return }
+        let (began, applied) = (Clocks.monotonic(), host.node?.appliedIndex)
+        guard let effects = host.node?.step(input, now: now ?? loop.now, boottime: boottime) else { return }
         noteStep(input, began: began, applied: applied)
         carryOut(effects)
     }
@@ -78,7 +79,7 @@ extension MemberServer {
         if !effects.disk.isEmpty { disk?.submit(effects.disk) }
         for envelope in effects.send { send(envelope) }
         for turned in effects.turnedAway { turnAway(turned) }
-        for answer in effects.answers { complete(answer) }
+        for answer in effects.answers { host.complete(answer) }
         for event in effects.events { handle(event) }
         if effects.hasMoreWork { hasMoreWork = true }
     }
@@ -134,7 +135,7 @@ extension MemberServer {
                     "leader": .identifier(change.leader?.rawValue ?? 0),
                 ])
         case .configurationChanged(let configuration):
-            isLearner = configuration.learners.contains(id)
+            host.isLearner = configuration.learners.contains(id)
             connectPeers(configuration)
         case .snapshotStarted(let metadata):
             log.info("snapshot started", ["index": .unsigned(metadata.index.position)])
@@ -168,7 +169,7 @@ extension MemberServer {
                 "this member may lack votes and log entries that only unreachable members have; it does not vote or acknowledge writes until they are back. Start them.",
                 [
                     "missing": .text(
-                        missing.map { name(of: $0) ?? String($0.rawValue, radix: 16) }.joined(separator: ","))
+                        missing.map { host.name(of: $0) ?? String($0.rawValue, radix: 16) }.joined(separator: ","))
                 ])
         case .registered: registered()
         case .repairStalled(let wanted):
@@ -178,7 +179,10 @@ extension MemberServer {
         case .logRepaired(let promised):
             log.info(
                 "log repaired: this member can vote for every member and become leader again",
-                ["through": .unsigned(promised.index.position), "last": .unsigned(node?.raft.lastIndex.position ?? 0)])
+                [
+                    "through": .unsigned(promised.index.position),
+                    "last": .unsigned(host.node?.raft.lastIndex.position ?? 0),
+                ])
         case .damageFound(let damage):
             metrics.damageFound += 1
             log.error(
@@ -204,7 +208,7 @@ extension MemberServer {
             exitWhenClosed = .removed(id, directory: settings.dataDirectory)
             log.error("this member was removed from the cluster; stopping")
         case .failed(let failure):
-            if case .directoryOutdated = failure, let node { markOutdated(node.incarnation) }
+            if case .directoryOutdated = failure, let node = host.node { markOutdated(node.incarnation) }
             stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
         case .closed: stop(exitWhenClosed)
         }

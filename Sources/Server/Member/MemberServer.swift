@@ -9,6 +9,8 @@ internal import Observability
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 internal import Storage
 internal import TLS
 internal import Transport
@@ -22,15 +24,15 @@ internal import Transport
 /// Only the loop's thread may use this class.
 final class MemberServer {
     let settings: ServerSettings
-    /// 0, in cluster 0, until a joining member has learned its ID.
-    private(set) var id = MemberID(0)
-    private(set) var clusterID: UInt64 = 0
     private(set) var origin: MemberIdentity?
     let loop: EventLoop
     let log: Logger
-    let methods: MethodTable
+    let methods = ServiceTable.grpcMethods
     let grpcLimits: GRPC.Limits
-    let requestTimeout: Duration
+    /// The replica, and the services that use it.
+    let host: ServiceHost
+    var id: MemberID { host.id }
+    var clusterID: UInt64 { host.clusterID }
 
     let certificates: Certificates
     private let directoryLock: DirectoryLock
@@ -48,32 +50,15 @@ final class MemberServer {
     /// Set while a peer cannot be reached and the other members are asked for its address.
     var addressSearch: PeerAddressLookup?
     var addressSearchNext = Instant(nanoseconds: 0)
-    var node: ReplicaNode?
     private(set) var exit: MemberExit?
     var isLeaving = false
-    /// Whether the configuration in force has this member as a learner. A learner serves only few requests.
-    var isLearner = false
 
     // Input that this turn has collected.
     var collectedMessages: [(sender: Sender, messages: [PeerMessage])] = []
-    var collectedRequests: [Request] = []
     var collectedCompletions: [DiskCompletion] = []
-    var collectedNotices: [Replica.Input] = []
     var isTickDue = false
     var hasMoreWork = false
 
-    private(set) lazy var services = Services(of: self)
-    var pending: [RequestID: PendingRequest] = [:]
-    var revisionWaits: [RevisionWait] = []
-    var revisionWaitsSeen = Revision.zero
-    let quota: StoreQuota
-    var quotaLevel = StoreQuota.Level.comfortable
-    /// The alarm has been requested recently.
-    var isAlarmAsked = false
-    var autoCompaction: AutoCompaction
-    let tokenIssuer: TokenIssuer
-    /// Since when there has been no leader for streams that require one.
-    var leaderlessSince: Instant?
     var clientConnections = ClientConnections()
     var abuse = AbuseTracker()
     var backlog = ResponseBackpressure()
@@ -87,7 +72,6 @@ final class MemberServer {
     var webSessions: [UInt32: HTTPSession] = [:]
     private var nextSession: UInt32 = MemberServer.firstSession
     private var dirty: [GRPCSession] = []
-    var internalRequests: UInt32 = 0
     /// What has been reported to the service manager.
     var serviceReport = ServiceReport()
     var hasLostManager = false
@@ -99,23 +83,13 @@ final class MemberServer {
 
     init(settings: ServerSettings, log: Logger) throws(StartError) {
         self.settings = settings
-        quota = StoreQuota(bytesMax: settings.quotaBytes)
-        autoCompaction = AutoCompaction(settings.autoCompaction)
         self.log = log.scoped(to: "server", ["member": .text(settings.name)])
-        methods = MethodTable(
-            Services.methods.map { method in
-                MethodTable.Method(
-                    service: String(method.service), name: String(method.name),
-                    kind: MethodTable.Kind(method.streaming))
-            })
         var limits = GRPC.Limits()
         limits.messageBytesMax = settings.requestBytesMax + MemberServer.requestOverheadBytes
         limits.assembledBytesMax = max(
             limits.assembledBytesMax, limits.messageBytesMax + MemberServer.assembledBytesBesideLargest)
         grpcLimits = limits
-        tokenIssuer = try TokenIssuer(settings.tokens)
         certificates = try Certificates(settings, self.log)
-        requestTimeout = .seconds(5) + .milliseconds(2 * settings.electionMilliseconds)
 
         var loopLimits = LoopLimits()
         loopLimits.lateAfter = .milliseconds(settings.electionMilliseconds / 2)
@@ -125,6 +99,7 @@ final class MemberServer {
         } catch {
             throw StartError("cannot make an event loop: \(error)", code: 1)
         }
+        host = try ServiceHost(settings, loop, self.log, responseBytesMax: limits.sentMessageBytesMax)
         let directory = try Self.openDirectory(settings.dataDirectory)
         freeBytes = (try? directory.freeBytes()) ?? .max
         do throws(DirectoryLock.Failure) {
@@ -142,13 +117,14 @@ final class MemberServer {
         } catch {
             throw StartError("cannot start the disk threads: \(error)", code: 1)
         }
+        host.countBackups = { [unowned self] in sessions.values.reduce(0) { $0 + $1.backups } }
         if let origin { become(origin) }
     }
 
     func become(_ origin: MemberIdentity) {
         self.origin = origin
-        id = origin.member
-        clusterID = origin.clusterID
+        host.id = origin.member
+        host.clusterID = origin.clusterID
     }
 
     private static func openDirectory(_ path: String) throws(StartError) -> Directory {
@@ -192,12 +168,10 @@ final class MemberServer {
             loop.scheduleRepeating(every: .seconds(1)) { [unowned self] in
                 checkSessions()
                 retryRecovery()
-                maintainStore()
-                expireRevisionWaits()
-                for service in services.all { service.everySecond() }
+                host.everySecond()
             }
             loop.scheduleRepeating(every: .milliseconds(settings.watchProgressMilliseconds)) { [unowned self] in
-                services.watch.tellProgressOfIdle()
+                host.sendWatchProgress()
             }
             loop.scheduleRepeating(every: PeerProbes.interval) { [unowned self] in probePeers() }
             loop.scheduleRepeating(every: .seconds(10)) { [unowned self] in certificates.refresh() }
@@ -210,7 +184,7 @@ final class MemberServer {
         reportStopping()
         socketFiles.removeAll()
         disk?.stop()
-        services.auth.passwordThread?.stop()
+        host.stop()
         loop.closeAll()
         return exit ?? .stopped
     }
@@ -265,9 +239,7 @@ final class MemberServer {
         case .failed(let failure): stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
         case .ready(let node, let recovered, let operations):
             recovery = nil
-            services.watch.watchers = WatchStreams(after: node.state.view)
-            self.node = node
-            isLearner = node.raft.configuration.learners.contains(id)
+            host.start(node)
             disk?.submit(operations)
             log.info(
                 "log recovered",
@@ -406,7 +378,6 @@ final class MemberServer {
     private func checkSessions() {
         for number in sessions.keys.sorted() { sessions[number]?.checkDeadlines(now: loop.now) }
         for number in webSessions.keys.sorted() { webSessions[number]?.checkDeadlines(now: loop.now) }
-        endCallsThatRequireLeader()
     }
 
     // MARK: Stopping
@@ -421,7 +392,7 @@ final class MemberServer {
         reportStopping()
         log.info("stopping", ["signal": .text(signal.description)])
         for listener in listeners { listener.close() }
-        guard node != nil else {
+        guard host.node != nil else {
             stop(.stopped)
             return
         }
@@ -434,7 +405,7 @@ final class MemberServer {
 
     /// Waits until another member is the leader, at most one election timeout, then closes the log.
     private func closeWhenHandedOver(patience: Int) {
-        if node?.raft.isLeader == true, patience > 0, (node?.raft.configuration.voters.count ?? 0) > 1 {
+        if host.node?.raft.isLeader == true, patience > 0, (host.node?.raft.configuration.voters.count ?? 0) > 1 {
             loop.schedule(after: .milliseconds(MemberServer.leavePollMilliseconds)) { [unowned self] in
                 closeWhenHandedOver(patience: patience - 1)
             }

@@ -3,24 +3,17 @@ internal import LinuxSystem
 internal import Observability
 internal import Raft
 internal import Replica
+internal import Services
 
 /// Counters that a member updates as things happen. All other metrics are computed on request.
 struct MemberMetrics {
-    var calls = CallMetrics(Services.methods)
+    var calls = CallMetrics(ServiceTable.methods)
     var leaders = LeaderMetrics()
     var health = HealthMetrics()
     var probes = PeerProbes()
     var timeliness = TimelinessMetrics()
     private(set) var snapshots = SnapshotMetrics()
     private(set) var directory = DirectoryMetrics()
-    /// Proposals of this member's clients that ended without a result of the state machine.
-    var proposalsFailed: UInt64 = 0
-    /// Reads of this member's clients that failed because no leader confirmed the commit index, and those of them that timed out.
-    private(set) var readsFailed: UInt64 = 0
-    private(set) var readsTimedOut: UInt64 = 0
-    /// Reads that this member has served. The store counts those within transactions that write.
-    var ranges: UInt64 = 0
-    var readTransactions: UInt64 = 0
     /// Damaged files that were found while the member ran, and those that were replaced.
     var damageFound: UInt64 = 0
     var damageRepaired: UInt64 = 0
@@ -42,17 +35,6 @@ struct MemberMetrics {
     mutating func note(_ event: ReplicaEvent, at time: UInt64) {
         snapshots.note(event, at: time)
         directory.note(event)
-    }
-
-    /// A request that the replica rejected.
-    mutating func rejected(isProposal: Bool, _ rejection: RequestFailureReason) {
-        guard !isProposal else { return proposalsFailed &+= 1 }
-        readsFailed &+= 1
-        switch rejection {
-        case .timedOut, .timedOutBeforeHandOver: readsTimedOut &+= 1
-        case .noLeader, .leaderLost, .tooManyRequests, .tooLarge, .diskFull, .membership, .featureLevel, .stopping:
-            break
-        }
     }
 }
 

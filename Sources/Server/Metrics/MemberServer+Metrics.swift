@@ -6,6 +6,8 @@ internal import MVCC
 internal import Observability
 internal import Raft
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 internal import Transport
 
 /// `/metrics`: counters, and values that are read on request. Names, types and labels that etcd has mean the same here.
@@ -23,7 +25,7 @@ extension MemberServer {
     func metricsText() -> [UInt8] {
         var text = MetricsText()
         tellVersions(&text)
-        if let node { tell(node, &text) }
+        if let node = host.node { tell(node, &text) }
         metrics.health.tell(&text)
         tellPeers(&text)
         tellWatches(&text)
@@ -35,13 +37,13 @@ extension MemberServer {
         text.single(
             "holdfast_disk_verified_bytes_total", .counter,
             "Bytes of log and snapshot files that the disk scrub has read.",
-            node?.bytesReread ?? 0)
+            host.node?.bytesReread ?? 0)
         text.single(
             "holdfast_disk_damage_found_total", .counter, "Damaged files that the disk scrub has found.",
             metrics.damageFound)
         text.single(
             "holdfast_disk_damage_mended_total", .counter, "Damaged files that were repaired.", metrics.damageRepaired)
-        metrics.directory.tell(node, &text)
+        metrics.directory.tell(host.node, &text)
         text.single(
             "etcd_network_client_grpc_received_bytes_total", .counter, "Bytes received from gRPC clients.",
             metrics.clientBytesReceived)
@@ -91,16 +93,16 @@ extension MemberServer {
             node.appliedIndex.position)
         text.single(
             "etcd_server_proposals_pending", .gauge, "Writes from this member's clients that are not committed yet.",
-            pending.values.count { if case .call(_, _, isWrite: true) = $0 { true } else { false } })
+            host.pendingWrites)
         text.single(
             "etcd_server_proposals_failed_total", .counter, "Writes from this member's clients that failed.",
-            metrics.proposalsFailed)
+            host.metrics.proposalsFailed)
         text.single(
             "etcd_server_read_indexes_failed_total", .counter,
-            "Linearizable reads that failed because no leader confirmed them.", metrics.readsFailed)
+            "Linearizable reads that failed because no leader confirmed them.", host.metrics.readsFailed)
         text.single(
             "etcd_server_slow_read_indexes_total", .counter,
-            "Linearizable reads that timed out while waiting for a leader.", metrics.readsTimedOut)
+            "Linearizable reads that timed out while waiting for a leader.", host.metrics.readsTimedOut)
         text.single(
             "etcd_debugging_auth_revision", .gauge, "Revision of users and roles.", node.state.auth.revision.number)
         tell(node.state.view, node.state.store.counts, &text)
@@ -108,7 +110,7 @@ extension MemberServer {
         text.single(
             "etcd_server_quota_backend_bytes", .gauge,
             "Maximum store size in bytes (--quota-backend-bytes); 0 means no limit.",
-            quota.bytesMax ?? 0)
+            host.quota.bytesMax ?? 0)
         text.begin("holdfast_alarms", .gauge, "Active alarms, by member and type. Always 1.")
         for raised in node.state.alarms.raised {
             text.sample(
@@ -145,8 +147,8 @@ extension MemberServer {
         text.single("etcd_mvcc_delete_total", .counter, "Delete requests applied.", counts.deletes)
         text.single(
             "etcd_mvcc_txn_total", .counter, "Transactions executed, read-only ones included.",
-            counts.transactions &+ metrics.readTransactions)
-        text.single("etcd_mvcc_range_total", .counter, "Range requests executed.", counts.ranges &+ metrics.ranges)
+            counts.transactions &+ host.metrics.readTransactions)
+        text.single("etcd_mvcc_range_total", .counter, "Range requests executed.", counts.ranges &+ host.metrics.ranges)
         text.single("etcd_debugging_mvcc_keys_total", .gauge, "Number of current keys.", view.keyCount)
         text.single(
             "etcd_debugging_mvcc_current_revision", .gauge, "Current revision of the store.", view.revision.number)
@@ -192,11 +194,11 @@ extension MemberServer {
     }
 
     private func tellWatches(_ text: inout MetricsText) {
-        let watchers = services.watch.watchers?.watcherCount ?? 0
-        let (behind, lag) = node.flatMap { services.watch.watchers?.lag(on: $0.state.view) } ?? (0, 0)
+        let watchers = host.watchers?.watcherCount ?? 0
+        let (behind, lag) = host.node.flatMap { host.watchers?.lag(on: $0.state.view) } ?? (0, 0)
         text.single(
             "etcd_debugging_mvcc_watch_stream_total", .gauge, "Open watch streams.",
-            services.watch.watchers?.streamCount ?? 0)
+            host.watchers?.streamCount ?? 0)
         text.single("etcd_debugging_mvcc_watcher_total", .gauge, "Active watchers.", watchers)
         text.single(
             "etcd_debugging_mvcc_slow_watcher_total", .gauge, "Watchers that are still reading old revisions.", behind)
@@ -207,7 +209,7 @@ extension MemberServer {
         text.single(
             "holdfast_watch_lag_revisions", .gauge, "Revisions that the slowest watcher has not received yet.",
             lag)
-        services.watch.outlet.metrics.tell(&text)
+        host.watchMetrics.tell(&text)
     }
 
     private func tellProcess(_ text: inout MetricsText) {

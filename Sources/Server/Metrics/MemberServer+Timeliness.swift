@@ -1,11 +1,13 @@
 internal import LinuxSystem
 internal import Raft
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 
 extension MemberServer {
     /// Records how long the replica's last step took. `applied` is the last applied index before it.
     func noteStep(_ input: Replica.Input, began: UInt64, applied: LogIndex?) {
-        guard let node else { return }
+        guard let node = host.node else { return }
         let now = Clocks.monotonic()
         metrics.timeliness.stepped(
             from: began, to: now, hasApplied: node.appliedIndex != applied,

@@ -4,6 +4,8 @@ internal import Observability
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
+internal import Services
 
 /// Reports to the log and to a service manager whether the member serves. This runs on the event loop, so that a loop that hangs is noticed.
 extension MemberServer {
@@ -48,7 +50,7 @@ extension MemberServer {
 
     /// Why this member does not serve yet; nil if it does. As in etcd, it serves once the cluster has recorded its present incarnation.
     private var obstacle: String? {
-        guard let node else {
+        guard let node = host.node else {
             if waitsForSpace { return "waiting for free disk space" }
             return search == nil ? "reading the log" : "requesting this member's ID from the other members"
         }

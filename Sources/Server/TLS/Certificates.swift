@@ -1,6 +1,7 @@
 internal import LinuxSystem
 internal import Observability
 internal import Reactor
+internal import ServerConfiguration
 internal import TLS
 internal import Transport
 

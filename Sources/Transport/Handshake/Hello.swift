@@ -1,5 +1,5 @@
 internal import Bytes
-package import Raft
+package import Identifiers
 
 /// The identification of the dialing side (`hello`), and the response of the accepting side (`welcome`).
 ///

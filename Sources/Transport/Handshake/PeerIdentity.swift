@@ -1,4 +1,4 @@
-public import Raft
+public import Identifiers
 
 /// The identity of a member towards its peers.
 public struct PeerIdentity: Hashable, Sendable {

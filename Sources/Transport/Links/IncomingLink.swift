@@ -1,6 +1,6 @@
 internal import Bytes
 internal import LinuxSystem
-internal import Raft
+internal import Identifiers
 internal import Reactor
 
 /// A connection that a peer has dialed and on which it sends.

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import Determinism
 internal import LinuxSystem
-internal import Raft
+internal import Identifiers
 internal import Reactor
 
 /// The connection that this member dials to one peer. It is established again after each loss.

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import Determinism
 public import LinuxSystem
-public import Raft
+public import Identifiers
 public import Reactor
 public import TLS
 

@@ -11,6 +11,8 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
+@testable import Services
 
 /// Users and tokens on one member with real sockets. The error texts are compared with etcd elsewhere.
 @Suite("Users and tokens, over sockets", .ownTime(.seconds(120))) struct AuthServingTests {

@@ -4,6 +4,7 @@ import Protobuf
 import Testing
 import TimeTestKit
 
+@testable import HoldfastAPI
 @testable import Server
 
 @Suite("Registries and users, over sockets", .ownTime(.seconds(120))) struct RegistryRightsServingTests {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import Coordination
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct SnapshotProgramTests {
     private let cluster = ["--name", "m0", "--initial-cluster", "m0=http://127.0.0.1:24690"]

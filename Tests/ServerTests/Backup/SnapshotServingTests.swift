@@ -5,12 +5,14 @@ import LinuxSystem
 import MVCC
 import Protobuf
 import Raft
+import ServerConfiguration
 import Testing
 import TimeTestKit
 
 @testable import Coordination
 @testable import LocalCluster
 @testable import Server
+@testable import Services
 
 @Suite("Backups, over sockets and into directories", .ownTime(.seconds(60))) struct SnapshotServingTests {
     private static let patience = Duration.seconds(10)

@@ -7,6 +7,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
 
 /// `--force-new-cluster` with real members.
 @Suite("A survivor begins anew", .ownTime(.seconds(120))) struct ForceNewClusterTests {

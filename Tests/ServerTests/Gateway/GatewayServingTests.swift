@@ -2,11 +2,13 @@ import EtcdAPI
 import Foundation
 import GRPC
 import Protobuf
+import ServerConfiguration
 import Testing
 import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import Services
 
 /// One member with real sockets. The exact responses are compared with etcd elsewhere.
 @Suite("The JSON gateway of one member, over its sockets", .ownTime(.seconds(60))) struct GatewayServingTests {
@@ -107,7 +109,7 @@ import TimeTestKit
             #expect(try web.call("/v3/nothing", "{}").body == "Not Found\n")
             try web.send(WebCaller.text("/v3/kv/range", "", method: "GET"))
             #expect(try web.answer().status == 405)
-            let unserved = EtcdMethod.allCases.first { !Services.methods.contains($0) && !$0.gatewayPaths.isEmpty }
+            let unserved = EtcdMethod.allCases.first { !ServiceTable.methods.contains($0) && !$0.gatewayPaths.isEmpty }
             if let path = unserved?.gatewayPaths.first {
                 let answer = try web.call(path, "{}")
                 #expect(answer.status == 501 && answer.body.contains(#""code":12"#))

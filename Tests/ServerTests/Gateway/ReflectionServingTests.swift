@@ -4,7 +4,9 @@ import Protobuf
 import Testing
 import TimeTestKit
 
+@testable import HoldfastAPI
 @testable import Server
+@testable import Services
 
 /// The reflection service as generic tools use it. The compatibility tests parse the files with protobuf's own implementation.
 @Suite("Reflection of one member, over its sockets", .ownTime(.seconds(60))) struct ReflectionServingTests {
@@ -23,7 +25,7 @@ import TimeTestKit
                 #expect(response.host == "h" && response.request == request)
                 return response.answer
             }
-            let served = Set(Services.methods.map { String($0.service) })
+            let served = Set(ServiceTable.methods.map { String($0.service) })
             #expect(try ask(.listServices) == .services(served.sorted()))
             for symbol in served.sorted() + [
                 "etcdserverpb.KV.Put", "etcdserverpb.RangeRequest.SortOrder", "mvccpb.KeyValue.lease",

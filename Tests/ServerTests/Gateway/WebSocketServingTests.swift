@@ -7,6 +7,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite("JSON streams over WebSocket, of one member with sockets", .ownTime(.seconds(60))) struct WebSocketServingTests {
     /// A client whose mask is zero, so that frames are easy to read.

@@ -7,6 +7,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
 
 /// An existing data directory determines the identity of its member.
 @Suite("The data defines the member", .ownTime(.seconds(120))) struct DirectoryOwnerTests {

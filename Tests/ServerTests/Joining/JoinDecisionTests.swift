@@ -4,6 +4,7 @@ import Raft
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct JoinDecisionTests {
     private func url(_ port: UInt16) -> Endpoint { Endpoint(host: .ipv4(0x7F00_0001), port: port) }

@@ -2,6 +2,7 @@ import LinuxSystem
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct ServiceDiscoveryTests {
     private func settings(_ name: String, at url: String) throws -> ServerSettings {

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ServerConfiguration
 import Testing
 import TimeTestKit
 

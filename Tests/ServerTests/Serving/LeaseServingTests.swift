@@ -3,6 +3,7 @@ import Foundation
 import GRPC
 import LinuxSystem
 import Protobuf
+import ServerConfiguration
 import Testing
 import TimeTestKit
 

@@ -3,6 +3,7 @@ import GRPC
 import LinuxSystem
 import MVCC
 import Protobuf
+import ServerConfiguration
 import Testing
 import TimeTestKit
 

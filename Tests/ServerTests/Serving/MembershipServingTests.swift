@@ -7,6 +7,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
 
 /// Members with real sockets and directories are added, removed and moved.
 @Suite("Members come and go", .ownTime(.seconds(120))) struct MembershipServingTests {

@@ -3,6 +3,7 @@ import EtcdAPI
 import Testing
 import TimeTestKit
 
+@testable import HoldfastAPI
 @testable import Server
 
 @Suite("Partitions of one member, over its sockets", .ownTime(.seconds(60))) struct PartitionServingTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
 
 /// Members of one cluster in the test's process. The kernel chooses their peer ports.
 final class ServedCluster {

@@ -7,6 +7,8 @@ import Testing
 
 @testable import LocalCluster
 @testable import Server
+@testable import ServerConfiguration
+@testable import Services
 
 /// A member on a separate thread in the test's process. The kernel chooses its client port.
 final class ServedMember {
@@ -98,13 +100,13 @@ final class ServedMember {
         return sleep
     }
 
-    func watchStreamCount() throws -> Int { try ask { $0.services.watch.watchers?.streamCount ?? 0 } }
+    func watchStreamCount() throws -> Int { try ask { $0.host.services.watch.watchers?.streamCount ?? 0 } }
 
     /// The number of calls that wait for locks and elections.
-    func lockCallCount() throws -> Int { try ask { $0.services.etcdLocks.waiters.count } }
+    func lockCallCount() throws -> Int { try ask { $0.host.services.etcdLocks.waiters.count } }
 
     func subscriptionCount() throws -> Int {
-        try ask { Services.find(TopicsService.self, in: $0.services.all).subscriptions.ordered.count }
+        try ask { ServiceTable.find(TopicsService.self, in: $0.host.services.all).subscriptions.ordered.count }
     }
 
     /// Pending output for HTTP/1.1 clients.

@@ -4,6 +4,7 @@ import Protobuf
 import Testing
 import TimeTestKit
 
+@testable import HoldfastAPI
 @testable import Server
 
 /// Topics of one member with real sockets.

@@ -1,9 +1,11 @@
 import EtcdAPI
 import GRPC
 import Protobuf
+import ServerConfiguration
 import Testing
 import TimeTestKit
 
+@testable import HoldfastAPI
 @testable import Server
 
 /// Claims of one member with real sockets.

@@ -2,6 +2,7 @@ import EtcdAPI
 import GRPC
 import LinuxSystem
 import Protobuf
+import ServerConfiguration
 import Testing
 import TimeTestKit
 

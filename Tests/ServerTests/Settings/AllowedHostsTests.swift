@@ -2,6 +2,7 @@ import HTTP1
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct AllowedHostsTests {
     private func isAllowed(_ hosts: AllowedHosts, _ host: String?) -> Bool {

@@ -2,6 +2,7 @@ import HTTP1
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct AllowedOriginsTests {
     private func allowed(_ origins: AllowedOrigins, _ origin: String?) -> String? {

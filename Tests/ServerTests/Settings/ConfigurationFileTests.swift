@@ -3,6 +3,7 @@ import TLS
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 /// Returns the settings and notes that result from a configuration file with flags and environment variables.
 private func read(
@@ -81,7 +82,7 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
             settings.name == "m1" && settings.dataDirectory == "/var/lib/holdfast" && settings.snapshotCount == 5_000)
         #expect(settings.advertisePeerURLs.map(\.description) == ["http://m1.example:2380"])
         #expect(settings.initialCluster.members.count == 2 && settings.firstStartObjection == nil)
-        #expect(settings.autoCompaction == AutoCompaction.Mode("periodic", retention: "1"))
+        #expect(settings.autoCompaction == AutoCompactionMode("periodic", retention: "1"))
         #expect(settings.logLevel == .debug)
         #expect(notes.allSatisfy { $0.hasPrefix("information: e.yml, line ") }, "\(notes)")
         for saved in ["\u{FEFF}" + Self.member, Self.member.replacing("\n", with: " \r\n")] {

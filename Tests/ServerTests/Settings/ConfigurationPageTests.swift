@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 /// The tables of `Sources/Manual/configuration.md` are generated from the tables of flags. HOLDFAST_REWRITE_MANUAL=1 writes them again.
 @Suite struct ConfigurationPageTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct FlagTableTests {
     /// The flags that `etcd --help` of 3.4.23 lists.

@@ -2,6 +2,7 @@ import Raft
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct InitialClusterTests {
     private let three = "a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,b=http://10.0.1.2:2380,c=http://10.0.0.3:2380"

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite("A member that is started as etcd") struct ServeDialectTests {
     @Test("the last part of the path decides")

@@ -1,5 +1,6 @@
 import Observability
 import Server
+import ServerConfiguration
 import Testing
 
 @Suite struct ServerSettingsTests {

@@ -2,6 +2,7 @@ import Determinism
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct SettingsFuzzTests {
     private static let pieces = [

@@ -1,4 +1,5 @@
 import Server
+import ServerConfiguration
 import Testing
 
 /// Returns the settings and notes of a valid command line.

@@ -1,3 +1,4 @@
+import ServerConfiguration
 import TLS
 import Testing
 

@@ -2,6 +2,7 @@ import Security
 import Testing
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite struct TokenSettingsTests {
     @Test("tokens are simple and last five minutes, unless it is said otherwise")

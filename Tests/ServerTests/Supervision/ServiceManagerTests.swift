@@ -3,6 +3,7 @@ import Testing
 import TimeTestKit
 
 @testable import Server
+@testable import ServerConfiguration
 
 @Suite("Service managers", .ownTime(.seconds(60))) struct ServiceManagerTests {
     @Test("the variables say where the manager listens, and whether this process has a watchdog")

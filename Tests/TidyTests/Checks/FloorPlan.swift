@@ -4,7 +4,7 @@ enum FloorPlan {
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
         "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "Gateway", "Linearizability", "Security", "YAML",
-        "WebSocket",
+        "WebSocket", "Identifiers",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -19,8 +19,9 @@ enum FloorPlan {
         "CLinux": [],
         "Bytes": ["CLinux", "Mutations"],
         "Determinism": [],
+        "Identifiers": [],
         "LinuxSystem": ["CLinux", "Bytes"],
-        "Raft": ["Determinism", "Bytes", "Mutations"],
+        "Raft": ["Identifiers", "Determinism", "Bytes", "Mutations"],
         "MVCC": ["Bytes", "Mutations"],
         "Coordination": ["MVCC", "Bytes", "Mutations"],
         "Storage": ["Raft", "Bytes", "Mutations"],
@@ -35,7 +36,7 @@ enum FloorPlan {
         "EtcdAPI": ["Protobuf", "Bytes"],
         "HoldfastAPI": ["EtcdAPI", "Protobuf", "Bytes"],
         "JSON": ["Bytes"],
-        "Gateway": ["EtcdAPI", "JSON", "Protobuf", "Bytes"],
+        "Gateway": ["EtcdAPI", "HoldfastAPI", "JSON", "Protobuf", "Bytes"],
         "WebSocket": ["Bytes"],
         "Linearizability": [],
         "Security": ["JSON", "Bytes"],
@@ -44,7 +45,7 @@ enum FloorPlan {
         "CZlib": [],
         "TLS": ["COpenSSL", "LinuxSystem", "Bytes"],
         "Reactor": ["TLS", "LinuxSystem", "Bytes", "Determinism"],
-        "Transport": ["Raft", "Bytes", "Determinism", "LinuxSystem", "Reactor", "TLS"],
+        "Transport": ["Identifiers", "Bytes", "Determinism", "LinuxSystem", "Reactor", "TLS"],
         "Observability": ["Bytes"],
     ]
 }

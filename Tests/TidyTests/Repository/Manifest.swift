@@ -22,7 +22,7 @@ struct Manifest {
     }
 
     private static let targetMakers: Set = [
-        "module", "tests", "program", "testKit", ".target", ".executableTarget", ".testTarget",
+        "module", "tests", "program", "testSupport", ".target", ".executableTarget", ".testTarget",
     ]
 
     /// Returns the first string literal of an argument list, and the literals and identifiers in the first brackets after it.

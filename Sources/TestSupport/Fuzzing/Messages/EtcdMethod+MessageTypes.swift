@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 
 extension EtcdMethod {

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Gateway
+internal import HoldfastAPI
 internal import JSON
 internal import Protobuf
 internal import YAML

@@ -1,6 +1,7 @@
 internal import ClientCommands
 internal import LocalCluster
 internal import Server
+internal import ServerConfiguration
 internal import YAML
 
 /// User-written input: configuration files, command lines, addresses, durations.

@@ -1,0 +1,27 @@
+public import EtcdAPI
+
+// holdfast.v1.Fences
+
+/// Checks a fencing token that a client presented to a resource outside the store.
+public struct FenceRequest: DescribedMessage {
+    /// The name of the resource.
+    public var resource: [UInt8] = []
+    public var token: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.FenceRequest"
+    public static let fields: [MessageField<Self>] = [.bytes(1, "resource", \.resource), .int64(2, "token", \.token)]
+}
+
+/// The token is valid: no higher one was seen before. A lower token is rejected with an error.
+public struct FenceResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The highest token seen so far.
+    public var highest: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.FenceResponse"
+    public static let fields: [MessageField<Self>] = [.header(\.header), .int64(2, "highest", \.highest)]
+}

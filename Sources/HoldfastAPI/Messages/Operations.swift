@@ -1,0 +1,120 @@
+public import EtcdAPI
+public import Protobuf
+
+// holdfast.v1.Operations
+
+/// Requests a client ID, under which the client numbers its writes.
+public struct OpenRequest: DescribedMessage {
+    public init() {}
+
+    public static let name = "holdfast.v1.OpenRequest"
+    public static let fields: [MessageField<Self>] = []
+}
+
+public struct OpenResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The client's ID, for `holdfast-request-id: c/<client>/<sequence>`.
+    public var client: UInt64 = 0
+    /// The cluster time, in milliseconds, after which an inactive client is removed.
+    public var idleMilliseconds: UInt64 = 0
+    /// The number of results that are cached for the client.
+    public var sequencesKept: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.OpenResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .uint64(2, "client", \.client), .uint64(3, "idle_milliseconds", \.idleMilliseconds),
+        .uint64(4, "sequences_kept", \.sequencesKept),
+    ]
+}
+
+/// Removes a client ID that is no longer needed.
+public struct CloseRequest: DescribedMessage {
+    public var client: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.CloseRequest"
+    public static let fields: [MessageField<Self>] = [.uint64(1, "client", \.client)]
+}
+
+public struct CloseResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Whether the caller had a client with this ID.
+    public var known = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.CloseResponse"
+    public static let fields: [MessageField<Self>] = [.header(\.header), .bool(2, "known", \.known)]
+}
+
+/// Requests the outcome of a write. If the write has not been applied yet, this prevents that it is applied later.
+public struct OutcomeRequest: DescribedMessage {
+    /// The value of `holdfast-request-id`.
+    public var id = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.OutcomeRequest"
+    public static let fields: [MessageField<Self>] = [.string(1, "id", \.id)]
+}
+
+public struct OutcomeResponse: DescribedMessage {
+    /// The outcome of the write.
+    public struct State: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        /// The result is no longer cached, so the outcome cannot be determined.
+        public static let unknown = Self(rawValue: 0)
+        public static let applied = Self(rawValue: 1)
+        public static let notApplied = Self(rawValue: 2)
+        public static let definedNumbers: ClosedRange<Int32> = 0...2
+    }
+
+    public var header: ResponseHeader?
+    public var state = State.unknown
+    /// The revision in the header of the write's response.
+    public var revision: Int64 = 0
+    /// The gRPC status of the write's response; 0 for success.
+    public var status: UInt32 = 0
+    /// The message of that status, or why the outcome is unknown.
+    public var message = ""
+    /// The full name of the write's response message, such as `etcdserverpb.PutResponse`.
+    public var answerType = ""
+    /// The encoded response message.
+    public var answer: [UInt8] = []
+    /// Whether the response lacks the keys and values that the write read, because they were too large to be cached.
+    public var shortened = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.OutcomeResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .enumeration(2, "state", "holdfast.v1.OutcomeResponse.State", \.state),
+        .int64(3, "revision", \.revision), .uint32(4, "status", \.status), .string(5, "message", \.message),
+        .string(6, "answer_type", \.answerType), .bytes(7, "answer", \.answer), .bool(8, "shortened", \.shortened),
+    ]
+}
+
+/// Requests the cluster time, which determines when request IDs with an expiry expire.
+public struct TimeRequest: DescribedMessage {
+    public init() {}
+
+    public static let name = "holdfast.v1.TimeRequest"
+    public static let fields: [MessageField<Self>] = []
+}
+
+public struct TimeResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Advances only while the cluster has a leader, and never goes back.
+    public var milliseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.TimeResponse"
+    public static let fields: [MessageField<Self>] = [.header(\.header), .uint64(2, "milliseconds", \.milliseconds)]
+}

@@ -1,0 +1,125 @@
+public import EtcdAPI
+public import Protobuf
+
+// The values of the keys of holdfast.v1.Partitions
+
+/// The settings of a partition group.
+public struct PartitionSettingsMessage: DescribedMessage {
+    public struct Assignor: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        public static let sticky = Self(rawValue: 0)
+        public static let definedNumbers: ClosedRange<Int32> = 0...3
+    }
+
+    public struct Approval: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        public static let none = Self(rawValue: 0)
+        public static let definedNumbers: ClosedRange<Int32> = 0...2
+    }
+
+    public var partitions: UInt32 = 0
+    public var boundaries: [[UInt8]] = []
+    public var assignor = Assignor.sticky
+    public var approval = Approval.none
+    public var movesMax: UInt32 = 0
+    public var isPaused = false
+    public var cordoned: [String] = []
+    public var draining: [String] = []
+    public var pins: [PartitionPinMessage] = []
+    public var standbys: UInt32 = 0
+    public var note = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionSettings"
+    public static let fields: [MessageField<Self>] = [
+        .uint32(1, "partitions", \.partitions), .byteStrings(2, "boundaries", \.boundaries),
+        .enumeration(3, "assignor", "holdfast.v1.PartitionSettings.Assignor", \.assignor),
+        .enumeration(4, "approval", "holdfast.v1.PartitionSettings.Approval", \.approval),
+        .uint32(5, "moves_max", \.movesMax), .bool(6, "paused", \.isPaused), .strings(7, "cordoned", \.cordoned),
+        .strings(8, "draining", \.draining), .messages(9, "pins", \.pins), .uint32(10, "standbys", \.standbys),
+        .string(11, "note", \.note),
+    ]
+}
+
+/// Assigns a range of partitions to a member as long as it is in the group.
+public struct PartitionPinMessage: DescribedMessage {
+    public var first: UInt32 = 0
+    public var last: UInt32 = 0
+    public var member = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionPin"
+    public static let fields: [MessageField<Self>] = [
+        .uint32(1, "first", \.first), .uint32(2, "last", \.last), .string(3, "member", \.member),
+    ]
+}
+
+/// A member of a partition group.
+public struct PartitionMemberMessage: DescribedMessage {
+    public var memberName = ""
+    public var weight: UInt32 = 0
+    public var zone = ""
+    public var metadata: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionMember"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "name", \.memberName), .uint32(2, "weight", \.weight), .string(3, "zone", \.zone),
+        .bytes(4, "metadata", \.metadata),
+    ]
+}
+
+/// The assignment of consecutive partitions.
+public struct PartitionBlockMessage: DescribedMessage {
+    public var first: UInt32 = 0
+    public var count: UInt32 = 0
+    public var owners: [Int64] = []
+    public var epochs: [Int64] = []
+    public var next: [Int64] = []
+    public var recalled: [Int64] = []
+    public var standbys: [Int64] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionBlock"
+    public static let fields: [MessageField<Self>] = [
+        .uint32(1, "first", \.first), .uint32(2, "count", \.count), .int64s(3, "owners", \.owners),
+        .int64s(4, "epochs", \.epochs), .int64s(5, "next", \.next), .int64s(6, "recalled", \.recalled),
+        .int64s(7, "standbys", \.standbys),
+    ]
+}
+
+/// An operator's decision about planned moves.
+public struct PartitionDecisionMessage: DescribedMessage {
+    public struct Verdict: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        public static let approve = Self(rawValue: 0)
+        public static let definedNumbers: ClosedRange<Int32> = 0...2
+    }
+
+    public var verdict = Verdict.approve
+    public var plan: UInt64 = 0
+    public var note = ""
+    public var before: Int64 = 0
+    public var user = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionDecision"
+    public static let fields: [MessageField<Self>] = [
+        .enumeration(1, "verdict", "holdfast.v1.PartitionDecision.Verdict", \.verdict), .uint64(2, "plan", \.plan),
+        .string(3, "note", \.note), .int64(4, "before", \.before), .string(5, "user", \.user),
+    ]
+}

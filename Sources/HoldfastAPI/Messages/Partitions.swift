@@ -1,0 +1,181 @@
+public import EtcdAPI
+
+// holdfast.v1.Partitions
+
+/// Changes the settings of a group.
+public struct ConfigurePartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var settings: PartitionSettingsMessage?
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ConfigurePartitionsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "group", \.group), .message(2, "settings", \.settings), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct JoinPartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var member: PartitionMemberMessage?
+    public var lease: Int64 = 0
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.JoinPartitionsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "group", \.group), .message(2, "member", \.member), .int64(3, "lease", \.lease),
+        .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct ReleasePartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var member: Int64 = 0
+    public var partitions: [UInt64] = []
+    public var epochs: [Int64] = []
+    public var leave = false
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ReleasePartitionsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "group", \.group), .int64(2, "member", \.member), .uint64s(3, "partitions", \.partitions),
+        .int64s(4, "epochs", \.epochs), .bool(5, "leave", \.leave), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct DecidePartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var decision: PartitionDecisionMessage?
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.DecidePartitionsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "group", \.group), .message(2, "decision", \.decision), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct RemovePartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.RemovePartitionsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "group", \.group), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// The response to all requests that change a group.
+public struct PartitionsResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The number of the new member, after a join.
+    public var member: Int64 = 0
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionsResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .int64(2, "member", \.member), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Requests information about a group. Some methods return it only for `partitions` or for the partition of `key`.
+public struct PartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var partitions: [UInt64] = []
+    public var key: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "group", \.group), .uint64s(2, "partitions", \.partitions), .bytes(3, "key", \.key),
+    ]
+}
+
+/// The complete state of a group at the header's revision.
+public struct PartitionTableResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The common prefix of the group's keys, for a watch that starts at the next revision.
+    public var prefix: [UInt8] = []
+    public var settings: PartitionSettingsMessage?
+    /// The numbers of the members, in the order of `members`.
+    public var numbers: [Int64] = []
+    public var members: [PartitionMemberMessage] = []
+    public var blocks: [PartitionBlockMessage] = []
+    public var decision: PartitionDecisionMessage?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionTableResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .bytes(2, "prefix", \.prefix), .message(3, "settings", \.settings),
+        .int64s(4, "numbers", \.numbers), .messages(5, "members", \.members), .messages(6, "blocks", \.blocks),
+        .message(7, "decision", \.decision),
+    ]
+}
+
+/// The moves that wait for approval.
+public struct PartitionPlanResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    public var plan: UInt64 = 0
+    public var moves: [PartitionMoveMessage] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionPlanResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .uint64(2, "plan", \.plan), .messages(3, "moves", \.moves),
+    ]
+}
+
+public struct PartitionMoveMessage: DescribedMessage {
+    public var partition: UInt32 = 0
+    public var from = ""
+    public var to = ""
+    public var reason = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionMove"
+    public static let fields: [MessageField<Self>] = [
+        .uint32(1, "partition", \.partition), .string(2, "from", \.from), .string(3, "to", \.to),
+        .string(4, "reason", \.reason),
+    ]
+}
+
+/// The assignment of single partitions, with reasons.
+public struct FindPartitionsResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    public var places: [PartitionPlaceMessage] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.FindPartitionsResponse"
+    public static let fields: [MessageField<Self>] = [.header(\.header), .messages(2, "places", \.places)]
+}
+
+public struct PartitionPlaceMessage: DescribedMessage {
+    public var partition: UInt32 = 0
+    public var epoch: Int64 = 0
+    public var owner: PartitionMemberMessage?
+    public var standbys: [PartitionMemberMessage] = []
+    public var explanation = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionPlace"
+    public static let fields: [MessageField<Self>] = [
+        .uint32(1, "partition", \.partition), .int64(2, "epoch", \.epoch), .message(3, "owner", \.owner),
+        .messages(4, "standbys", \.standbys), .string(5, "explanation", \.explanation),
+    ]
+}

@@ -1,0 +1,142 @@
+public import EtcdAPI
+public import Protobuf
+
+// holdfast.v1.Topics: changes of a topic, and their responses.
+
+/// Creates a topic, or changes its retention settings. A limit of 0 means no limit.
+public struct ConfigureTopicRequest: DescribedMessage {
+    public var topic = ""
+    /// The maximum number of stored messages.
+    public var messages: UInt64 = 0
+    /// The maximum size of all stored payloads, in bytes.
+    public var bytes: UInt64 = 0
+    /// How long messages are stored, in cluster time.
+    public var milliseconds: UInt64 = 0
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ConfigureTopicRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "topic", \.topic), .uint64(2, "messages", \.messages), .uint64(3, "bytes", \.bytes),
+        .uint64(4, "milliseconds", \.milliseconds), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct ConfigureTopicResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Whether the request created the topic.
+    public var created = false
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ConfigureTopicResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .bool(2, "created", \.created), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Appends messages to a topic, in this order and without other messages between them.
+public struct PublishRequest: DescribedMessage {
+    public var topic = ""
+    public var payloads: [[UInt8]] = []
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PublishRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "topic", \.topic), .byteStrings(2, "payloads", \.payloads),
+        .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct PublishResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The offset of the first message. The others have the offsets after it.
+    public var offset: Int64 = 0
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PublishResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .int64(2, "offset", \.offset), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Commits the position of a named consumer.
+public struct CommitRequest: DescribedMessage {
+    /// The change of the stored offset.
+    public struct Change: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        /// Raises the offset. A lower offset changes nothing.
+        public static let advance = Self(rawValue: 0)
+        /// Sets the offset to the given value, even if that is lower.
+        public static let reset = Self(rawValue: 1)
+        /// Deletes the consumer.
+        public static let forget = Self(rawValue: 2)
+        public static let definedNumbers: ClosedRange<Int32> = 0...2
+    }
+
+    public var topic = ""
+    public var consumer = ""
+    /// The offset of the first message that the consumer has not processed.
+    public var offset: Int64 = 0
+    public var change = Change.advance
+    /// A fencing token of any lock. A commit with a lower token than the highest so far is rejected.
+    public var token: Int64 = 0
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.CommitRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "topic", \.topic), .string(2, "consumer", \.consumer), .int64(3, "offset", \.offset),
+        .enumeration(4, "change", "holdfast.v1.CommitRequest.Change", \.change), .int64(5, "token", \.token),
+        .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct CommitResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The consumer's stored offset.
+    public var offset: Int64 = 0
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.CommitResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .int64(2, "offset", \.offset), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Deletes a topic with its messages and consumers.
+public struct DeleteTopicRequest: DescribedMessage {
+    public var topic = ""
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.DeleteTopicRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "topic", \.topic), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+public struct DeleteTopicResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.DeleteTopicResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .bytes(15, "transaction", \.transaction),
+    ]
+}

@@ -1,0 +1,172 @@
+public import EtcdAPI
+public import Protobuf
+
+// holdfast.v1.Unique
+
+/// One change of the claim to a value.
+public struct ClaimChange: DescribedMessage {
+    /// The kind of change.
+    public struct Action: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        public static let claim = Self(rawValue: 0)
+        public static let confirm = Self(rawValue: 1)
+        public static let release = Self(rawValue: 2)
+        public static let transfer = Self(rawValue: 3)
+        public static let rename = Self(rawValue: 4)
+        public static let block = Self(rawValue: 5)
+        public static let unblock = Self(rawValue: 6)
+        public static let definedNumbers: ClosedRange<Int32> = 0...6
+    }
+
+    public var action = Action.claim
+    public var namespace = ""
+    /// The value as the user wrote it, before normalization.
+    public var value = ""
+    public var owner = ""
+    /// Fails unless the claim has this token; 0 accepts any.
+    public var token: Int64 = 0
+    public var lease: Int64 = 0
+    /// The duration of a reservation or a block; 0 for no expiry.
+    public var milliseconds: UInt64 = 0
+    public var metadata: [UInt8] = []
+    /// Only for a transfer.
+    public var newOwner = ""
+    /// Only for a rename.
+    public var newValue = ""
+    /// The number of random characters that the server appends to the value.
+    public var drawnCharacters: UInt32 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ClaimChange"
+    public static let fields: [MessageField<Self>] = [
+        .enumeration(1, "action", "holdfast.v1.ClaimChange.Action", \.action), .string(2, "namespace", \.namespace),
+        .string(3, "value", \.value), .string(4, "owner", \.owner), .int64(5, "token", \.token),
+        .int64(6, "lease", \.lease), .uint64(7, "milliseconds", \.milliseconds), .bytes(8, "metadata", \.metadata),
+        .string(9, "new_owner", \.newOwner), .string(10, "new_value", \.newValue),
+        .uint32(11, "drawn_characters", \.drawnCharacters),
+    ]
+}
+
+public struct ChangeClaimsRequest: DescribedMessage {
+    public var changes: [ClaimChange] = []
+    /// The topic to which a ``ClaimsOutcome`` is published instead of a response; empty for a response.
+    public var outcomeTopic = ""
+    /// An encoded ``TxnRequest``. It is executed atomically with the changes.
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ChangeClaimsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .messages(1, "changes", \.changes), .string(2, "outcome_topic", \.outcomeTopic),
+        .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// The state of a value in a namespace.
+public struct ClaimMessage: DescribedMessage {
+    /// Whether the value can be claimed.
+    public struct State: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        public static let free = Self(rawValue: 0)
+        public static let taken = Self(rawValue: 1)
+        public static let blocked = Self(rawValue: 2)
+        /// Invalid: the namespace's policy does not allow the value.
+        public static let unfit = Self(rawValue: 3)
+        public static let definedNumbers: ClosedRange<Int32> = 0...3
+    }
+
+    public var state = State.free
+    public var namespace = ""
+    /// The normalized value, which is compared.
+    public var value = ""
+    /// The value as the owner wrote it.
+    public var original = ""
+    public var owner = ""
+    /// The revision at which the owner got the value.
+    public var token: Int64 = 0
+    public var lease: Int64 = 0
+    /// The cluster time at which a reservation or a block expires; 0 for no expiry.
+    public var endsMilliseconds: UInt64 = 0
+    public var metadata: [UInt8] = []
+    /// Why the value is invalid.
+    public var reason = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.Claim"
+    public static let fields: [MessageField<Self>] = [
+        .enumeration(1, "state", "holdfast.v1.Claim.State", \.state), .string(2, "namespace", \.namespace),
+        .string(3, "value", \.value), .string(4, "original", \.original), .string(5, "owner", \.owner),
+        .int64(6, "token", \.token), .int64(7, "lease", \.lease), .uint64(8, "ends_milliseconds", \.endsMilliseconds),
+        .bytes(9, "metadata", \.metadata), .string(10, "reason", \.reason),
+    ]
+}
+
+public struct ClaimsResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    public var claims: [ClaimMessage] = []
+    /// For a list: the `after` of the next request. Empty at the end of the list.
+    public var next = ""
+    /// The offset of the published outcome.
+    public var outcomeOffset: Int64 = 0
+    /// An encoded ``TxnResponse``, if there was a transaction.
+    public var transaction: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ClaimsResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "claims", \.claims), .string(3, "next", \.next),
+        .int64(4, "outcome_offset", \.outcomeOffset),
+        .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Requests the state of some values.
+public struct FindClaimsRequest: DescribedMessage {
+    public var namespace = ""
+    /// The values as their users wrote them, before normalization.
+    public var values: [String] = []
+    /// The revision to read at; 0 for the latest.
+    public var revision: Int64 = 0
+    /// Whether the member may respond from its own, possibly stale, state.
+    public var serializable = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.FindClaimsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "namespace", \.namespace), .strings(2, "values", \.values), .int64(3, "revision", \.revision),
+        .bool(4, "serializable", \.serializable),
+    ]
+}
+
+/// Requests claims in the order of their values.
+public struct ListClaimsRequest: DescribedMessage {
+    public var namespace = ""
+    /// Return only claims of this owner.
+    public var owner = ""
+    /// Return only values with this prefix.
+    public var prefix = ""
+    /// Return only values after this one: the `next` of the previous response.
+    public var after = ""
+    /// The maximum number of claims; 0 for as many as fit into one response.
+    public var limit: Int64 = 0
+    public var serializable = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListClaimsRequest"
+    public static let fields: [MessageField<Self>] = [
+        .string(1, "namespace", \.namespace), .string(2, "owner", \.owner), .string(3, "prefix", \.prefix),
+        .string(4, "after", \.after), .int64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
+    ]
+}

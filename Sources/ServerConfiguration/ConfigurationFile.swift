@@ -1,0 +1,96 @@
+internal import YAML
+
+/// A configuration file in etcd's format, YAML or JSON: `--config-file`.
+///
+/// Every key is a flag of ``FlagTable``, usually with the flag's name. etcd accepts only the types of its Go structures. Here a number may also
+/// be in quotes, a text may be a number, a duration may be `2h`, and texts with commas may be lists. What etcd accepts has the same meaning here.
+public struct ConfigurationFile {
+    /// For messages.
+    public var path: String
+    var flags: [GivenFlag] = []
+    var notes: [SettingsNote] = []
+
+    /// Parses the bytes of the file. An error names the line, the key and what is expected.
+    public init(_ bytes: [UInt8], path: String) throws(SettingsError) {
+        self.path = path.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F } ? path : SettingsText.quoted(path)
+        let document: YAMLNode?
+        do throws(YAMLError) {
+            document = try YAMLReader.read(bytes)
+        } catch {
+            throw SettingsError("\(self.path), line \(error.line)", error.reason)
+        }
+        guard let document else { return }
+        guard case .map(let entries) = document.content else {
+            if case .scalar(let scalar) = document.content, scalar.isNull { return }
+            throw SettingsError("\(self.path), line \(document.line)", "must hold settings of the form key: value")
+        }
+        try read(entries, in: "")
+    }
+
+    private mutating func read(_ entries: [YAMLEntry], in section: String) throws(SettingsError) {
+        var lines: [String: Int] = [:]
+        for entry in entries {
+            // Go ignores the case of keys, and uses the last of equal ones.
+            let key = entry.key.lowercased()
+            let subject = "\(path), line \(entry.line): \(section)\(SettingsText.plain(entry.key))"
+            if let earlier = lines.updateValue(entry.line, forKey: key) {
+                notes.append(SettingsNote(.warning, "\(subject) replaces the same key of line \(earlier)"))
+            }
+            switch ConfigurationKeys.meaning(of: key, in: section) {
+            case .flag(let rule):
+                let value = try Self.value(entry.value, for: rule, subject)
+                // Replaces an earlier value, even if this one is empty.
+                flags.removeAll { $0.rule == rule }
+                if let value { flags.append(GivenFlag(rule: rule, value: value, subject: subject)) }
+            case .section:
+                switch entry.value.content {
+                case .map(let entries): try read(entries, in: "\(section)\(key).")
+                case .scalar(let scalar) where scalar.isNull: break
+                case .scalar, .list: throw SettingsError(subject, "needs keys below it, indented further")
+                }
+            case .unknown(let near):
+                let hint = near.isEmpty ? "" : "; did you mean \(near.joined(separator: " or "))?"
+                throw SettingsError(subject, "is not known\(hint)")
+            }
+        }
+    }
+
+    /// The value in the form that the flag expects; nil if it is empty, which keeps the default.
+    private static func value(
+        _ node: YAMLNode, for rule: FlagRule, _ subject: String
+    ) throws(SettingsError) -> String? {
+        let scalar: YAMLScalar
+        switch node.content {
+        case .scalar(let found): scalar = found
+        case .map: throw SettingsError(subject, "needs \(rule.shapeText), not keys")
+        case .list(let items):
+            guard rule.shape == .text, ConfigurationKeys.listed.contains(rule.name) else {
+                throw SettingsError(subject, "needs \(rule.shapeText), not a list")
+            }
+            var texts: [String] = []
+            for item in items {
+                guard case .scalar(let text) = item.content, !text.isNull else {
+                    throw SettingsError(subject, "needs a list of texts")
+                }
+                texts.append(SettingsText.trimmed(text.text))
+            }
+            return texts.isEmpty ? nil : texts.joined(separator: ",")
+        }
+        let text = SettingsText.trimmed(scalar.text)
+        guard !scalar.isNull, !text.isEmpty else { return nil }
+        switch rule.shape {
+        case .text: return text
+        case .truth:
+            guard let truth = scalar.truth ?? SettingsText.readBool(text) else { break }
+            return truth ? "true" : "false"
+        case .integer:
+            guard let integer = scalar.integer else { break }
+            return String(integer)
+        case .duration:
+            // A number without a unit is in nanoseconds, as in Go's decoder.
+            if let nanoseconds = scalar.integer { return nanoseconds == 0 ? "0" : "\(nanoseconds)ns" }
+            if SettingsText.readDuration(text) != nil { return text }
+        }
+        throw SettingsError(subject, "needs \(rule.shapeText), not \(SettingsText.quoted(text))")
+    }
+}

@@ -1,0 +1,157 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+internal import Security
+internal import ServerConfiguration
+
+/// From a password to a token or a hash:
+///
+///     call ─► linearizable read ─► queue ─► thread: bcrypt ─► log entry ─► response
+///                     ▲                                           │
+///                     └───── users changed meanwhile: retry ◄─────┘
+///
+/// Only the member that receives the call has the password. It is never written to a log.
+extension AuthService {
+    func authenticate(_ request: AuthenticateRequest, _ call: Call) throws(RequestError) {
+        guard failures.mayTry(call.peer.origin, now: member.loop.now) else {
+            throw LoginFailures.rejection
+        }
+        guard request.name.utf8.count <= AuthLimits.nameBytesMax else {
+            throw RequestError(EtcdError.authenticationFailed)
+        }
+        readAndQueue(PasswordTask(.login(UserName(request.name), attempts: 0), password: request.password), call)
+    }
+
+    /// Reads the present users first: a user that was just added must be known.
+    func readAndQueue(_ task: PasswordTask, _ call: Call) {
+        member.read(call) { [unowned self] () throws(RequestError) in try queue(task, call) }
+    }
+
+    /// Queues a task for the password thread, with the user's hash in the present state.
+    private func queue(_ task: PasswordTask, _ call: Call) throws(RequestError) {
+        let work = try work(for: task, call)
+        let job = PasswordQueue.Job(
+            id: call.requestID, session: call.connectionNumber, task: task, work: work)
+        if let rejection = passwords.append(job) { throw rejection }
+        passwordCalls[job.id] = call
+        workOnPasswords()
+    }
+
+    private func work(
+        for task: PasswordTask, _ call: Call
+    ) throws(RequestError) -> PasswordWork {
+        let cost = BcryptCost(member.settings.bcryptCost) ?? .standard
+        guard case .login(let name, _) = task.goal else {
+            // Only root may use the processor time of this member for hashes.
+            try member.demandRoot(call)
+            return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
+        }
+        guard let auth = member.node?.state.auth, auth.isEnabled else { throw RequestError(EtcdError.authNotEnabled) }
+        guard let user = auth[name] else { return .check(nil, else: cost, at: auth.revision) }
+        switch user.credential {
+        case .noPassword: throw RequestError.passwordForNoPasswordUser
+        case .password(let hash): return .check(BcryptHash(text: hash), else: cost, at: auth.revision)
+        }
+    }
+
+    private func workOnPasswords() {
+        guard let job = passwords.begin() else { return }
+        if passwordThread == nil {
+            passwordThread = try? WorkerThread(name: "passwords", isPatient: true, for: member.loop)
+        }
+        guard let thread = passwordThread else {
+            if let job = passwords.finish() {
+                reject(job, RequestError(.unavailable, "holdfast: cannot start the thread that checks passwords"))
+            }
+            return
+        }
+        let (work, password) = (job.work, job.task.password)
+        thread.submit({ work.perform(password) }, then: { [unowned self] in completePassword($0) })
+    }
+
+    private func completePassword(_ result: PasswordResult) {
+        if let job = passwords.finish() { conclude(job, result) }
+        workOnPasswords()
+    }
+
+    private func reject(_ job: PasswordQueue.Job, _ rejection: RequestError) {
+        passwordCalls.removeValue(forKey: job.id)?.fail(rejection)
+    }
+
+    private func conclude(_ job: PasswordQueue.Job, _ result: PasswordResult) {
+        guard let call = passwordCalls.removeValue(forKey: job.id) else { return }
+        do throws(RequestError) {
+            switch (job.task.goal, result) {
+            case (.addUser(let name), .hashed(let hash)):
+                try member.write(.auth(.addUser(name, .password(hash: hash))), call)
+            case (.changePassword(let name), .hashed(let hash)):
+                try member.write(.auth(.changePassword(name, hash: hash)), call)
+            case (.login(let name, _), .checked(true, let revision)):
+                try requestToken(job.task, for: name, at: revision, call)
+            case (.login, .checked(false, let revision)):
+                guard member.node?.state.auth.revision == revision else { return checkAgain(job.task, call) }
+                failures.note(call.peer.origin, now: member.loop.now)
+                throw RequestError(EtcdError.authenticationFailed)
+            case (.login, .hashed), (.addUser, .checked), (.changePassword, .checked):
+                unreachable("a login is checked and a new password hashed")
+            }
+        } catch {
+            call.fail(error)
+        }
+    }
+
+    /// Users have changed since the password was checked, so it is checked again.
+    private func checkAgain(_ task: PasswordTask, _ call: Call) {
+        guard case .login(let name, let attempts) = task.goal, attempts < PasswordTask.attemptsMax else {
+            return call.fail(RequestError(EtcdError.authOldRevision))
+        }
+        readAndQueue(PasswordTask(.login(name, attempts: attempts + 1), password: task.password), call)
+    }
+
+    // MARK: Tokens
+
+    private func requestToken(
+        _ task: PasswordTask, for name: UserName, at revision: AuthRevision, _ call: Call
+    ) throws(RequestError) {
+        var letters: [UInt8] = []
+        var new: AuthCommand.NewToken?
+        if case .simple(let lifetime) = tokens {
+            while letters.count < CallToken.letterCount {
+                letters = CallToken.letters(from: SystemRandom.bytes(4 * CallToken.letterCount))
+            }
+            let nanoseconds = UInt64(clamping: lifetime.components.seconds) * 1_000_000_000
+            new = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: nanoseconds)
+        }
+        let command = Command.auth(.authenticate(name, checkedAt: revision, new))
+        let completion = { [unowned self] (outcome: Outcome) throws(RequestError) in
+            guard case .auth(let result) = try outcome.success() else { unreachable("a login answers a login") }
+            switch result {
+            case .authenticated(let revision, let index):
+                guard let token = tokenText(task, letters, at: revision, index: index) else {
+                    // As in etcd, whose error has no status code.
+                    throw RequestError(.unknown, "auth: token signing attempted with verify-only key")
+                }
+                let text = String(decoding: token, as: UTF8.self)
+                call.respond(AuthenticateResponse(header: member.header(outcome.revision), token: text).encoded())
+            case .checkAgain: checkAgain(task, call)
+            case .done: unreachable("a login answers a login")
+            }
+        }
+        try member.propose(command, call, .write(completion))
+    }
+
+    /// Nil if this member cannot create tokens.
+    private func tokenText(_ task: PasswordTask, _ letters: [UInt8], at revision: AuthRevision, index: UInt64)
+        -> [UInt8]?
+    {
+        if case .simple = tokens { return CallToken.text(letters, index: index) }
+        guard case .login(let name, _) = task.goal else { return nil }
+        return tokens.signedToken(of: name.text, at: revision.number, now: Clocks.realtime() / 1_000_000_000)
+    }
+}

@@ -1,0 +1,107 @@
+internal import Coordination
+internal import EtcdAPI
+internal import LinuxSystem
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import Security
+internal import ServerConfiguration
+
+/// Tokens: who sent a call, and calls whose tokens this member does not know yet.
+extension AuthService {
+    /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
+    func principal(of call: Call) throws(RequestError) -> Principal? {
+        guard let node = member.node else { return nil }
+        let auth = node.state.auth
+        guard let text = call.token else {
+            guard member.settings.authenticatesByCertificate, let name = call.certifiedName else { return nil }
+            return Principal(UserName(name), at: auth.revision)
+        }
+        switch tokens {
+        case .sealed, .signed:
+            guard let token = tokens.readSigned(text, now: Clocks.realtime() / 1_000_000_000) else { break }
+            return Principal(UserName(token.username), at: AuthRevision(token.revision))
+        case .simple:
+            let time = node.clusterTime(at: member.loop.now)
+            guard let token = CallToken(text: text), let known = auth.token(token.digest, at: time),
+                known.index == token.index
+            else { break }
+            if known.wantsExtension(at: time) { extend(token) }
+            // As in etcd, a simple token is valid with the user's present permissions.
+            return Principal(known.user, at: auth.revision)
+        }
+        throw RequestError(EtcdError.invalidAuthToken)
+    }
+
+    /// Further extensions are not logged. Such a token expires a little earlier, or its next use extends it.
+    private static let extensionsMax = 1_024
+
+    /// Logs the use of a token, so that all members extend its validity. No call waits for that.
+    private func extend(_ token: CallToken) {
+        guard extending.count < Self.extensionsMax, extending.insert(token.digest).inserted else { return }
+        member.submit(.write(command: Command.auth(.extendToken(token.digest)).encode())) { [unowned self] _ in
+            extending.remove(token.digest)
+        }
+    }
+
+    // MARK: Tokens that are not known yet
+
+    /// Whether a call must wait until this member has applied the entry that created its token. It is then handled again from the start.
+    ///
+    /// - Parameter message: the call's only request; nil if its requests follow.
+    func waitsForToken(_ call: Call, _ method: Int, _ message: UnsafeRawBufferPointer? = nil) -> Bool {
+        guard hasTokenFromAhead(call) else { return false }
+        let waiter = TokenWaiters.Waiter(
+            method: method, messages: message.map { [Array($0)] } ?? [], isStreaming: message == nil)
+        guard tokenWaiters.add(waiter, call.requestID) else { return false }
+        let completion = { [unowned self] (reply: Reply) throws(RequestError) in
+            guard let waiter = tokenWaiters.remove(call.requestID) else { return }
+            if case .rejected(let rejection) = reply { throw RequestError(rejection) }
+            handle(waiter, call)
+        }
+        member.submit(.read, call, .reply(completion))
+        return true
+    }
+
+    private func handle(_ waiter: TokenWaiters.Waiter, _ call: Call) {
+        if waiter.isStreaming { member.open(waiter.method, call, mayWait: false) }
+        for message in waiter.messages {
+            message.withUnsafeBytes { bytes in
+                if waiter.isStreaming {
+                    member.message(waiter.method, bytes, call)
+                } else {
+                    member.request(waiter.method, bytes, call, mayWait: false)
+                }
+            }
+        }
+        if waiter.isHalfClosed { member.halfClosed(waiter.method, call) }
+    }
+
+    /// Keeps a message of a call that is opened later. The call ends if its client sends too much before.
+    func keeps(_ message: UnsafeRawBufferPointer, _ call: Call) -> Bool {
+        let id = call.requestID
+        guard tokenWaiters.contains(id) else { return false }
+        if !tokenWaiters.add(Array(message), to: id) {
+            member.cancelled(call)
+            call.fail(RequestError(EtcdError.invalidAuthToken))
+        }
+        return true
+    }
+
+    /// The same for the end of the requests.
+    func keepsHalfClose(of call: Call) -> Bool {
+        guard tokenWaiters.contains(call.requestID) else { return false }
+        tokenWaiters.halfClose(call.requestID)
+        return true
+    }
+
+    /// The call has ended.
+    func forget(_ call: Call) { _ = tokenWaiters.remove(call.requestID) }
+
+    private func hasTokenFromAhead(_ call: Call) -> Bool {
+        guard case .simple = tokens, let text = call.token, let token = CallToken(text: text),
+            let applied = member.node?.appliedIndex.position
+        else { return false }
+        return token.index > applied
+    }
+}

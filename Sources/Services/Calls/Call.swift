@@ -1,0 +1,115 @@
+internal import Bytes
+internal import Coordination
+internal import Determinism
+public import GRPC
+internal import HTTP2
+internal import LinuxSystem
+internal import MVCC
+internal import Replica
+
+/// A client's call of a gRPC method, as services use it: its metadata, and its responses.
+///
+/// A call that has ended ignores further responses, so a service may answer late.
+public struct Call: Hashable {
+    private let connection: any CallConnection
+    /// The number of the connection among those of this member; never 0.
+    let connectionNumber: UInt32
+    /// The number of the call on its connection.
+    private let id: CallID
+
+    public init(_ id: CallID, on connection: any CallConnection, number: UInt32) {
+        (self.connection, connectionNumber, self.id) = (connection, number, id)
+    }
+
+    /// The index of the method in ``ServiceTable/methods``; nil if the connection has ended the call.
+    var methodIndex: Int? { connection.methodIndex(of: id) }
+
+    /// Identifies the call among all calls of this member, and in the replica.
+    var requestID: RequestID { RequestID(session: connectionNumber, call: id) }
+
+    public static func == (one: Call, other: Call) -> Bool { one.id == other.id && one.connection === other.connection }
+
+    public func hash(into hasher: inout Hasher) { hasher.combine(requestID) }
+
+    // MARK: What the client has sent with it
+
+    /// The client's deadline; nil if there is none.
+    var deadline: Instant? { connection.deadline(of: id) }
+
+    /// The client's metadata requests an error while there is no leader.
+    var requiresLeader: Bool { connection.requiresLeader(id) }
+
+    /// The client's authentication token.
+    var token: [UInt8]? { connection.token(of: id) }
+
+    /// The conditions of a write, as text.
+    var conditions: (operation: [UInt8]?, fences: [[UInt8]]) { connection.conditions(of: id) }
+
+    /// The value of a numeric metadata field.
+    func number(of field: [UInt8]) -> UInt64? { connection.number(of: field, id) }
+
+    var peer: SocketAddress { connection.peer }
+
+    /// The common name in the client's certificate.
+    var certifiedName: String? { connection.certifiedName }
+
+    // MARK: One response
+
+    /// Sends the only response, and ends the call.
+    func respond(_ message: [UInt8]) { connection.respond(id, message, again: .none) }
+
+    /// The same. If the response is the stored result of an earlier attempt, a trailer says so.
+    func respond(_ message: [UInt8], again replay: Outcome.Replay) { connection.respond(id, message, again: replay) }
+
+    /// Ends the call with an error.
+    func fail(_ error: RequestError) { connection.reject(id, error) }
+
+    /// The client must read more of its earlier responses before it gets this one.
+    var hasUnreadResponses: Bool { connection.hasUnreadResponses }
+
+    /// Runs `read` once the client has read enough of them.
+    func whenResponsesAreRead(_ read: @escaping () throws(RequestError) -> Void) {
+        connection.postpone(id, read)
+    }
+
+    // MARK: Several responses
+
+    /// Sends the initial metadata at once, so that the client knows that the call has begun.
+    func beginAnswer() { connection.beginAnswer(id) }
+
+    /// Sends one of several responses.
+    @discardableResult
+    func send(_ message: [UInt8]) -> SendOutcome { connection.send(id, message) }
+
+    /// Sends several responses together, or none of them.
+    func send(_ batch: MessageBatch) -> SendOutcome { connection.send(id, batch) }
+
+    /// Ends the call successfully, after its last response.
+    func finish() { connection.finish(id) }
+
+    /// Sends all messages of `responses`, as fast as the client reads them.
+    func stream(_ responses: any ResponseStream) { connection.stream(id, responses) }
+
+    /// Resumes a ``ResponseStream`` that waited for data.
+    func wake() { connection.wake(id) }
+
+    /// Ends a call with a ``ResponseStream`` early.
+    func failStream(_ error: RequestError) { connection.endStream(id, error) }
+
+    /// Stops reading requests whose client does not read the responses.
+    func pauseRequests() { connection.pauseRequests(id) }
+
+    func resumeRequests() { connection.resumeRequests(id) }
+
+    /// Whether to hold back data for the call. It is notified when its client has read more.
+    func holdsBack() -> Bool { connection.holdsBack(id) }
+
+    /// Whether a watch stream may read old revisions now. If not, it is resumed later.
+    func mayReadHistory() -> Bool { connection.mayReadHistory(id) }
+
+    /// Whether the client has memory left for another watcher.
+    func hasRoom(forWatcherOf range: KeyRange) -> Bool { connection.hasRoom(forWatcherOf: range) }
+
+    /// Counts the memory of watchers for the client; negative when they end.
+    func addWatcherBytes(_ bytes: Int) { connection.watcherBytes += bytes }
+}

@@ -1,0 +1,43 @@
+public import Coordination
+public import Determinism
+public import GRPC
+public import HTTP2
+public import LinuxSystem
+public import MVCC
+
+/// The connection behind a ``Call``, which documents each operation. In a member it is `GRPCSession`; tests have one without a socket.
+public protocol CallConnection: AnyObject {
+    // MARK: What the client has sent
+
+    var peer: SocketAddress { get }
+    var certifiedName: String? { get }
+    func methodIndex(of call: CallID) -> Int?
+    func deadline(of call: CallID) -> Instant?
+    func requiresLeader(_ call: CallID) -> Bool
+    func token(of call: CallID) -> [UInt8]?
+    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]])
+    func number(of field: [UInt8], _ call: CallID) -> UInt64?
+
+    // MARK: Responses
+
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay)
+    func reject(_ call: CallID, _ error: RequestError)
+    func beginAnswer(_ call: CallID)
+    func send(_ call: CallID, _ message: [UInt8]) -> SendOutcome
+    func send(_ call: CallID, _ batch: MessageBatch) -> SendOutcome
+    func finish(_ call: CallID)
+    func stream(_ call: CallID, _ responses: any ResponseStream)
+    func wake(_ call: CallID)
+    func endStream(_ call: CallID, _ error: RequestError)
+
+    // MARK: Backpressure
+
+    var hasUnreadResponses: Bool { get }
+    var watcherBytes: Int { get set }
+    func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void)
+    func pauseRequests(_ call: CallID)
+    func resumeRequests(_ call: CallID)
+    func holdsBack(_ call: CallID) -> Bool
+    func mayReadHistory(_ call: CallID) -> Bool
+    func hasRoom(forWatcherOf range: KeyRange) -> Bool
+}

@@ -1,0 +1,72 @@
+internal import Bytes
+internal import Coordination
+internal import MVCC
+
+/// Parses the conditions in a call's metadata: a request ID, with which a write is executed once, and fencing tokens that must be current.
+public enum ConditionsText {
+    public static let operationField = Array("holdfast-request-id".utf8)
+    public static let fenceField = Array("holdfast-fence".utf8)
+
+    /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>;expires=<cluster time in milliseconds>`.
+    static func operation(_ value: [UInt8]) -> (id: ClientRequestID, acknowledged: UInt64)? {
+        let text = String(decoding: value, as: UTF8.self)
+        if text.hasPrefix("c/") {
+            let parts = text.dropFirst(2).split(separator: "/", omittingEmptySubsequences: false).map { UInt64($0) }
+            guard (2...3).contains(parts.count), let client = parts[0], let sequence = parts[1], client > 0,
+                sequence > 0
+            else { return nil }
+            guard parts.count == 3 else { return (.issued(client: client, sequence: sequence), 0) }
+            guard let acknowledged = parts[2], acknowledged < sequence else { return nil }
+            return (.issued(client: client, sequence: sequence), acknowledged)
+        }
+        guard text.hasPrefix("u/"), let mark = text.utf8.lastIndex(of: UInt8(ascii: ";")) else { return nil }
+        let (name, expiry) = (text[..<mark].utf8.dropFirst(2), text[mark...])
+        guard !name.isEmpty, name.count <= ClientRequestLimits.nameBytesMax, expiry.hasPrefix(";expires="),
+            let milliseconds = UInt64(expiry.dropFirst(9)), milliseconds <= UInt64.max / 1_000_000
+        else { return nil }
+        return (.named(Array(name), expires: milliseconds * 1_000_000), 0)
+    }
+
+    /// `lock/<name>=<token>` for locks and elections of etcd's API, `held/<name>=<token>` for fenced locks, `claim/<namespace>/<value>=<token>`,
+    /// `partition/<group>/<number>=<epoch>`, or `lease/<id in hexadecimal digits>=<token>`. Names are percent-encoded.
+    static func fence(_ value: [UInt8]) -> Fence? {
+        guard let mark = value.lastIndex(of: UInt8(ascii: "=")), let slash = value.firstIndex(of: UInt8(ascii: "/")),
+            slash < mark, let token = Int64(String(decoding: value[(mark + 1)...], as: UTF8.self)), token > 0,
+            let name = unescaped(value[(slash + 1)..<mark])
+        else { return nil }
+        switch String(decoding: value[..<slash], as: UTF8.self) {
+        case "lock": return Fence(.queue(name), token: token)
+        case "held": return FencedLockQueue(name).map { Fence(.hold($0), token: token) }
+        case "lease":
+            guard let number = Int64(String(decoding: name, as: UTF8.self), radix: 16), number != 0 else { return nil }
+            return Fence(.lease(LeaseID(number)), token: token)
+        case "claim":
+            guard let slash = name.firstIndex(of: UInt8(ascii: "/")) else { return nil }
+            return Fence(.claim(ClaimName(Array(name[..<slash]), Array(name[(slash + 1)...]))), token: token)
+        case "partition":
+            guard let slash = name.lastIndex(of: UInt8(ascii: "/")),
+                let partition = UInt16(String(decoding: name[(slash + 1)...], as: UTF8.self)),
+                PartitionLimits.isGroup(Array(name[..<slash])), partition < PartitionLimits.partitionsMax
+            else { return nil }
+            return Fence(.partition(Array(name[..<slash]), Int(partition)), token: token)
+        default: return nil
+        }
+    }
+
+    private static func unescaped(_ text: ArraySlice<UInt8>) -> [UInt8]? {
+        var bytes: [UInt8] = []
+        var rest = text
+        while let letter = rest.popFirst() {
+            guard letter == UInt8(ascii: "%") else {
+                bytes.append(letter)
+                continue
+            }
+            guard rest.count >= 2, let byte = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) else {
+                return nil
+            }
+            bytes.append(byte)
+            rest.removeFirst(2)
+        }
+        return bytes
+    }
+}

@@ -1,0 +1,83 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Raft
+internal import Replica
+internal import ServerConfiguration
+
+/// Membership changes of etcdserverpb.Cluster. Any member accepts them, and the leader decides.
+extension ClusterService {
+    func add(_ request: MemberAddRequest, _ call: Call) throws(RequestError) {
+        let urls = try Self.peerURLs(request.peerURLs)
+        let added = newMemberID()
+        change(request.isLearner ? .addLearner(added, peerURLs: urls) : .addVoter(added, peerURLs: urls), call) {
+            header, members in
+            let member = members.first { $0.id == added.rawValue }
+            return MemberAddResponse(header: header, member: member, members: members).encoded()
+        }
+    }
+
+    func remove(_ request: MemberRemoveRequest, _ call: Call) throws(RequestError) {
+        change(.remove(MemberID(request.id)), call) { MemberRemoveResponse(header: $0, members: $1).encoded() }
+    }
+
+    func update(_ request: MemberUpdateRequest, _ call: Call) throws(RequestError) {
+        let urls = try Self.peerURLs(request.peerURLs)
+        change(.update(MemberID(request.id), peerURLs: urls), call) {
+            MemberUpdateResponse(header: $0, members: $1).encoded()
+        }
+    }
+
+    func promote(_ request: MemberPromoteRequest, _ call: Call) throws(RequestError) {
+        change(.promote(MemberID(request.id)), call) { MemberPromoteResponse(header: $0, members: $1).encoded() }
+    }
+
+    /// Responds with the new list of members, once the change is committed.
+    private func change(
+        _ step: MembershipChange.Step, _ call: Call, _ response: @escaping (ResponseHeader, [EtcdAPI.Member]) -> [UInt8]
+    ) {
+        let completion = { [unowned member] (reply: Reply) throws(RequestError) in
+            switch reply {
+            // As in etcd, the header has no revision.
+            case .configuration(let configuration):
+                call.respond(response(member.header(.zero), member.members(of: configuration)))
+            case .rejected(let rejection): throw RequestError(rejection)
+            case .applied, .readable, .leader: unreachable("a change of the members is answered with their list")
+            }
+        }
+        member.submit(.changeMembership(MembershipChange([step])), call, .reply(completion))
+    }
+
+    /// A random ID that no present or removed member has. IDs are never reused.
+    private func newMemberID() -> MemberID {
+        while true {
+            let member = MemberID(SystemRandom.seed())
+            if member.rawValue != 0, self.member.node?.raft.configuration.contains(member) != true,
+                self.member.node?.state.members.isRemoved(member.rawValue) != true
+            {
+                return member
+            }
+        }
+    }
+
+    /// The URLs in canonical spelling and sorted order. A URL at which no member can be reached is rejected:
+    /// once it was committed, all members would keep dialing it.
+    static func peerURLs(_ texts: [String]) throws(RequestError) -> [String] {
+        guard !texts.isEmpty, texts.count <= Configuration.addressesMax else { throw RequestError(.memberBadURLs) }
+        var urls: [String] = []
+        for text in texts {
+            do throws(Endpoint.Malformed) {
+                let url = try Endpoint.read(text[...], hosts: .anyName)
+                guard !url.isUnreachable else { throw Endpoint.Malformed(reason: "no other member can connect to it") }
+                urls.append(url.description)
+            } catch {
+                throw RequestError(.memberBadURLs)
+            }
+        }
+        return urls.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+    }
+}

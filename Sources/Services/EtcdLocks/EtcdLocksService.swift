@@ -1,0 +1,174 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// v3lockpb.Lock and v3electionpb.Election: requests of clients.
+final class EtcdLocksService: Service {
+    static let methods: [EtcdMethod] = [
+        .lock, .unlock, .electionCampaign, .electionProclaim, .electionLeader, .electionObserve, .electionResign,
+    ]
+
+    unowned let member: ServiceHost
+    var waiters = EtcdLockWaiters()
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .lock:
+            let request: LockRequest = try member.decode(message)
+            try acquire(.lock, EtcdLockQueue(request.name), request.lease, call)
+        case .unlock:
+            let request: UnlockRequest = try member.decode(message)
+            let delete = DeleteRangeOperation(KeyRange(key: request.key))
+            try member.checked { () throws(StoreError) in try delete.validate(by: .client) }
+            try write(.deleteRange(delete), call)
+        case .electionCampaign:
+            let request: CampaignRequest = try member.decode(message)
+            let aim = EtcdLockAcquisition.Aim.leadership(value: request.value)
+            try acquire(aim, EtcdLockQueue(request.name), request.lease, call)
+        case .electionProclaim:
+            let request: ProclaimRequest = try member.decode(message)
+            let leader = try leader(request.leader)
+            let transaction = leader.place.proclaim(request.value, lease: leader.lease)
+            try member.checkRoom(for: StoreQuota.cost(of: transaction))
+            try write(transaction, call, otherwise: .electionNotLeader)
+        case .electionResign:
+            let request: ResignRequest = try member.decode(message)
+            try write(try leader(request.leader).place.release, call)
+        case .electionLeader:
+            let request: LeaderRequest = try member.decode(message)
+            try look(.leader(EtcdLockQueue(request.name)), call)
+        default:
+            let request: LeaderRequest = try member.decode(message)
+            try look(.observe(EtcdLockQueue(request.name)), call)
+        }
+    }
+
+    private func leader(_ leader: LeaderKey?) throws(RequestError) -> (place: EtcdLockEntry, lease: LeaseID) {
+        guard let leader else { throw RequestError(EtcdError.leaderFieldMissing) }
+        return (EtcdLockEntry(key: leader.key, created: Revision(leader.revision)), LeaseID(leader.lease))
+    }
+
+    /// A transaction that does nothing ends the call with `error`, if there is one.
+    private func write(
+        _ transaction: Transaction, _ call: Call, otherwise error: EtcdError? = nil
+    ) throws(RequestError) {
+        try member.checked { () throws(StoreError) in try transaction.validate(.standard, by: .client) }
+        try write(.transaction(transaction), call, otherwise: error)
+    }
+
+    /// Proposes a write whose response has only a header. Unlock, Proclaim and Resign encode theirs in the same way.
+    private func write(_ command: Command, _ call: Call, otherwise error: EtcdError? = nil) throws(RequestError) {
+        try member.write(command, call) { [unowned member] outcome throws(RequestError) in
+            if case .transaction(let result) = try outcome.success(), !result.succeeded, let error {
+                throw RequestError(error)
+            }
+            call.respond(UnlockResponse(header: member.header(outcome.revision)).encoded(), again: outcome.replay)
+        }
+    }
+
+    // MARK: Calls that wait
+
+    /// TTL of a lease that is granted for a call, as for etcd's sessions. No client renews it.
+    private static let leaseOfCall = TimeToLive(seconds: 60)
+
+    private func acquire(
+        _ aim: EtcdLockAcquisition.Aim, _ queue: EtcdLockQueue, _ asked: Int64, _ call: Call
+    ) throws(RequestError) {
+        let needsLease = asked == 0
+        let acquisition = EtcdLockAcquisition(
+            aim, of: queue, lease: needsLease ? member.services.lease.unusedID() : LeaseID(asked))
+        let transaction = acquisition.transaction
+        try member.checked { () throws(StoreError) in try transaction.validate(.standard, by: .client) }
+        try member.checkRoom(for: StoreQuota.cost(of: transaction) + (needsLease ? StoreQuota.leaseBytes : 0))
+        let entry = try encoded(.transaction(transaction), call)
+        let phase = needsLease ? QueueCall.Phase.granting : .entering
+        let waiting = try enter(.acquire(acquisition), phase, call)
+        if needsLease {
+            waiting.command = try encoded(.grantLease(acquisition.lease, Self.leaseOfCall), call)
+        } else {
+            waiting.command = entry
+        }
+        send(needsLease ? .grant(waiting) : .entry(waiting))
+    }
+
+    private func look(_ task: QueueCall.Task, _ call: Call) throws(RequestError) {
+        let waiting = try enter(task, .reading, call)
+        if case .observe = task { call.beginAnswer() }
+        send(.read(waiting))
+    }
+
+    /// Encodes a command for the log, with the caller's user.
+    func encoded(_ command: Command, _ call: Call) throws(RequestError) -> [UInt8] {
+        let bytes = try member.authorised(command, call).encode()
+        guard bytes.count <= member.settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
+        return bytes
+    }
+
+    private func enter(
+        _ task: QueueCall.Task, _ phase: QueueCall.Phase, _ call: Call
+    ) throws(RequestError) -> QueueCall {
+        try member.checkReliable()
+        guard !waiters.isFull else {
+            let text =
+                "holdfast: this member has its maximum of \(EtcdLockWaiters.callsMax) calls that wait for locks and elections; use another member"
+            throw RequestError(.resourceExhausted, text)
+        }
+        let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
+        let waiting = QueueCall(task, call, user: user, phase: phase)
+        if let deadline = call.deadline {
+            waiting.deadline = member.loop.schedule(at: deadline) { [unowned self, unowned waiting] in
+                end(waiting, RequestError(.deadlineExceeded, "context deadline exceeded"))
+            }
+        }
+        waiters.enter(waiting)
+        return waiting
+    }
+
+    // MARK: End of a call
+
+    /// Completes a call. Its queue entry stays.
+    func finish(_ waiting: QueueCall, _ answer: [UInt8]) {
+        forget(waiting)
+        waiting.call.respond(answer)
+    }
+
+    /// Ends a call with an error and releases its queue entry.
+    func end(_ waiting: QueueCall, _ rejection: RequestError) {
+        guard !waiting.hasEnded else { return }
+        giveUp(waiting)
+        waiting.call.fail(rejection)
+    }
+
+    func cancelled(_ call: Call) {
+        guard let waiting = waiters.call(call.requestID) else { return }
+        giveUp(waiting)
+    }
+
+    private func giveUp(_ waiting: QueueCall) {
+        forget(waiting)
+        if let place = waiting.place { send(.release(EtcdLockWaiters.Release(place: place, user: waiting.user))) }
+    }
+
+    private func forget(_ waiting: QueueCall) {
+        if let deadline = waiting.deadline { member.loop.cancel(deadline) }
+        waiters.remove(waiting)
+        member.noteWatched()
+    }
+
+    /// Only observers: their streams have no end of their own.
+    func endCallsThatRequireLeader() {
+        for waiting in waiters.ordered where waiting.requiresLeader {
+            guard case .observe = waiting.task else { continue }
+            end(waiting, RequestError(EtcdError.noLeader))
+        }
+    }
+}

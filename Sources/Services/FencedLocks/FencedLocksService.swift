@@ -1,0 +1,145 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Replica
+
+/// holdfast.v1.Locks: locks with fencing tokens, in addition to the locks of etcd's API.
+final class FencedLocksService: Service {
+    static let methods: [EtcdMethod] = [.locksAcquire, .locksWait, .locksRelease, .locksDescribe]
+
+    private unowned let member: ServiceHost
+    private var waiters = FencedLockWaiters()
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .locksAcquire:
+            let request: AcquireRequest = try member.decode(message)
+            try write(.acquire(try lockRequest(request)), with: request.transaction, call)
+        case .locksRelease:
+            let request: PlaceRequest = try member.decode(message)
+            try write(.release(try queue(request.name), token: request.token), with: request.transaction, call)
+        case .locksWait:
+            let request: PlaceRequest = try member.decode(message)
+            let queue = try queue(request.name)
+            member.read(call) { [unowned self] () throws(RequestError) in
+                try wait(for: queue, token: request.token, call)
+            }
+        default:
+            let request: DescribeLockRequest = try member.decode(message)
+            let queue = try queue(request.name)
+            member.read(call) { [unowned self] () throws(RequestError) in try describe(queue, call) }
+        }
+    }
+
+    func cancelled(_ call: Call) { waiters.remove(call) }
+
+    private func write(_ command: FencedLockCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {
+        try member.write(.registry(.hold(command), member.attachedTransaction(transaction)), call)
+    }
+
+    private func queue(_ name: String) throws(RequestError) -> FencedLockQueue {
+        guard let queue = FencedLockQueue(Array(name.utf8)) else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: a lock name must have 1 to \(FencedLockLimits.nameBytesMax) bytes, none of them zero"
+            )
+        }
+        return queue
+    }
+
+    private func lockRequest(_ request: AcquireRequest) throws(RequestError) -> FencedLockRequest {
+        let mode: FencedLockEntry.Mode
+        switch request.mode {
+        case .exclusive: mode = .exclusive
+        case .shared: mode = .shared
+        case .permit where request.permits > 0: mode = .permit(of: request.permits)
+        default:
+            throw RequestError(
+                .invalidArgument, "holdfast: mode must be EXCLUSIVE, SHARED, or PERMIT with permits above 0")
+        }
+        guard request.lease != 0 else {
+            throw RequestError(
+                .invalidArgument, "holdfast: lease is required: grant one with LeaseGrant and keep it alive")
+        }
+        guard request.delayMilliseconds <= FencedLockLimits.delayMillisecondsMax,
+            request.label.utf8.count <= FencedLockLimits.labelBytesMax
+        else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: delay_milliseconds must be at most \(FencedLockLimits.delayMillisecondsMax), and label at most \(FencedLockLimits.labelBytesMax) bytes"
+            )
+        }
+        return FencedLockRequest(
+            try queue(request.name), mode, lease: LeaseID(request.lease), mayWait: !request.tryOnly,
+            delayMilliseconds: request.delayMilliseconds, label: Array(request.label.utf8))
+    }
+
+    // MARK: Responses
+
+    /// Responds once the queue entry holds the lock or has been deleted.
+    private func wait(for queue: FencedLockQueue, token: Int64, _ call: Call) throws(RequestError) {
+        try member.checkReliable()
+        try member.demandReadable(queue.range, call)
+        guard let state = member.node?.state else { return }
+        switch queue.standing(of: token, in: state.view, at: state.time) {
+        case .holds:
+            decide(FencedLockWaiters.Decision(wait: .init(call: call, token: token), isHeld: true))
+        case .gone:
+            decide(FencedLockWaiters.Decision(wait: .init(call: call, token: token), isHeld: false))
+        case .waits:
+            guard !waiters.isFull else {
+                throw RequestError(
+                    .resourceExhausted,
+                    "holdfast: this member has its maximum of \(FencedLockWaiters.waitsMax) calls that wait for locks; use another member"
+                )
+            }
+            waiters.enter(FencedLockWaiters.Wait(call: call, token: token), for: queue, at: state.view)
+        }
+    }
+
+    /// Ends the calls that no longer wait, after everything that the turn has applied.
+    func endTurn() {
+        guard !waiters.isEmpty, let state = member.node?.state else { return }
+        for decision in waiters.advance(state.view, at: state.time) { decide(decision) }
+    }
+
+    private func decide(_ decision: FencedLockWaiters.Decision) {
+        let wait = decision.wait
+        guard decision.isHeld else {
+            let rejection = RegistryError(
+                .staleToken, "the lock request with token \(wait.token) was released, or its lease expired")
+            return wait.call.fail(RequestError(rejection))
+        }
+        var answer = PlaceResponse()
+        answer.header = member.header()
+        wait.call.respond(answer.encoded())
+    }
+
+    private func describe(_ queue: FencedLockQueue, _ call: Call) throws(RequestError) {
+        try member.demandReadable(queue.range, call)
+        guard let state = member.node?.state else { return }
+        let holders = Set(queue.holders(in: state.view, at: state.time))
+        var answer = DescribeLockResponse()
+        answer.header = member.header()
+        answer.places = queue.places(in: state.view, atMost: 1_000).map { hold in
+            var place = LockPlace()
+            place.token = hold.token
+            place.held = holders.contains(hold.token)
+            place.label = String(decoding: hold.label, as: UTF8.self)
+            switch hold.mode {
+            case .exclusive: place.mode = .exclusive
+            case .shared: place.mode = .shared
+            case .permit: place.mode = .permit
+            }
+            return place
+        }
+        let end = queue.delayedUntil(in: state.view)
+        answer.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
+        call.respond(answer.encoded())
+    }
+}

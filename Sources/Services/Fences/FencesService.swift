@@ -1,0 +1,38 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Replica
+
+/// holdfast.v1.Fences: the highest fencing token of each resource outside the store.
+final class FencesService: Service {
+    static let methods: [EtcdMethod] = [.fencesCheck, .fencesAdvance]
+
+    private unowned let member: ServiceHost
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        let request: FenceRequest = try member.decode(message)
+        guard (1...FenceAdvance.nameBytesMax).contains(request.resource.count), request.token > 0 else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: resource must have 1 to \(FenceAdvance.nameBytesMax) bytes, and token must be above 0")
+        }
+        let fence = FenceAdvance(resource: request.resource, token: request.token)
+        if method == .fencesAdvance {
+            try member.write(.registry(.fence(fence), nil), call)
+        } else {
+            member.read(call) { [unowned self] () throws(RequestError) in try check(fence, call) }
+        }
+    }
+
+    private func check(_ fence: FenceAdvance, _ call: Call) throws(RequestError) {
+        let key = FenceAdvance.key(of: fence.resource)
+        try member.demandReadable(KeyRange(key: key), call)
+        let highest = member.node?.state.view.get(key).map { FenceAdvance.token(in: $0.value) } ?? 0
+        if let rejection = fence.rejection(highest: highest) { throw RequestError(rejection) }
+        call.respond(HoldfastResponse.fence(highest, member.header()))
+    }
+}

@@ -1,0 +1,115 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import MVCC
+internal import Protobuf
+
+/// Writes that are executed once, and writes that require current fencing tokens.
+extension ServiceHost {
+    /// The command with the conditions in the call's metadata.
+    /// Rejects the write if the conditions are malformed, or if the command does not support them.
+    ///
+    /// Two requests with the same request ID are the same if `request` is equal, or the command if there is no `request`.
+    func conditional(
+        _ command: Command, asked request: (any ProtobufMessage)? = nil, _ call: Call
+    ) throws(RequestError) -> Command {
+        guard var conditions = try conditions(of: call) else { return command }
+        if !command.mayHaveConditions { try rejectConditions(of: call) }
+        if conditions.operation != nil {
+            var digest = StableHash()
+            digest.add(request?.encoded() ?? command.encode())
+            conditions.digest = digest.value
+        }
+        return .conditional(conditions, command)
+    }
+
+    /// Writes that are not a single command: they may take several, or none.
+    static let servedWithoutConditions: Set<EtcdMethod> = [
+        .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader,
+    ]
+
+    /// Rejects a call with conditions that would not be checked, instead of ignoring them.
+    func rejectConditions(of call: Call) throws(RequestError) {
+        let (operation, fences) = call.conditions
+        guard operation != nil || !fences.isEmpty else { return }
+        throw RequestError(
+            .invalidArgument, "holdfast: this method does not support holdfast-request-id or holdfast-fence")
+    }
+
+    func conditions(of call: Call) throws(RequestError) -> Conditions? {
+        let (operation, fences) = call.conditions
+        guard operation != nil || !fences.isEmpty else { return nil }
+        var conditions = Conditions()
+        if let operation {
+            guard let (id, acknowledged) = ConditionsText.operation(operation) else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: holdfast-request-id must be c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"
+                )
+            }
+            conditions.operation = id
+            conditions.acknowledged = acknowledged
+        }
+        guard fences.count <= Conditions.fencesMax else {
+            throw RequestError(
+                .invalidArgument, "holdfast: a write can have at most \(Conditions.fencesMax) fencing tokens")
+        }
+        for text in fences {
+            guard let fence = ConditionsText.fence(text) else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: holdfast-fence must be lock/<name>=<token>, held/<name>=<token>, claim/<namespace>/<value>=<token>, partition/<group>/<number>=<epoch> or lease/<id>=<token>"
+                )
+            }
+            conditions.fences.append(fence)
+        }
+        return conditions
+    }
+
+    /// Ends a call with an error that the log has not decided. If the call has a request ID, an earlier attempt may have been applied.
+    /// Only for a request that no attempt can execute is the outcome certain: not applied.
+    func rejectUndecided(_ call: Call, _ rejection: RequestError) {
+        var rejection = rejection
+        if rejection.code != .invalidArgument, call.conditions.operation != nil {
+            rejection.outcome = .unknown
+        }
+        call.fail(rejection)
+    }
+}
+
+extension RequestError {
+    /// An error that depends on the state and goes beyond etcd's API. Its code is sent in the details of the status.
+    init(_ rejection: RegistryError) {
+        let outcome: Outcome = rejection.code == .operationForgotten ? .unknown : .notApplied
+        let status: StatusCode =
+            switch rejection.code {
+            case .limit: .resourceExhausted
+            case .busy: .unavailable
+            default: .failedPrecondition
+            }
+        let all = [rejection] + rejection.others
+        self.init(status, "holdfast: \(Self.text(of: all))", outcome: outcome)
+        reasons = all.map { Reason(code: $0.code.name, current: $0.current, part: $0.part) }
+    }
+
+    /// Maximum size of the message. Trailers contain it twice, in addition to all codes, and clients reject more than 8 KiB of trailers.
+    private static let textBytesMax = 640
+
+    /// Lists as many errors as there is room for, and the number of further ones.
+    private static func text(of rejections: [RegistryError]) -> String {
+        var told: [String] = []
+        var left = textBytesMax
+        for rejection in rejections {
+            let text = "\(rejection.code.name): \(StoredReason.text(of: rejection.reason))"
+            guard text.utf8.count <= left else {
+                if told.isEmpty { told.append(String(decoding: text.utf8.prefix(left), as: UTF8.self) + "…") }
+                break
+            }
+            told.append(text)
+            left -= text.utf8.count
+        }
+        if told.count < rejections.count { told.append("and \(rejections.count - told.count) more") }
+        return told.joined(separator: "; ")
+    }
+}

@@ -1,0 +1,137 @@
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import Protobuf
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// Passes the calls of sessions to their services. Sessions identify a method by its index in ``ServiceTable/methods``.
+extension ServiceHost {
+    /// A call whose only request has arrived.
+    ///
+    /// - Parameter mayWait: whether the call may wait for its token, see ``AuthService/waitsForToken(_:_:_:)``.
+    public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, mayWait: Bool = true) {
+        guard node != nil else {
+            return call.fail(.memberIsStarting)
+        }
+        let method = ServiceTable.methods[methodIndex]
+        do throws(RequestError) {
+            if isLearner { try checkLearnerServes(method) }
+            if isAuthEnabled {
+                if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
+                try admit(method, call)
+            }
+            if Self.servedWithoutConditions.contains(method) { try rejectConditions(of: call) }
+            try services[methodIndex].request(method, message, call)
+        } catch {
+            rejectUndecided(call, error)
+        }
+    }
+
+    /// A learner serves only its status and serializable ranges, as in etcd. ``KVService`` rejects linearizable ones.
+    private func checkLearnerServes(_ method: EtcdMethod) throws(RequestError) {
+        guard method == .status || method == .kvRange else { throw RequestError(.notSupportedForLearner) }
+    }
+
+    /// A call whose requests follow.
+    public func open(_ methodIndex: Int, _ call: Call, mayWait: Bool = true) {
+        let method = ServiceTable.methods[methodIndex]
+        do throws(RequestError) {
+            if isLearner { throw RequestError(.notSupportedForLearner) }
+            if isAuthEnabled {
+                if mayWait, services.auth.waitsForToken(call, methodIndex) { return }
+                try admit(method, call)
+            }
+            try services[methodIndex].open(method, call)
+        } catch {
+            call.fail(error)
+        }
+    }
+
+    /// A request of an open call.
+    public func message(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call) {
+        if isAuthEnabled, services.auth.keeps(message, call) { return }
+        services[methodIndex].message(message, call)
+    }
+
+    /// The client of an open call sends no more requests.
+    public func halfClosed(_ methodIndex: Int, _ call: Call) {
+        if isAuthEnabled, services.auth.keepsHalfClose(of: call) { return }
+        services[methodIndex].halfClosed(call)
+    }
+
+    /// The client has read what the call has sent.
+    public func writable(_ methodIndex: Int, _ call: Call) { services[methodIndex].writable(call) }
+
+    /// The client has cancelled the call or disconnected, or the call is ended to save memory.
+    public func cancelled(_ call: Call) {
+        if let methodIndex = call.methodIndex {
+            services[methodIndex].cancelled(call)
+        } else {
+            // The connection has ended the call already and no longer knows its method.
+            for service in services.all { service.cancelled(call) }
+        }
+        services.auth.forget(call)
+        cancelRevisionWait(call)
+        let id = call.requestID
+        guard pending.removeValue(forKey: id) != nil else { return }
+        // The request may not have been passed to the replica yet.
+        collectedRequests.removeAll { $0.id == id }
+        collectedNotices.append(.cancelled(id))
+    }
+
+    func decode<Message: ProtobufMessage>(_ bytes: UnsafeRawBufferPointer) throws(RequestError) -> Message {
+        do throws(ProtobufError) {
+            return try Message(decoding: bytes)
+        } catch .tooDeep {
+            throw RequestError(.invalidArgument, "holdfast: transactions nest at most 15 deep")
+        } catch {
+            throw RequestError(.internal, "grpc: error unmarshalling request: \(error)")
+        }
+    }
+
+    // MARK: Leaders
+
+    /// After this time without a leader, streams that require one are ended, as in etcd.
+    private var leaderPatience: Duration { .milliseconds(3 * settings.electionMilliseconds) }
+
+    /// Rejects a stream that requires a leader if there has been none for too long. A killed leader is replaced within milliseconds,
+    /// while its clients connect to the other members. If these rejected them, the clients would have to read everything again.
+    func checkLeader(for call: Call) throws(RequestError) {
+        guard call.requiresLeader, node?.raft.leader == nil, let leaderlessSince,
+            loop.now >= leaderlessSince + leaderPatience
+        else { return }
+        throw RequestError(EtcdError.noLeader)
+    }
+
+    /// Ends the streams that require a leader, if there has been none for too long.
+    func endCallsThatRequireLeader() {
+        guard let node, node.raft.leader == nil else {
+            leaderlessSince = nil
+            return
+        }
+        let since = leaderlessSince ?? loop.now
+        leaderlessSince = since
+        guard loop.now >= since + leaderPatience else { return }
+        for service in services.all { service.endCallsThatRequireLeader() }
+    }
+}
+
+extension MethodTable.Kind {
+    init(_ streaming: EtcdMethod.Streaming) {
+        switch streaming {
+        case .unary: self = .unary
+        case .serverStreaming: self = .serverStreaming
+        case .bidirectional: self = .clientStreaming
+        }
+    }
+}
+
+extension RequestID {
+    /// The ID of a call. Session 0 is the member itself.
+    init(session: UInt32, call: CallID) {
+        self.init(UInt64(session) << 32 | UInt64(call.number))
+    }
+}

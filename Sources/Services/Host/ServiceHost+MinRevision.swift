@@ -1,0 +1,73 @@
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import MVCC
+internal import Reactor
+internal import Replica
+
+/// Reads that are not older than what their client has seen elsewhere: its own writes, and earlier reads of other members.
+///
+/// The client sends that revision in the metadata `holdfast-min-revision`, with any kind of read, and the read waits until this member has
+/// applied it. So a client's reads never go back in time, whichever member serves them, and serializable reads need no leader for that.
+extension ServiceHost {
+    /// A waiting read.
+    struct RevisionWait {
+        var call: Call
+        var revision: Revision
+        var deadline: Instant
+        var read: () throws(RequestError) -> Void
+    }
+
+    private static let minRevisionField = Array("holdfast-min-revision".utf8)
+    /// Further reads are rejected.
+    private static let revisionWaitsMax = 65_536
+
+    /// The revision that this member must apply before it may serve the call; nil if it may serve the call now.
+    func revisionToWaitFor(_ call: Call) -> Revision? {
+        guard let number = call.number(of: Self.minRevisionField) else { return nil }
+        let revision = Revision(Int64(clamping: number))
+        guard let present = node?.state.revision, present < revision else { return nil }
+        return revision
+    }
+
+    /// Runs `read` once this member has applied the revision.
+    func wait(
+        for revision: Revision, _ call: Call, _ read: @escaping () throws(RequestError) -> Void
+    ) throws(RequestError) {
+        guard revisionWaits.count < Self.revisionWaitsMax else { throw RequestError(EtcdError.tooManyRequests) }
+        let patience = loop.now + requestTimeout
+        let deadline = call.deadline.map { min($0, patience) } ?? patience
+        revisionWaits.append(RevisionWait(call: call, revision: revision, deadline: deadline, read: read))
+    }
+
+    /// Resumes the reads whose revision has been applied in this turn.
+    func resumeRevisionWaits() {
+        guard !revisionWaits.isEmpty, let present = node?.state.revision, present != revisionWaitsSeen else { return }
+        revisionWaitsSeen = present
+        var ready: [RevisionWait] = []
+        revisionWaits.removeAll { wait in
+            guard wait.revision <= present else { return false }
+            ready.append(wait)
+            return true
+        }
+        for wait in ready { resume(wait.read, wait.call) }
+    }
+
+    /// Ends the reads whose deadline has passed.
+    func expireRevisionWaits() {
+        guard !revisionWaits.isEmpty else { return }
+        let now = loop.now
+        var late: [RevisionWait] = []
+        revisionWaits.removeAll { wait in
+            guard wait.deadline <= now else { return false }
+            late.append(wait)
+            return true
+        }
+        for wait in late { wait.call.fail(RequestError(EtcdError.timeoutWaitAppliedIndex)) }
+    }
+
+    func cancelRevisionWait(_ call: Call) {
+        guard !revisionWaits.isEmpty else { return }
+        revisionWaits.removeAll { $0.call == call }
+    }
+}

@@ -1,0 +1,69 @@
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import LinuxSystem
+internal import MVCC
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import Security
+
+/// Checks the permissions of callers. While authentication is disabled, this costs only the check of a flag.
+extension ServiceHost {
+    var isAuthEnabled: Bool { node?.state.auth.isEnabled == true }
+
+    /// Changes whenever the permissions of a user may have changed. Open streams are then checked again.
+    struct PermissionsVersion: Hashable {
+        var isEnabled = false
+        var revision = AuthRevision.initial
+    }
+
+    var permissionsVersion: PermissionsVersion? {
+        (node?.state.auth).map { PermissionsVersion(isEnabled: $0.isEnabled, revision: $0.revision) }
+    }
+
+    func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
+
+    /// The command for the log: with its user, while authentication is enabled.
+    func authorised(_ command: Command, _ call: Call) throws(RequestError) -> Command {
+        guard isAuthEnabled else { return command }
+        return .authorised(try principal(of: call) ?? Principal(UserName(""), at: .none), command)
+    }
+
+    /// Rejects a call if its caller may not use the method at all.
+    func admit(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
+        switch method.rule {
+        case .everybody, .byContents: break
+        case .anyUser: try demand(call) { $0.anyUserError($1) }
+        case .root: try demandRoot(call)
+        }
+    }
+
+    /// For methods of which only some requests require the role root.
+    func demandRoot(_ call: Call) throws(RequestError) {
+        try demand(call) { $0.adminError($1) }
+    }
+
+    /// Rejects a read of these keys if the caller has no permission in the state that is about to be read.
+    func demandReadable(_ range: KeyRange, _ call: Call) throws(RequestError) {
+        try demand(call) { $0.readError(range, $1) }
+    }
+
+    func demandReadable(_ transaction: Transaction, _ call: Call) throws(RequestError) {
+        try demand(call) { $0.readError(transaction, $1) }
+    }
+
+    /// For information about these keys that only callers with write permission for all of them may get.
+    func demandWritable(_ keys: [[UInt8]], _ call: Call) throws(RequestError) {
+        try demand(call) { $0.writeError(keys, $1) }
+    }
+
+    /// Rejects the call if `rule` returns an error for the caller.
+    func demand(
+        _ call: Call, _ rule: (AuthStore, Principal?) -> AuthError?
+    ) throws(RequestError) {
+        guard isAuthEnabled, let auth = node?.state.auth else { return }
+        if let rejection = rule(auth, try principal(of: call)) { throw RequestError(rejection) }
+    }
+}

@@ -1,0 +1,73 @@
+internal import Bytes
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import MVCC
+internal import Observability
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// The size of the store: its quota, and what the member does before the quota is reached.
+extension ServiceHost {
+    /// Rejects a write for which the store has no room, and raises the alarm.
+    func checkRoom(for bytes: Int) throws(RequestError) {
+        guard let view = node?.state.view, !quota.hasRoom(for: bytes, in: view) else { return }
+        raiseNoSpace()
+        throw RequestError(EtcdError.noSpace)
+    }
+
+    private var noSpace: Alarm { Alarm(member: id.rawValue, kind: .noSpace) }
+
+    private func raiseNoSpace() {
+        guard let alarms = node?.state.alarms, !alarms.isRaised(.noSpace), !isAlarmAsked else { return }
+        isAlarmAsked = true
+        log.error(
+            "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
+            ["quota": .count(quota.bytesMax ?? 0)])
+        propose(.alarm(AlarmChange(noSpace, isRaised: true, isOwn: true)))
+    }
+
+    /// Called about once a second.
+    func maintainStore() {
+        guard let node else { return }
+        let view = node.state.view
+        let target = autoCompaction.target(view, now: loop.now)
+        isAlarmAsked = false
+        let level = quota.level(view)
+        if level > quotaLevel, level != .reached {
+            log.warn(
+                "the store is near its quota; writes fail when it is reached. Delete keys and compact, or raise --quota-backend-bytes.",
+                ["bytes": .count(StoreQuota.bytes(of: view)), "quota": .count(quota.bytesMax ?? 0)])
+        }
+        quotaLevel = level
+        guard node.raft.isLeader, node.raft.mayServeReads else { return }
+        let wanted = max(target ?? .zero, relief(at: level, view))
+        if wanted > view.compacted, wanted > .initial {
+            log.info("automatic compaction: deleting old revisions", ["revision": .unsigned(UInt64(wanted.number))])
+            propose(.compactByItself(Compaction(revision: wanted)))
+        }
+        if level == .comfortable || level == .tight {
+            for raised in node.state.alarms.raised where raised.isOwn && raised.alarm.kind == .noSpace {
+                log.info(
+                    "store size is below the quota again: clearing the NOSPACE alarm",
+                    ["member": .identifier(raised.alarm.member)])
+                propose(.alarm(AlarmChange(raised.alarm, isRaised: false, isOwn: true)))
+            }
+        }
+    }
+
+    /// The revision up to which old revisions are deleted when the store is near its quota.
+    private func relief(at level: StoreQuota.Level, _ view: StoreView) -> Revision {
+        guard settings.compactsNearQuota else { return .zero }
+        switch level {
+        case .comfortable: return .zero
+        case .tight: return Revision(max(0, view.revision.number - Self.revisionsKeptNearQuota))
+        case .critical, .reached: return view.revision
+        }
+    }
+
+    /// How many revisions stay until nine tenths of the quota are used.
+    private static let revisionsKeptNearQuota: Int64 = 1_000
+}

@@ -1,0 +1,141 @@
+internal import Bytes
+public import Coordination
+public import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import MVCC
+internal import Protobuf
+internal import Raft
+internal import Reactor
+public import Replica
+internal import ServerConfiguration
+
+/// Passes requests of services to the replica, and its results back to them.
+extension ServiceHost {
+    // MARK: Calls
+
+    /// Proposes the write of a call: with the conditions in the client's metadata, and with its user. The result is the response.
+    ///
+    /// Pass the client's `request` if its command may differ from one attempt to the next:
+    /// a request ID is then bound to the request, not to the command.
+    func write(_ command: Command, asked request: (any ProtobufMessage)? = nil, _ call: Call) throws(RequestError) {
+        try write(command, asked: request, call, .response)
+    }
+
+    /// The same for a write whose result does more than end the call.
+    func write(
+        _ command: Command, asked request: (any ProtobufMessage)? = nil, _ call: Call,
+        then completion: @escaping (Outcome) throws(RequestError) -> Void
+    ) throws(RequestError) {
+        try write(command, asked: request, call, .write(completion))
+    }
+
+    private func write(
+        _ command: Command, asked request: (any ProtobufMessage)?, _ call: Call, _ completion: PendingRequest.Completion
+    ) throws(RequestError) {
+        if case .alarm = command {} else { try checkReliable() }
+        let command = try conditional(command, asked: request, call)
+        try propose(authorised(command, call), call, completion)
+    }
+
+    /// Proposes a command that already contains its user, or needs none.
+    func propose(
+        _ command: Command, _ call: Call, _ completion: PendingRequest.Completion
+    ) throws(RequestError) {
+        let encoded = command.encode()
+        guard encoded.count <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
+        if command.isOfRegistry { try check(command, encoded) }
+        submit(.write(command: encoded), call, completion)
+    }
+
+    /// Registries have their own limits, and members apply them to each entry that they read from the log.
+    /// An entry beyond them would stop every member.
+    private func check(_ command: Command, _ encoded: [UInt8]) throws(RequestError) {
+        guard Command(decoding: encoded) != nil else {
+            throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
+        }
+        if command.needsRoom { try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count) }
+    }
+
+    /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.
+    func read(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) { submit(.read, call, .read(body)) }
+
+    func submit(_ operation: Request.Operation, _ call: Call, _ completion: PendingRequest.Completion) {
+        let id = call.requestID
+        let isWrite = if case .write = operation { true } else { false }
+        pending[id] = .call(call, completion, isWrite: isWrite)
+        let patience = loop.now + requestTimeout
+        let deadline = call.deadline.map { min($0, patience) } ?? patience
+        collectedRequests.append(
+            Request(id: id, operation: operation, deadline: deadline, requiresLeader: call.requiresLeader))
+    }
+
+    // MARK: Requests of the member itself
+
+    /// Passes a request to the replica that is not the request of a call.
+    public func submit(
+        _ operation: Request.Operation, deadline: Instant? = nil, requiresLeader: Bool = false,
+        then completion: @escaping (Reply) -> Void = { _ in }
+    ) {
+        internalRequests &+= 1
+        // Session 0 is the member itself.
+        let id = RequestID(UInt64(internalRequests))
+        pending[id] = .own(completion)
+        collectedRequests.append(
+            Request(
+                id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
+                requiresLeader: requiresLeader))
+        loop.requestTurn()
+    }
+
+    /// Proposes a command that no client has requested. Its result shows in the state.
+    public func propose(_ command: Command) { submit(.write(command: command.encode())) }
+
+    // MARK: Results
+
+    public func complete(_ answered: RequestAnswer) {
+        switch pending.removeValue(forKey: answered.id) {
+        case nil: break
+        case .own(let completion): completion(answered.answer)
+        case .call(let call, let completion, let isWrite):
+            if case .rejected(let rejection) = answered.answer { metrics.rejected(isProposal: isWrite, rejection) }
+            do throws(RequestError) {
+                try complete(call, completion, answered.answer)
+            } catch {
+                // An error that was applied is the result of the entry, and certain.
+                if case .applied = answered.answer { call.fail(error) } else { rejectUndecided(call, error) }
+            }
+        }
+    }
+
+    private func complete(
+        _ call: Call, _ completion: PendingRequest.Completion, _ reply: Reply
+    ) throws(RequestError) {
+        switch (completion, reply) {
+        case (.reply(let body), _): try body(reply)
+        case (_, .rejected(let rejection)): throw RequestError(rejection)
+        case (.response, .applied(let outcome)): try respond(outcome, call)
+        case (.write(let body), .applied(let outcome)): try body(outcome)
+        case (.read(let body), .readable): try body()
+        case (.response, _), (.write, _), (.read, _): unreachable("a write is applied, and a read is made")
+        }
+    }
+
+    /// Responds with the result of a write.
+    func respond(_ outcome: Outcome, _ call: Call) throws(RequestError) {
+        let answer = try outcome.success()
+        call.respond(WriteResponse.encoded(answer, header(outcome.revision)), again: outcome.replay)
+    }
+
+    /// Continues a read that was postponed.
+    public func resume(_ read: () throws(RequestError) -> Void, _ call: Call) {
+        do throws(RequestError) { try read() } catch { call.fail(error) }
+    }
+
+    /// The header of a response that is sent now.
+    func header(_ revision: Revision? = nil) -> ResponseHeader {
+        ResponseHeader(
+            clusterID: clusterID, memberID: id.rawValue,
+            revision: (revision ?? node?.state.revision ?? .initial).number, raftTerm: node?.raft.term.number ?? 0)
+    }
+}

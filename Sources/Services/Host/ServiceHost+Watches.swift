@@ -1,0 +1,23 @@
+public import MVCC
+internal import Replica
+
+/// Watchers, as far as they concern more than ``WatchService``.
+extension ServiceHost {
+    /// Reports the first revision that watchers have not received, so that the store keeps it.
+    func noteWatched() {
+        guard services.watch.watchers != nil else { return }
+        let (mine, theirs) = (services.etcdLocks.waiters.board?.watchedFrom, services.watch.watchers?.watchedFrom)
+        node?.watchedFrom = mine.map { min($0, theirs ?? $0) } ?? theirs
+    }
+
+    /// Nil until the member has read its log.
+    public var watchers: WatchStreams? { services.watch.watchers }
+
+    public var watchMetrics: WatchMetrics { services.watch.outlet.metrics }
+
+    /// Sends progress notifications to idle watchers that have requested them.
+    public func sendWatchProgress() { services.watch.tellProgressOfIdle() }
+
+    /// The client has read enough of its responses, so the stream may read old revisions again.
+    public func resumeHistory(_ call: Call) { services.watch.mayReadHistory(call) }
+}

@@ -1,0 +1,100 @@
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import MVCC
+public import Observability
+public import Raft
+public import Reactor
+public import Replica
+public import ServerConfiguration
+
+/// A member as its services see it: the replica, and the requests that wait for it. It has no socket and no disk.
+///
+/// The owner passes calls in, steps ``node`` with ``collectedRequests``, and returns the results with ``complete(_:)``.
+/// Only the loop's thread may use this class.
+public final class ServiceHost {
+    let settings: ServerSettings
+    let loop: EventLoop
+    let log: Logger
+    let tokenIssuer: TokenIssuer
+    let responseBytesMax: Int
+    public let requestTimeout: Duration
+
+    /// 0, in cluster 0, until a joining member has learned its ID.
+    public var id = MemberID(0)
+    public var clusterID: UInt64 = 0
+    /// Nil until the member has read its log.
+    public var node: ReplicaNode?
+    /// Whether the configuration in force has this member as a learner. A learner serves only few requests.
+    public var isLearner = false
+    /// The number of backups that are being sent, on all connections.
+    public var countBackups: () -> Int = { 0 }
+
+    // Input for the replica that this turn has collected.
+    public var collectedRequests: [Request] = []
+    public var collectedNotices: [Replica.Input] = []
+
+    private(set) lazy var services = ServiceTable(of: self)
+    var pending: [RequestID: PendingRequest] = [:]
+    var internalRequests: UInt32 = 0
+    var revisionWaits: [RevisionWait] = []
+    var revisionWaitsSeen = Revision.zero
+    /// Since when there has been no leader for streams that require one.
+    var leaderlessSince: Instant?
+    public internal(set) var metrics = RequestMetrics()
+
+    public let quota: StoreQuota
+    var quotaLevel = StoreQuota.Level.comfortable
+    /// The alarm has been requested recently.
+    var isAlarmAsked = false
+    var autoCompaction: AutoCompaction
+
+    public init(_ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int) throws(StartError)
+    {
+        self.settings = settings
+        self.loop = loop
+        self.log = log
+        self.responseBytesMax = responseBytesMax
+        tokenIssuer = try TokenIssuer(settings.tokens)
+        requestTimeout = .seconds(5) + .milliseconds(2 * settings.electionMilliseconds)
+        quota = StoreQuota(bytesMax: settings.quotaBytes)
+        autoCompaction = AutoCompaction(settings.autoCompaction)
+    }
+
+    /// Begins to serve from a replica that has read its log.
+    public func start(_ node: ReplicaNode) {
+        services.watch.watchers = WatchStreams(after: node.state.view)
+        self.node = node
+        isLearner = node.raft.configuration.learners.contains(id)
+    }
+
+    /// Ends the threads of the services.
+    public func stop() { services.auth.passwordThread?.stop() }
+
+    /// Adds the keepalives of this turn to ``collectedRequests``, as one request.
+    public func proposeRenewals() { services.lease.proposeRenewals() }
+
+    /// Call this in each turn, after everything that the turn has applied.
+    public func endTurn() {
+        resumeRevisionWaits()
+        for service in services.all { service.endTurn() }
+    }
+
+    /// Call this about once a second.
+    public func everySecond() {
+        endCallsThatRequireLeader()
+        maintainStore()
+        expireRevisionWaits()
+        for service in services.all { service.everySecond() }
+    }
+
+    /// The number of clients' writes that wait for their result.
+    public var pendingWrites: Int {
+        pending.values.count { if case .call(_, _, isWrite: true) = $0 { true } else { false } }
+    }
+
+    /// Rejects reads and writes if this member's data differs from the majority's, or if no version of the data has a majority.
+    func checkReliable() throws(RequestError) {
+        if node?.state.alarms.isCorrupt(id.rawValue) == true { throw RequestError(EtcdError.corrupt) }
+    }
+}

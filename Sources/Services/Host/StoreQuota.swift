@@ -1,0 +1,53 @@
+public import MVCC
+
+/// Maximum size of the store, in bytes of current data and old revisions.
+public struct StoreQuota: Hashable {
+    /// Nil for no limit.
+    public let bytesMax: Int?
+
+    enum Level: Comparable {
+        case comfortable
+        /// Old revisions are deleted from here on, if the settings allow that.
+        case tight
+        /// All old revisions are deleted.
+        case critical
+        case reached
+    }
+
+    /// Bytes that a write counts in addition to its key and value, as in etcd.
+    static let putOverheadBytes = 256
+    static let leaseBytes = 64
+
+    public static func bytes(of view: StoreView) -> Int { view.liveBytes + view.historyBytes }
+
+    func level(_ view: StoreView) -> Level {
+        guard let bytesMax else { return .comfortable }
+        let bytes = Self.bytes(of: view)
+        if bytes >= bytesMax { return .reached }
+        if bytes >= bytesMax / 10 * 9 { return .critical }
+        return bytes >= bytesMax / 5 * 4 ? .tight : .comfortable
+    }
+
+    /// Whether there is room for this many more bytes.
+    func hasRoom(for bytes: Int, in view: StoreView) -> Bool {
+        guard let bytesMax else { return true }
+        return Self.bytes(of: view) + bytes < bytesMax
+    }
+
+    static func cost(of put: PutOperation) -> Int { putOverheadBytes + put.key.count + put.value.count }
+
+    /// The larger of the two branches counts.
+    static func cost(of transaction: Transaction) -> Int {
+        max(cost(of: transaction.success), cost(of: transaction.failure))
+    }
+
+    private static func cost(of operations: [Operation]) -> Int {
+        operations.reduce(0) { sum, operation in
+            switch operation {
+            case .put(let put): sum + cost(of: put)
+            case .transaction(let nested): sum + cost(of: nested)
+            case .range, .deleteRange: sum
+            }
+        }
+    }
+}

@@ -1,0 +1,236 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// etcdserverpb.KV.
+final class KVService: Service {
+    static let methods: [EtcdMethod] = [.kvRange, .kvPut, .kvTxn, .kvDeleteRange, .kvCompact, .kvRangeStream]
+
+    private unowned let member: ServiceHost
+    private var longRanges: [LongRange] = []
+
+    /// A range that is too long for one turn and continues in the next ones.
+    private struct LongRange {
+        var call: Call
+        var cursor: RangeCursor
+        var revision: Revision
+    }
+
+    /// How many keys a range reads in one turn before other requests are served.
+    private static let rangeSliceKeys = 4_096
+    /// How many long ranges continue in one turn.
+    private static let rangesPerTurnMax = 4
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .kvRange: try range(member.decode(message), call)
+        case .kvPut: try put(member.decode(message), call)
+        case .kvTxn: try transaction(member.decode(message), call)
+        case .kvDeleteRange: try deleteRange(member.decode(message), call)
+        case .kvRangeStream: try rangeStream(member.decode(message), call)
+        default: try compact(member.decode(message), call)
+        }
+    }
+
+    func cancelled(_ call: Call) { longRanges.removeAll { $0.call == call } }
+
+    // MARK: Writes
+
+    private func put(_ request: PutRequest, _ call: Call) throws(RequestError) {
+        let operation = PutOperation(request)
+        try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
+        try member.checkRoom(for: StoreQuota.cost(of: operation))
+        try member.write(.put(operation), call)
+    }
+
+    private func deleteRange(_ request: DeleteRangeRequest, _ call: Call) throws(RequestError) {
+        let operation = DeleteRangeOperation(request)
+        try member.checked { () throws(StoreError) in try operation.validate(by: .client) }
+        try member.write(.deleteRange(operation), call)
+    }
+
+    private func compact(_ request: CompactionRequest, _ call: Call) throws(RequestError) {
+        let compaction = Compaction(revision: Revision(request.revision), physical: request.physical)
+        try member.write(.compact(compaction), call)
+    }
+
+    // MARK: Transactions
+
+    private func transaction(_ request: TxnRequest, _ call: Call) throws(RequestError) {
+        let transaction = try member.accepted(request)
+        if !transaction.isReadOnly {
+            try member.write(.transaction(transaction), call)
+        } else if transaction.isSerializable {
+            try respond(transaction, call)
+        } else {
+            member.read(call) { [unowned self] () throws(RequestError) in try respond(transaction, call) }
+        }
+    }
+
+    /// Responds to a transaction that only reads.
+    private func respond(_ transaction: Transaction, _ call: Call) throws(RequestError) {
+        try member.checkReliable()
+        if let revision = member.revisionToWaitFor(call) {
+            return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
+                try respond(transaction, call)
+            }
+        }
+        if call.hasUnreadResponses {
+            return call.whenResponsesAreRead { [unowned self] () throws(RequestError) in
+                try respond(transaction, call)
+            }
+        }
+        member.metrics.readTransactions &+= 1
+        try member.demandReadable(transaction, call)
+        guard let view = member.node?.state.view else { return }
+        let result: TransactionResult
+        do throws(StoreError) { result = try view.read(transaction) } catch { throw RequestError(error) }
+        var bytes: [UInt8] = []
+        EtcdResponse.encode(result, member.header(view.revision), to: &bytes)
+        call.respond(bytes)
+    }
+
+    // MARK: Ranges
+
+    private func range(_ request: RangeRequest, _ call: Call) throws(RequestError) {
+        let query = try RangeQuery(request)
+        try member.checked { () throws(StoreError) in try query.validate() }
+        if query.serializable {
+            try respond(query, call)
+        } else if member.isLearner {
+            throw RequestError(.notSupportedForLearner)
+        } else {
+            member.read(call) { [unowned self] () throws(RequestError) in try respond(query, call) }
+        }
+    }
+
+    private func respond(_ query: RangeQuery, _ call: Call) throws(RequestError) {
+        try member.checkReliable()
+        if let revision = member.revisionToWaitFor(call) {
+            return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
+                try respond(query, call)
+            }
+        }
+        if call.hasUnreadResponses {
+            return call.whenResponsesAreRead { [unowned self] () throws(RequestError) in try respond(query, call) }
+        }
+        member.metrics.ranges &+= 1
+        try member.demandReadable(query.range, call)
+        guard let view = member.node?.state.view else { return }
+        var cursor: RangeCursor
+        do throws(StoreError) { cursor = try RangeCursor(query, on: view) } catch { throw RequestError(error) }
+        if let result = cursor.advance(keysMax: Self.rangeSliceKeys) {
+            respond(result, view.revision, call)
+        } else {
+            longRanges.append(LongRange(call: call, cursor: cursor, revision: view.revision))
+            member.loop.requestTurn()
+        }
+    }
+
+    private func respond(_ result: RangeResult, _ revision: Revision, _ call: Call) {
+        var bytes: [UInt8] = []
+        EtcdResponse.encode(result, member.header(revision), to: &bytes)
+        call.respond(bytes)
+    }
+
+    /// Reads another slice of the first long ranges, and moves them to the end of the queue.
+    func endTurn() {
+        guard !longRanges.isEmpty else { return }
+        let count = min(Self.rangesPerTurnMax, longRanges.count)
+        let turn = Array(longRanges[..<count])
+        longRanges.removeFirst(count)
+        for var long in turn {
+            if let result = long.cursor.advance(keysMax: Self.rangeSliceKeys) {
+                respond(result, long.revision, long.call)
+            } else {
+                longRanges.append(long)
+            }
+        }
+        if !longRanges.isEmpty { member.loop.requestTurn() }
+    }
+
+    private func rangeStream(_ request: RangeRequest, _ call: Call) throws(RequestError) {
+        let query = try RangeQuery(request)
+        try member.checked { () throws(StoreError) in try query.validate() }
+        if !query.isInKeyOrder || query.target != .key { throw RequestError(.rangeStreamSortOrder) }
+        if query.hasFilters { throw RequestError(.rangeStreamRevisionFilter) }
+        if query.serializable {
+            try stream(query, call)
+        } else {
+            member.read(call) { [unowned self] () throws(RequestError) in try stream(query, call) }
+        }
+    }
+
+    private func stream(_ query: RangeQuery, _ call: Call) throws(RequestError) {
+        try member.checkReliable()
+        if let revision = member.revisionToWaitFor(call) {
+            return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
+                try stream(query, call)
+            }
+        }
+        try member.demandReadable(query.range, call)
+        guard let view = member.node?.state.view else { return }
+        member.metrics.ranges &+= 1
+        do throws(StoreError) {
+            let streaming = try RangeStreaming(
+                query, on: view, header: member.header(view.revision), chunkBytes: member.settings.requestBytesMax)
+            call.stream(streaming)
+        } catch {
+            throw RequestError(error)
+        }
+    }
+}
+
+/// A range that is sent in chunks, all of one revision. Only the last chunk has header, more and count.
+struct RangeStreaming: ResponseStream {
+    /// Keys in the first chunk. The number is doubled while chunks are small, and halved when they are large.
+    private static let firstKeys = 10
+    /// Maximum number of keys that one step reads before other requests are served.
+    private static let keysMax = 16_384
+
+    private var cursor: RangeCursor
+    private let header: ResponseHeader
+    private let chunkBytes: Int
+    private var keys = firstKeys
+    private(set) var isFinished = false
+
+    /// `chunkBytes` is the approximate size to which chunks grow.
+    init(_ query: RangeQuery, on view: StoreView, header: ResponseHeader, chunkBytes: Int) throws(StoreError) {
+        cursor = try RangeCursor(query, on: view)
+        self.header = header
+        self.chunkBytes = chunkBytes
+    }
+
+    /// The next encoded `RangeStreamResponse`; nil if this step had nothing to send and another is needed,
+    /// for example while keys of an earlier revision are counted.
+    mutating func next() -> [UInt8]? {
+        if let result = cursor.advance(keysMax: keys) {
+            isFinished = true
+            var bytes: [UInt8] = []
+            bytes.appendMessage(1) { EtcdResponse.encode(result, header, to: &$0) }
+            return bytes
+        }
+        let keyValues = cursor.takeKeyValues()
+        guard !keyValues.isEmpty else {
+            keys = min(Self.keysMax, keys * 2)
+            return nil
+        }
+        var bytes: [UInt8] = []
+        bytes.appendMessage(1) { inner in
+            for keyValue in keyValues { EtcdResponse.encodeElement(keyValue, to: &inner) }
+        }
+        if bytes.count < chunkBytes / 2 {
+            keys = min(Self.keysMax, keys * 2)
+        } else if bytes.count > 2 * chunkBytes {
+            keys = max(1, keys / 2)
+        }
+        return bytes
+    }
+}

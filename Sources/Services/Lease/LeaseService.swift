@@ -1,0 +1,117 @@
+internal import Bytes
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// etcdserverpb.Lease.
+final class LeaseService: Service {
+    static let methods: [EtcdMethod] = [.leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases]
+
+    unowned let member: ServiceHost
+    var keepAlives = KeepAliveStreams()
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .leaseGrant: try grant(member.decode(message), call)
+        case .leaseRevoke:
+            let request: LeaseRevokeRequest = try member.decode(message)
+            guard request.id != 0 else { throw RequestError(EtcdError.leaseNotFound) }
+            try member.write(.revokeLease(LeaseID(request.id)), call)
+        case .leaseTimeToLive:
+            let request: LeaseTimeToLiveRequest = try member.decode(message)
+            member.read(call) { [unowned self] () throws(RequestError) in
+                try respondTimeToLive(LeaseID(request.id), withKeys: request.keys, call)
+            }
+        default: member.read(call) { [unowned self] () throws(RequestError) in try respondLeases(call) }
+        }
+    }
+
+    private func grant(_ request: LeaseGrantRequest, _ call: Call) throws(RequestError) {
+        let seconds = UInt64(clamping: request.ttl)
+        guard seconds <= TimeToLive.millisecondsMax / 1_000 else { throw RequestError(EtcdError.leaseTTLTooLarge) }
+        let asked = call.number(of: Self.timeToLiveField).map { TimeToLive(milliseconds: $0) }
+        try member.checkRoom(for: StoreQuota.leaseBytes)
+        let timeToLive = max(asked ?? TimeToLive(seconds: seconds), timeToLiveMin)
+        let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
+        try member.write(.grantLease(lease, timeToLive), asked: request, call)
+    }
+
+    /// Metadata of a grant: the TTL in milliseconds, instead of the seconds in the request. For leases shorter than a second.
+    private static let timeToLiveField = Array("holdfast-lease-ttl-milliseconds".utf8)
+
+    /// The shortest TTL: as in etcd one and a half election timeouts in whole seconds, or the value of `--lease-min-ttl`.
+    private var timeToLiveMin: TimeToLive {
+        if let milliseconds = member.settings.leaseMinMilliseconds {
+            return TimeToLive(milliseconds: UInt64(milliseconds))
+        }
+        return TimeToLive(seconds: UInt64((member.settings.electionMilliseconds * 3 / 2 + 999) / 1_000))
+    }
+
+    /// A random ID above 0 that no lease has. There are so many that two members never pick the same.
+    func unusedID() -> LeaseID {
+        while true {
+            let lease = LeaseID(Int64(SystemRandom.seed() >> 1))
+            if lease != .none, member.node?.state.leases[lease] == nil { return lease }
+        }
+    }
+
+    // MARK: Responses
+
+    private func respondTimeToLive(
+        _ lease: LeaseID, withKeys: Bool, _ call: Call
+    ) throws(RequestError) {
+        guard let node = member.node else { return }
+        var answer = LeaseTimeToLiveResponse(header: member.header(), id: lease.rawValue, ttl: -1)
+        if let found = node.state.leases[lease] {
+            let time = node.clusterTime(at: member.loop.now)
+            answer.ttl = Int64(clamping: (found.deadline - min(found.deadline, time)) / 1_000_000_000)
+            answer.grantedTTL = found.timeToLive.secondsUp
+            if withKeys {
+                answer.keys = node.state.leases.attached.keys(of: lease).filter { !SystemKeyspace.contains($0) }
+                try member.demand(call) { $0.readError(attachedKeys: answer.keys, $1) }
+            }
+        }
+        call.respond(answer.encoded())
+    }
+
+    /// Sorted by the time of expiry, the earliest first, as in etcd.
+    private func respondLeases(_ call: Call) throws(RequestError) {
+        guard let table = member.node?.state.leases else { return }
+        try member.demand(call) { $0.leaseListError(table.attached, $1) }
+        let leases = table.byDeadline.map { LeaseStatus(id: $0.id.rawValue) }
+        call.respond(LeaseLeasesResponse(header: member.header(), leases: leases).encoded())
+    }
+}
+
+extension TimeToLive {
+    /// In whole seconds, as in etcd's API: rounded up, so at least one.
+    var secondsUp: Int64 { Int64(clamping: (milliseconds + 999) / 1_000) }
+}
+
+/// The keepalive streams of this member's clients, and their renewals.
+struct KeepAliveStreams {
+    private var streams: [RequestID: LeaseStream] = [:]
+    var renewals = RenewalQueue<LeaseStream>()
+    /// When the loop checks the waiting keepalives next.
+    var wakes: Instant?
+
+    func stream(_ call: Call) -> LeaseStream? {
+        streams.isEmpty ? nil : streams[call.requestID]
+    }
+
+    mutating func open(_ stream: LeaseStream) { streams[stream.id] = stream }
+
+    mutating func close(_ stream: LeaseStream) {
+        stream.end()
+        streams[stream.id] = nil
+    }
+}

@@ -1,0 +1,167 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import MVCC
+internal import Protobuf
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// etcdserverpb.Maintenance.
+final class MaintenanceService: Service {
+    static let methods: [EtcdMethod] = [
+        .alarm, .status, .defragment, .hash, .hashKV, .snapshot, .moveLeader, .downgrade,
+    ]
+
+    unowned let member: ServiceHost
+    var hashings: [Hashing] = []
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .alarm: try alarm(member.decode(message), call)
+        case .status: call.respond(status().encoded())
+        // Does nothing: unused space is released continuously.
+        case .defragment: call.respond(DefragmentResponse().encoded())
+        case .hash: try hash(at: nil, call)
+        case .hashKV:
+            let request: HashKVRequest = try member.decode(message)
+            try hash(at: Revision(request.revision), call)
+        case .snapshot: try snapshot(call)
+        case .moveLeader: try moveLeader(member.decode(message), call)
+        default: try downgrade(member.decode(message))
+        }
+    }
+
+    func cancelled(_ call: Call) { hashings.removeAll { $0.call == call } }
+
+    func endTurn() { advanceHashings() }
+
+    private func status() -> StatusResponse {
+        var response = StatusResponse()
+        response.header = member.header()
+        response.version = EtcdCompatibility.version
+        response.storageVersion = EtcdCompatibility.storageVersion
+        guard let node = member.node else { return response }
+        let view = node.state.view
+        response.dbSize = Int64(StoreQuota.bytes(of: view))
+        // As in etcd, retained old revisions count as in use.
+        response.dbSizeInUse = response.dbSize
+        response.leader = node.raft.leader?.rawValue ?? 0
+        response.raftIndex = node.raft.commitIndex.position
+        response.raftTerm = node.raft.term.number
+        response.raftAppliedIndex = node.appliedIndex.position
+        response.isLearner = member.isLearner
+        response.downgradeInfo = DowngradeInfo()
+        if node.raft.leader == nil { response.errors.append(EtcdError.noLeader.message) }
+        if let quota = member.quota.bytesMax { response.dbSizeQuota = Int64(quota) }
+        for raised in node.state.alarms.raised {
+            let kind = raised.alarm.kind == .noSpace ? "NOSPACE" : "CORRUPT"
+            response.errors.append("memberID:\(raised.alarm.member) alarm:\(kind) ")
+        }
+        if node.isOutOfSpace { response.errors.append("holdfast: no space left on this member's disk") }
+        return response
+    }
+
+    /// Only the leader accepts this call, as in etcd: the client must know which member loses leadership.
+    private func moveLeader(_ request: MoveLeaderRequest, _ call: Call) throws(RequestError) {
+        guard member.node?.raft.isLeader == true else { throw RequestError(.notLeader) }
+        let completion = { (reply: Reply) throws(RequestError) in
+            switch reply {
+            case .leader: call.respond(MoveLeaderResponse().encoded())
+            case .rejected(.membership(.unknownMember)): throw RequestError(.badLeaderTransferee)
+            case .rejected(let rejection): throw RequestError(rejection)
+            case .applied, .readable, .configuration: unreachable("a transfer is answered with the leader")
+            }
+        }
+        member.submit(.transferLeadership(to: MemberID(request.targetID)), call, .reply(completion))
+    }
+
+    /// No older release can read the data, so there is no version to downgrade to, and never a downgrade to cancel.
+    private func downgrade(_ request: DowngradeRequest) throws(RequestError) {
+        switch request.action {
+        case .validate, .enable:
+            guard Self.isVersion(request.version) else { throw RequestError(.wrongDowngradeVersionFormat) }
+            throw RequestError(.invalidDowngradeTargetVersion)
+        case .cancel: throw RequestError(.noInflightDowngrade)
+        default: throw RequestError(.unknown, "etcdserver: unknown method")
+        }
+    }
+
+    /// `major.minor` or a complete semantic version: three numbers, optionally followed by a hyphen or a plus and more text.
+    static func isVersion(_ text: String) -> Bool {
+        let core = text.prefix { $0 != "-" && $0 != "+" }
+        let parts = core.split(separator: ".", omittingEmptySubsequences: false)
+        guard parts.count == 3 || (parts.count == 2 && core.endIndex == text.endIndex) else { return false }
+        return parts.allSatisfy { part in
+            (1...Self.versionDigitsMax).contains(part.utf8.count) && part.utf8.allSatisfy { (0x30...0x39).contains($0) }
+        }
+    }
+
+    /// Any number of this many digits fits into 64 bits.
+    private static let versionDigitsMax = 18
+}
+
+/// Maintenance.Snapshot: sends the member's own state as a backup.
+extension MaintenanceService {
+    func snapshot(_ call: Call) throws(RequestError) {
+        guard let state = member.node?.state else { return }
+        guard member.countBackups() < Self.backupsMax else {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later")
+        }
+        call.stream(BackupStreaming(state, clusterID: member.clusterID))
+    }
+
+    /// Each backup holds a view of the store, so writes need additional memory while it is sent.
+    static let backupsMax = 4
+}
+
+/// etcdserverpb.Maintenance/Hash and HashKV.
+extension MaintenanceService {
+    /// A hash that is being computed.
+    struct Hashing {
+        var call: Call
+        var hash: StoreHash
+        var isWhole: Bool
+    }
+
+    /// Hashes this member's own data, as in etcd.
+    func hash(at revision: Revision?, _ call: Call) throws(RequestError) {
+        guard let view = member.node?.state.view else { return }
+        guard hashings.count < Self.hashingsMax else { throw RequestError(EtcdError.tooManyRequests) }
+        do throws(StoreError) {
+            let hash = try StoreHash(view, at: revision ?? .zero)
+            hashings.append(Hashing(call: call, hash: hash, isWhole: revision == nil))
+        } catch {
+            throw RequestError(error)
+        }
+        member.loop.requestTurn()
+    }
+
+    /// Each holds a view of the store.
+    private static let hashingsMax = 64
+    private static let hashBytesPerTurn = 1 << 20
+
+    /// Hashes another slice for the first request.
+    func advanceHashings() {
+        guard !hashings.isEmpty else { return }
+        guard let value = hashings[0].hash.advance(bytesMax: Self.hashBytesPerTurn) else {
+            return member.loop.requestTurn()
+        }
+        let done = hashings.removeFirst()
+        if done.isWhole {
+            done.call.respond(HashResponse(header: member.header(), hash: value).encoded())
+        } else {
+            let answer = HashKVResponse(
+                header: member.header(), hash: value, compactRevision: done.hash.compacted.number,
+                hashRevision: done.hash.revision.number)
+            done.call.respond(answer.encoded())
+        }
+        if !hashings.isEmpty { member.loop.requestTurn() }
+    }
+}

@@ -1,0 +1,104 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Replica
+
+/// A read of a partition group.
+struct PartitionRead {
+    enum Subject {
+        case table
+        case plan
+        case partitions([UInt64])
+        /// The partition to which a key belongs.
+        case key([UInt8])
+    }
+
+    var group: [UInt8]
+    var subject: Subject
+}
+
+extension PartitionsService {
+    func answer(_ read: PartitionRead, _ call: Call) throws(RequestError) {
+        try member.demandReadable(PartitionGroup.range(of: read.group), call)
+        guard let store = member.node?.state.view, let group = PartitionGroup(read.group, in: store) else {
+            throw RequestError(RegistryError(.notFound, "there is no group of partitions of this name"))
+        }
+        switch read.subject {
+        case .table: call.respond(table(read.group, group).encoded())
+        case .plan: call.respond(plan(group).encoded())
+        case .key(let key): call.respond(try places([group.settings.partition(of: key)], group).encoded())
+        case .partitions(let numbers):
+            call.respond(try places(numbers.map { Int(clamping: $0) }, group).encoded())
+        }
+    }
+
+    private func table(_ name: [UInt8], _ group: PartitionGroup) -> PartitionTableResponse {
+        var answer = PartitionTableResponse()
+        answer.header = member.header()
+        answer.prefix = PartitionGroup.range(of: name).key
+        do throws(ProtobufError) {
+            answer.settings = try PartitionSettingsMessage(decoding: group.settings.encoded)
+            answer.numbers = group.members.map(\.number.number)
+            for member in group.members { answer.members.append(try PartitionMemberMessage(decoding: member.encoded)) }
+            for block in group.blocks { answer.blocks.append(try PartitionBlockMessage(decoding: block)) }
+            if let decision = group.decision {
+                answer.decision = try PartitionDecisionMessage(decoding: decision.encoded)
+            }
+        } catch {
+            unreachable("the registry's records are messages")
+        }
+        return answer
+    }
+
+    private func plan(_ group: PartitionGroup) -> PartitionPlanResponse {
+        let plan = group.plan
+        var answer = PartitionPlanResponse()
+        (answer.header, answer.plan) = (member.header(), plan.id)
+        answer.moves = plan.moves.map { move in
+            var message = PartitionMoveMessage()
+            message.partition = UInt32(move.partition)
+            (message.from, message.to) = (group.name(of: move.from), group.name(of: move.to))
+            message.reason = "\(move.reason)"
+            return message
+        }
+        return answer
+    }
+
+    private func places(_ partitions: [Int], _ group: PartitionGroup) throws(RequestError) -> FindPartitionsResponse {
+        guard partitions.count <= PartitionRead.partitionsMax,
+            partitions.allSatisfy(group.partitions.indices.contains)
+        else {
+            throw RequestError(
+                .outOfRange,
+                "holdfast: the group has \(group.partitions.count) partitions; request existing ones, at most \(PartitionRead.partitionsMax) at a time"
+            )
+        }
+        var answer = FindPartitionsResponse()
+        answer.header = member.header()
+        let plan = group.plan
+        for partition in partitions {
+            let place = group.partitions[partition]
+            var message = PartitionPlaceMessage()
+            (message.partition, message.epoch) = (UInt32(partition), place.epoch.number)
+            message.owner = partitionMember(place.owner, of: group)
+            message.standbys = place.standbys.compactMap { partitionMember($0, of: group) }
+            message.explanation = group.explanation(of: partition, by: plan)
+            answer.places.append(message)
+        }
+        return answer
+    }
+
+    private func partitionMember(_ number: Revision, of group: PartitionGroup) -> PartitionMemberMessage? {
+        guard let member = group.members.first(where: { $0.number == number }) else { return nil }
+        return try? PartitionMemberMessage(decoding: member.encoded)
+    }
+}
+
+extension PartitionRead {
+    /// Maximum number of partitions in one request. The table has all of them.
+    static let partitionsMax = 16
+}

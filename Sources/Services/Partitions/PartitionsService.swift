@@ -1,0 +1,99 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+
+/// holdfast.v1.Partitions.
+final class PartitionsService: Service {
+    static let methods: [EtcdMethod] = [
+        .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
+        .partitionsTable, .partitionsPlan, .partitionsFind,
+    ]
+
+    unowned let member: ServiceHost
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .partitionsConfigure:
+            let request: ConfigurePartitionsRequest = try member.decode(message)
+            guard let settings = PartitionSettings((request.settings ?? PartitionSettingsMessage()).encoded()) else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: a group must have 1 to \(PartitionLimits.partitionsMax) partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most \(PartitionLimits.pinnedMax) in total"
+                )
+            }
+            try change(request.group, .configure(settings), with: request.transaction, call)
+        case .partitionsJoin:
+            let request: JoinPartitionsRequest = try member.decode(message)
+            guard let member = PartitionMember((request.member ?? PartitionMemberMessage()).encoded()) else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
+                )
+            }
+            let join = PartitionCommand.Action.join(member, LeaseID(request.lease))
+            try change(request.group, join, with: request.transaction, call)
+        case .partitionsRelease:
+            let request: ReleasePartitionsRequest = try member.decode(message)
+            try change(request.group, try release(request), with: request.transaction, call)
+        case .partitionsDecide:
+            let request: DecidePartitionsRequest = try member.decode(message)
+            guard let decision = PartitionDecision((request.decision ?? PartitionDecisionMessage()).encoded()) else {
+                throw RequestError(
+                    .invalidArgument, "holdfast: a decision must have a plan and a verdict, and its note must be short")
+            }
+            try change(request.group, .decide(decision), with: request.transaction, call)
+        case .partitionsRemove:
+            let request: RemovePartitionsRequest = try member.decode(message)
+            try change(request.group, .remove, with: request.transaction, call)
+        case .partitionsTable: try read(message, call) { _ in .table }
+        case .partitionsPlan: try read(message, call) { _ in .plan }
+        default:
+            try read(message, call) { request in
+                request.partitions.isEmpty ? .key(request.key) : .partitions(request.partitions)
+            }
+        }
+    }
+
+    private func change(
+        _ group: String, _ action: PartitionCommand.Action, with transaction: [UInt8], _ call: Call
+    ) throws(RequestError) {
+        guard let command = PartitionCommand(Array(group.utf8), action) else { throw .partitionGroup }
+        try member.write(.registry(.partitions(command), try member.attachedTransaction(transaction)), call)
+    }
+
+    private func release(_ request: ReleasePartitionsRequest) throws(RequestError) -> PartitionCommand.Action {
+        let member = Revision(request.member)
+        if request.leave { return .leave(member: member) }
+        guard request.partitions.count == request.epochs.count,
+            request.partitions.count <= PartitionLimits.partitionsMax,
+            request.partitions.allSatisfy({ $0 < UInt64(PartitionLimits.partitionsMax) })
+        else {
+            throw RequestError(
+                .invalidArgument, "holdfast: each partition to release needs its epoch, and must be listed once")
+        }
+        return .release(
+            member: member, zip(request.partitions, request.epochs).map { PartitionGrant(Int($0), epoch: Revision($1)) }
+        )
+    }
+
+    private func read(
+        _ message: UnsafeRawBufferPointer, _ call: Call,
+        _ subject: (PartitionsRequest) -> PartitionRead.Subject
+    ) throws(RequestError) {
+        let request: PartitionsRequest = try member.decode(message)
+        let group = Array(request.group.utf8)
+        guard PartitionLimits.isGroup(group) else { throw .partitionGroup }
+        let read = PartitionRead(group: group, subject: subject(request))
+        member.read(call) { [unowned self] () throws(RequestError) in try answer(read, call) }
+    }
+}
+
+extension RequestError {
+    fileprivate static let partitionGroup = Self(
+        .invalidArgument, "holdfast: a group name must have 1 to \(PartitionLimits.textBytesMax) bytes and no /")
+}

@@ -1,0 +1,61 @@
+internal import EtcdAPI
+internal import GRPC
+
+/// One gRPC service of a member. It owns everything that its calls need, and runs on the member's event loop.
+///
+/// To add a service, write a type that conforms to this protocol and list it in ``ServiceTable/types``.
+///
+///     one request:       request ─► … ─► call.respond │ call.fail
+///     several requests:  open ─► message … ─► halfClosed ─► call.finish │ call.fail
+///     at any time:       cancelled
+protocol Service: AnyObject, SendableMetatype {
+    /// The methods of which this service gets the calls.
+    static var methods: [EtcdMethod] { get }
+
+    init(_ member: ServiceHost)
+
+    /// A call whose only request has arrived. An error ends the call.
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError)
+
+    /// A call whose requests follow, each with ``message(_:_:)``. An error ends the call.
+    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError)
+
+    /// A request of an open call.
+    func message(_ message: UnsafeRawBufferPointer, _ call: Call)
+
+    /// The client sends no more requests.
+    func halfClosed(_ call: Call)
+
+    /// The client has cancelled the call or disconnected, so its response is not needed any more.
+    func cancelled(_ call: Call)
+
+    /// The client has read what was sent, or there is room again for a message that was refused.
+    func writable(_ call: Call)
+
+    /// Called in each turn of the event loop, after everything that the turn has applied.
+    func endTurn()
+
+    /// Called about once a second.
+    func everySecond()
+
+    /// There has been no leader for too long: ends the open calls of clients that require one.
+    func endCallsThatRequireLeader()
+}
+
+extension Service {
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        throw RequestError(.unimplemented, "holdfast: this method is not supported")
+    }
+
+    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
+        throw RequestError(.unimplemented, "holdfast: this streaming method is not supported")
+    }
+
+    func message(_ message: UnsafeRawBufferPointer, _ call: Call) {}
+    func halfClosed(_ call: Call) {}
+    func cancelled(_ call: Call) {}
+    func writable(_ call: Call) {}
+    func endTurn() {}
+    func everySecond() {}
+    func endCallsThatRequireLeader() {}
+}

@@ -1,0 +1,147 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+
+/// holdfast.v1.Topics/Subscribe. Each member serves it from the entries that it has applied.
+extension TopicsService {
+    /// Approximate size of the payloads in one response.
+    private static let pieceBytes = 32 << 10
+
+    /// Requires a linearizable read before: the subscriber then receives everything that was acknowledged before its request.
+    func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
+        try member.checkReliable()
+        guard let view = member.node?.state.view else { return }
+        guard subscriptions.hasRoom(for: starts.count) else {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: this member has its maximum number of subscribed topics; use another member")
+        }
+        for topic in starts.keys { try member.demandReadable(topic.messages, call) }
+        let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
+        let reader: TopicReader
+        do throws(RegistryError) {
+            reader = try TopicReader(starts, on: view)
+        } catch {
+            throw RequestError(error)
+        }
+        let subscription = Subscription(reader, call, user: user)
+        subscriptions.enter(subscription, at: view)
+        call.beginAnswer()
+        call.stream(SubscriptionStreaming(subscription, of: self))
+    }
+
+    /// The next response for a subscriber; nil if it has received everything.
+    func nextMessages(of subscription: Subscription) throws(RequestError) -> [UInt8]? {
+        guard let view = member.node?.state.view else { return nil }
+        do throws(RequestError) {
+            try member.checkReliable()
+            let piece = try subscription.reader.mayHaveMore ? piece(for: subscription.reader, view) : nil
+            guard let piece else {
+                subscription.isWaiting = true
+                return nil
+            }
+            subscription.reader = piece.after
+            guard piece.bytes.isEmpty else { return piece.bytes }
+            subscription.isWaiting = true
+            return nil
+        } catch {
+            subscriptions.remove(subscription.id)
+            throw error
+        }
+    }
+
+    private func piece(for reader: TopicReader, _ view: StoreView) throws(RequestError) -> TopicPiece {
+        if let last = subscriptions.lastPiece, last.revision == view.revision, last.before == reader { return last }
+        var piece = TopicPiece(before: reader, after: reader, revision: view.revision, bytes: [])
+        let messages: [TopicMessage]
+        do throws(RegistryError) {
+            messages = try piece.after.read(view, bytesMax: Self.pieceBytes)
+        } catch {
+            throw RequestError(error)
+        }
+        if !messages.isEmpty {
+            piece.bytes.reserveCapacity(Self.pieceBytes * 2)
+            piece.bytes.appendField(1, member.header(view.revision))
+            for message in messages { message.encode(to: &piece.bytes) }
+        }
+        subscriptions.lastPiece = piece
+        return piece
+    }
+
+    // MARK: Turns
+
+    /// Wakes the subscribers with new messages, after everything that the turn has applied.
+    func endTurn() {
+        guard !subscriptions.isEmpty, let view = member.node?.state.view else { return }
+        checkPermissions()
+        subscriptions.look(at: view)
+        for subscription in subscriptions.takeWoken() { subscription.call.wake() }
+        if subscriptions.hasWoken { member.loop.requestTurn() }
+    }
+
+    /// After a change of users or roles: ends the subscriptions of users who no longer have permission to read their topics.
+    private func checkPermissions() {
+        guard let version = member.permissionsVersion, version != subscriptions.permissionsVersion else { return }
+        subscriptions.permissionsVersion = version
+        guard version.isEnabled, let auth = member.node?.state.auth else { return }
+        for subscription in subscriptions.ordered {
+            let principal = subscription.user.map { Principal($0, at: auth.revision) }
+            let rejection = subscription.reader.topics.lazy.compactMap { auth.readError($0.messages, principal) }
+                .first
+            if let rejection { end(subscription, RequestError(rejection)) }
+        }
+    }
+
+    func endCallsThatRequireLeader() {
+        for subscription in subscriptions.ordered where subscription.requiresLeader {
+            end(subscription, RequestError(EtcdError.noLeader))
+        }
+    }
+
+    func cancelled(_ call: Call) {
+        subscriptions.remove(call.requestID)
+    }
+
+    private func end(_ subscription: Subscription, _ rejection: RequestError) {
+        subscriptions.remove(subscription.id)
+        subscription.call.failStream(rejection)
+    }
+}
+
+extension TopicMessage {
+    /// Encodes the message as an element of a response.
+    fileprivate func encode(to bytes: inout [UInt8]) {
+        payload.withUnsafeBytes { payload in
+            PublishedMessage.encodeElement(
+                topic: topic.name, offset: offset, revision: revision.number, payload: payload,
+                milliseconds: milliseconds, user: user, to: &bytes)
+        }
+    }
+}
+
+/// The messages for a subscriber, as fast as its client reads them.
+struct SubscriptionStreaming: ResponseStream {
+    let subscription: Subscription
+    unowned let service: TopicsService
+    let isFinished = false
+    private(set) var idleReason = StreamIdleReason.waiting
+
+    init(_ subscription: Subscription, of service: TopicsService) {
+        self.subscription = subscription
+        self.service = service
+    }
+
+    mutating func next() -> [UInt8]? {
+        do throws(RequestError) {
+            return try service.nextMessages(of: subscription)
+        } catch {
+            idleReason = .rejected(error)
+            return nil
+        }
+    }
+}

@@ -1,0 +1,149 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Replica
+
+/// holdfast.v1.Topics: writes, and the state of topics.
+final class TopicsService: Service {
+    static let methods: [EtcdMethod] = [
+        .topicsConfigure, .topicsPublish, .topicsSubscribe, .topicsCommit, .topicsDescribe, .topicsDelete,
+    ]
+
+    unowned let member: ServiceHost
+    var subscriptions = SubscriptionTable()
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .topicsPublish:
+            let request: PublishRequest = try member.decode(message)
+            guard (1...TopicLimits.messagesPerPublishMax).contains(request.payloads.count) else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: a request can publish 1 to \(TopicLimits.messagesPerPublishMax) messages")
+            }
+            try write(.publish(try Topic(named: request.topic), request.payloads), with: request.transaction, call)
+        case .topicsConfigure:
+            let request: ConfigureTopicRequest = try member.decode(message)
+            let retention = TopicRetention(
+                messages: request.messages, bytes: request.bytes, milliseconds: request.milliseconds)
+            try write(.configure(try Topic(named: request.topic), retention), with: request.transaction, call)
+        case .topicsCommit:
+            let request: CommitRequest = try member.decode(message)
+            try write(.commit(try commit(request)), with: request.transaction, call)
+        case .topicsDelete:
+            let request: DeleteTopicRequest = try member.decode(message)
+            try write(.delete(try Topic(named: request.topic)), with: request.transaction, call)
+        case .topicsDescribe:
+            let request: DescribeTopicsRequest = try member.decode(message)
+            let topic = request.topic.isEmpty ? nil : try Topic(named: request.topic)
+            member.read(call) { [unowned self] () throws(RequestError) in
+                try describe(topic, after: Array(request.after.utf8), call)
+            }
+        default:
+            let starts = try starts(member.decode(message))
+            member.read(call) { [unowned self] () throws(RequestError) in try subscribe(starts, call) }
+        }
+    }
+
+    private func write(_ command: TopicCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {
+        try member.write(.registry(.topic(command), member.attachedTransaction(transaction)), call)
+    }
+
+    private func commit(_ request: CommitRequest) throws(RequestError) -> TopicCommit {
+        guard let change = UInt8(exactly: request.change.rawValue).flatMap(TopicCommit.Change.init) else {
+            throw RequestError(.invalidArgument, "holdfast: change must be ADVANCE, RESET or FORGET")
+        }
+        guard
+            let commit = TopicCommit(
+                try Topic(named: request.topic), Array(request.consumer.utf8), offset: request.offset, change,
+                token: request.token)
+        else { throw Topic.nameError }
+        return commit
+    }
+
+    private func starts(_ request: SubscribeRequest) throws(RequestError) -> [Topic: TopicStart] {
+        var starts: [Topic: TopicStart] = [:]
+        for position in request.topics {
+            let start: TopicStart =
+                switch position.offset {
+                case -1: .next
+                case 0: .oldest
+                default: .offset(position.offset)
+                }
+            let consumer = Array(position.consumer.utf8)
+            starts[try Topic(named: position.topic)] = consumer.isEmpty ? start : .consumer(consumer, otherwise: start)
+        }
+        guard starts.count == request.topics.count, (1...TopicLimits.subscribedMax).contains(starts.count) else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: a subscription must list 1 to \(TopicLimits.subscribedMax) topics, each once")
+        }
+        return starts
+    }
+
+    // MARK: Reading
+
+    /// Maximum number of topics in one response.
+    private static let describedMax = 1_000
+
+    private func describe(_ subject: Topic?, after name: [UInt8], _ call: Call) throws(RequestError) {
+        try member.demandReadable(subject.map { KeyRange(key: $0.recordKey) } ?? Topic.all, call)
+        guard let view = member.node?.state.view else { return }
+        var answer = DescribeTopicsResponse()
+        answer.header = member.header()
+        if let subject {
+            guard let status = TopicStatus(of: subject, in: view) else {
+                throw RequestError(RegistryError(.notFound, "topic \(subject.text) does not exist"))
+            }
+            var described = TopicDescription(subject, status)
+            if (try? member.demandReadable(subject.consumers, call)) != nil {
+                described.consumers = TopicConsumer.all(of: subject, in: view).map(ConsumerPosition.init)
+            }
+            answer.topics = [described]
+        } else {
+            let topics = Topic.all(after: name, atMost: Self.describedMax + 1, in: view)
+            answer.more = topics.count > Self.describedMax
+            answer.topics = topics.prefix(Self.describedMax).compactMap { topic in
+                TopicStatus(of: topic, in: view).map { TopicDescription(topic, $0) }
+            }
+        }
+        call.respond(answer.encoded())
+    }
+}
+
+extension Topic {
+    init(named name: String) throws(RequestError) {
+        guard let topic = Topic(Array(name.utf8)) else { throw Self.nameError }
+        self = topic
+    }
+
+    fileprivate static let nameError = RequestError(
+        .invalidArgument,
+        "holdfast: names of topics and consumers must have 1 to \(TopicLimits.nameBytesMax) bytes, none of them zero")
+}
+
+extension TopicDescription {
+    fileprivate init(_ topic: Topic, _ status: TopicStatus) {
+        self.init()
+        self.topic = topic.text
+        (first, next, messages, bytes) = (status.first, status.next, status.messages, status.bytes)
+        var retention = ConfigureTopicRequest()
+        retention.messages = status.retention.messages
+        retention.bytes = status.retention.bytes
+        retention.milliseconds = status.retention.milliseconds
+        self.retention = retention
+    }
+}
+
+extension ConsumerPosition {
+    fileprivate init(_ name: [UInt8], _ consumer: TopicConsumer) {
+        self.init()
+        self.consumer = String(decoding: name, as: UTF8.self)
+        (offset, token) = (consumer.offset, consumer.token)
+    }
+}

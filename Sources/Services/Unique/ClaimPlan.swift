@@ -1,0 +1,156 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import LinuxSystem
+internal import MVCC
+
+/// The steps of a client's request, with normalized values; or the error if a policy rejects it.
+enum ClaimPlan {
+    case steps([ClaimStep])
+    case rejected(RegistryError)
+
+    /// Uses the policies in `view`.
+    init(_ changes: [ClaimChange], in view: StoreView) throws(RequestError) {
+        guard (1...UniqueLimits.stepsMax).contains(changes.count) else {
+            throw RequestError(.invalidArgument, "holdfast: a request can have 1 to \(UniqueLimits.stepsMax) changes")
+        }
+        var steps: [ClaimStep] = []
+        var rejections: [RegistryError] = []
+        var known: (name: String, namespace: UniqueNamespace)?
+        for (place, change) in changes.enumerated() {
+            try change.check()
+            do throws(RegistryError) {
+                if known?.name != change.namespace {
+                    known = (change.namespace, try UniqueNamespace.find(change.namespace, in: view))
+                }
+                if let known { steps.append(try change.step(in: known.namespace)) }
+            } catch {
+                var rejection = error
+                rejection.part = place + 1
+                rejections.append(rejection)
+            }
+        }
+        if var rejection = rejections.first {
+            rejection.others = Array(rejections.dropFirst())
+            self = .rejected(rejection)
+        } else {
+            self = .steps(steps)
+        }
+    }
+}
+
+extension UniqueNamespace {
+    static func find(_ name: String, in view: StoreView) throws(RegistryError) -> Self {
+        let name = Array(name.utf8)
+        guard ClaimName.isNamespace(name), let kept = view.get(ClaimName.namespaceKey(name)) else {
+            throw RegistryError(.notFound, "there is no namespace \(String(decoding: name, as: UTF8.self))")
+        }
+        return Self(kept.value)
+    }
+
+    /// The value as the policy compares it. With `admitted`, a value that the policy lets no client claim is rejected.
+    func name(_ value: String, in namespace: String, admitted: Bool) throws(RegistryError) -> ClaimName {
+        do throws(NamingPolicy.Failure) {
+            let bytes = Array(value.utf8)
+            let normalised = try policy.normalised(bytes)
+            return ClaimName(Array(namespace.utf8), admitted ? try policy.admitted(bytes) : normalised)
+        } catch {
+            throw RegistryError(.policyRejected, "\(namespace)/\(value) \(error.reason)")
+        }
+    }
+}
+
+extension ClaimChange {
+    /// Rejects values beyond the limits that apply with every policy.
+    fileprivate func check() throws(RequestError) {
+        func demand(_ condition: Bool, _ rule: String) throws(RequestError) {
+            if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
+        }
+        func isOwner(_ text: String) -> Bool {
+            (1...UniqueLimits.ownerBytesMax).contains(text.utf8.count) && !text.utf8.contains(0)
+        }
+        let drawn = Int(drawnCharacters)
+        try demand(
+            drawn == 0 || action == .claim && drawn <= RandomCode.charactersMax,
+            "drawn_characters is for claims only, and at most \(RandomCode.charactersMax)")
+        let lengths = action == .rename ? [value.utf8.count, newValue.utf8.count] : [value.utf8.count + drawn]
+        try demand(
+            lengths.allSatisfy((1...UniqueLimits.valueBytesMax).contains),
+            "a value must have 1 to \(UniqueLimits.valueBytesMax) bytes")
+        let needsOwner = action != .block && action != .unblock
+        try demand(
+            !needsOwner || isOwner(owner) && (action != .transfer || isOwner(newOwner)),
+            "an owner must have 1 to \(UniqueLimits.ownerBytesMax) bytes, none of them zero")
+        try demand(
+            metadata.count <= UniqueLimits.metadataBytesMax,
+            "the metadata of a claim can have \(UniqueLimits.metadataBytesMax) bytes")
+        try demand(
+            milliseconds <= UniqueLimits.millisecondsMax,
+            "milliseconds must be at most \(UniqueLimits.millisecondsMax), or 0 for no limit")
+        try demand(Action.definedNumbers.contains(action.rawValue), "unknown action")
+    }
+
+    /// The key whose permissions apply to the request, also if a policy rejects the value.
+    func subject(in view: StoreView) -> [UInt8] {
+        let value = Array(value.utf8)
+        let policy = (try? UniqueNamespace.find(namespace, in: view))?.policy
+        let name = ClaimName(Array(namespace.utf8), (try? policy?.normalised(value)) ?? value)
+        return action == .block || action == .unblock ? name.blockKey : name.claimKey
+    }
+
+    /// Several random codes that the policy allows. When the entry is applied, the first free one is claimed.
+    private func drawnStep(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
+        var names: [ClaimName] = []
+        var rejection = RegistryError(.policyRejected, "the policy of \(namespace) allows no random code")
+        for _ in 0..<UniqueLimits.drawsMax {
+            do throws(RegistryError) {
+                let code = value + RandomCode.draw(Int(drawnCharacters))
+                names.append(try policy.name(code, in: namespace, admitted: true))
+            } catch {
+                rejection = error
+            }
+        }
+        guard let first = names.first else { throw rejection }
+        let terms = ClaimStep.Terms(lease: LeaseID(lease), milliseconds: milliseconds)
+        return ClaimStep(
+            first, policy: policy.version, owner: Array(owner.utf8), token: token,
+            .claimFree(others: names.dropFirst().map(\.value), terms, metadata: metadata))
+    }
+
+    fileprivate func step(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
+        guard drawnCharacters == 0 else { return try drawnStep(in: policy) }
+        let name = try policy.name(value, in: namespace, admitted: action == .claim)
+        let terms = ClaimStep.Terms(lease: LeaseID(lease), milliseconds: milliseconds)
+        let done: ClaimStep.Action =
+            switch action {
+            case .claim: .claim(original: Array(value.utf8), terms, metadata: metadata)
+            case .confirm: .confirm(terms)
+            case .release: .release
+            case .transfer: .transfer(to: Array(newOwner.utf8))
+            case .rename:
+                .rename(
+                    to: try policy.name(newValue, in: namespace, admitted: true).value, original: Array(newValue.utf8),
+                    terms, metadata: metadata)
+            case .block: .block(milliseconds: milliseconds)
+            default: .unblock
+            }
+        return ClaimStep(name, policy: policy.version, owner: Array(owner.utf8), token: token, done)
+    }
+}
+
+/// Letters and digits for codes that people read to each other: lower case only, and none that look alike.
+enum RandomCode {
+    static let alphabet = Array("23456789abcdefghjkmnpqrstuvwxyz".utf8)
+
+    static let charactersMax = 64
+
+    /// An unpredictable code of this many characters, each with nearly five bits of entropy.
+    static func draw(_ count: Int) -> String {
+        var code: [UInt8] = []
+        while code.count < count {
+            code += SystemRandom.characters(of: alphabet, from: SystemRandom.bytes(count + 8))
+        }
+        return String(decoding: code.prefix(count), as: UTF8.self)
+    }
+}

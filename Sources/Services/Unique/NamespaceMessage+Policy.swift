@@ -1,0 +1,83 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+
+/// Converts namespaces between the form for clients and the stored form.
+extension NamespaceMessage {
+    init(_ name: [UInt8], _ namespace: UniqueNamespace) {
+        self.init()
+        self.name = String(decoding: name, as: UTF8.self)
+        version = namespace.version
+        steps = NamingPolicy.Steps.named.filter { namespace.policy.steps.contains($0.step) }.map(\.name)
+        allowed = String(decoding: namespace.policy.allowed, as: UTF8.self)
+        bytesMin = UInt32(namespace.policy.bytesMin)
+        bytesMax = UInt32(namespace.policy.bytesMax)
+        reserved = String(decoding: namespace.policy.reserved, as: UTF8.self).split(separator: "\n").map(String.init)
+        claimsMax = namespace.claimsMax
+        claimsPerOwnerMax = namespace.claimsPerOwnerMax
+        quarantineMilliseconds = namespace.quarantineMilliseconds
+        hidesOwners = namespace.hidesOwners
+        ownersAreUsers = namespace.ownersAreUsers
+        indexesOwners = namespace.indexesOwners
+    }
+
+    /// The stored form of the namespace. Rejects invalid settings.
+    func namespace() throws(RequestError) -> UniqueNamespace {
+        func demand(_ condition: Bool, _ rule: String) throws(RequestError) {
+            if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
+        }
+        try demand(
+            ClaimName.isNamespace(Array(name.utf8)),
+            "a namespace name must have 1 to \(UniqueLimits.namespaceBytesMax) letters, digits, '.', '_' and '-'")
+        let most = bytesMax == 0 ? UniqueLimits.valueBytesMax : Int(bytesMax)
+        try demand(
+            max(Int(bytesMin), 1) <= most && most <= UniqueLimits.valueBytesMax,
+            "bytes_min and bytes_max must be at most \(UniqueLimits.valueBytesMax), and bytes_min not above bytes_max")
+        try demand(
+            allowed.utf8.allSatisfy { (0x20...0x7E).contains($0) },
+            "allowed can list only printable ASCII characters")
+        try demand(
+            allowed.utf8.count <= UniqueLimits.allowedBytesMax,
+            "allowed can have \(UniqueLimits.allowedBytesMax) characters; use ranges such as a-z")
+        try demand(
+            claimsPerOwnerMax <= UniqueLimits.claimsPerOwnerMax,
+            "claims_per_owner_max must be at most \(UniqueLimits.claimsPerOwnerMax)")
+        try demand(claimsPerOwnerMax == 0 || indexesOwners, "claims_per_owner_max requires indexes_owners")
+        try demand(
+            quarantineMilliseconds <= UniqueLimits.millisecondsMax,
+            "quarantine_milliseconds must be at most \(UniqueLimits.millisecondsMax)")
+        let words = reserved.joined(separator: "\n")
+        try demand(
+            words.utf8.count <= UniqueLimits.reservedBytesMax && !reserved.contains { $0.isEmpty || $0.contains("\n") },
+            "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
+        )
+        let steps = try Self.steps(self.steps)
+        return UniqueNamespace(
+            version: version, claimsMax: claimsMax, claimsPerOwnerMax: claimsPerOwnerMax,
+            quarantineMilliseconds: quarantineMilliseconds, hidesOwners: hidesOwners, ownersAreUsers: ownersAreUsers,
+            indexesOwners: indexesOwners,
+            policy: NamingPolicy(
+                steps: steps, allowed: Array(allowed.utf8), bytesMin: max(Int(bytesMin), 1), bytesMax: most,
+                reserved: Array(words.utf8)))
+    }
+
+    private static func steps(_ names: [String]) throws(RequestError) -> NamingPolicy.Steps {
+        var steps: NamingPolicy.Steps = []
+        for name in names {
+            guard let known = NamingPolicy.Steps.named.first(where: { $0.name == name }) else {
+                let offered = NamingPolicy.Steps.named.map(\.name).joined(separator: ", ")
+                throw RequestError(
+                    .unimplemented,
+                    "holdfast: unknown step \(name); supported steps: \(offered)"
+                )
+            }
+            steps.insert(known.step)
+        }
+        guard steps.contains(.email) || steps.isDisjoint(with: [.withoutTag, .withoutDots]) else {
+            throw RequestError(
+                .invalidArgument, "holdfast: the steps email-without-tag and email-without-dots require the step email")
+        }
+        return steps
+    }
+}

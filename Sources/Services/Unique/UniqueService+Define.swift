@@ -1,0 +1,154 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// Namespaces and the changes of their policies.
+extension UniqueService {
+    /// How many keys are read in one turn before other requests are served.
+    private static let keysPerTurn = 4_096
+    private static let policyChangesMax = 8
+    /// Bytes of the log entry that changes a policy, without the values that change.
+    private static let definitionBytesMax = UniqueLimits.reservedBytesMax + 4_096
+
+    /// Requires a linearizable read before.
+    func define(_ request: DefineNamespaceRequest, _ call: Call) throws(RequestError) {
+        guard let asked = request.namespace else {
+            throw RequestError(.invalidArgument, "holdfast: namespace is required")
+        }
+        guard try member.conditions(of: call) == nil else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: this method does not support holdfast-request-id or holdfast-fence; its version prevents a second execution"
+            )
+        }
+        let (name, next) = (Array(asked.name.utf8), try asked.namespace())
+        guard let view = member.node?.state.view else { return }
+        let key = ClaimName.namespaceKey(name)
+        if request.dryRun {
+            try member.demandReadable(KeyRange(key: key), call)
+        } else {
+            try member.demandWritable([key], call)
+        }
+        let old = view.get(key).map { UniqueNamespace($0.value) }
+        if let old, old.version == next.version, old.policy.steps != next.policy.steps {
+            try member.demandReadable(.prefix(ClaimName.claims(in: name)), call)
+            let change = PolicyChange(
+                name, from: old, to: next, isDryRun: request.dryRun,
+                moveBytesMax: member.settings.requestBytesMax - Self.definitionBytesMax, call)
+            try scan(change)
+        } else if request.dryRun {
+            let version = old?.version ?? 0
+            guard version == next.version else {
+                throw RequestError(
+                    RegistryError(
+                        .stalePolicy, "the namespace has version \(version) of its policy, not \(next.version)",
+                        current: Int64(clamping: version)))
+            }
+            var answer = DefineNamespaceResponse()
+            answer.header = member.header()
+            answer.version = version
+            call.respond(answer.encoded())
+        } else {
+            try member.write(.registry(.unique(.define(UniqueDefinition(name, next))), nil), call)
+        }
+    }
+
+    /// Starts a scan of the present claims.
+    private func scan(_ change: PolicyChange) throws(RequestError) {
+        guard let state = member.node?.state else { return }
+        // Clients wait for a namespace that is locked, so its change is never rejected here.
+        guard policyChanges.count < Self.policyChangesMax || change.standstill > .zero else {
+            throw RequestError(EtcdError.tooManyRequests)
+        }
+        var change = change
+        change.begin(state.view, at: state.time)
+        policyChanges.append(change)
+        member.loop.requestTurn()
+    }
+
+    func endTurn() {
+        guard !policyChanges.isEmpty else { return }
+        if policyChanges[0].advance(keysMax: Self.keysPerTurn) {
+            let change = policyChanges.removeFirst()
+            do throws(RequestError) {
+                do throws(RequestError) {
+                    try goOn(change, change.call)
+                } catch {
+                    try giveUp(change, error, change.call)
+                }
+            } catch {
+                change.call.fail(error)
+            }
+        }
+        if !policyChanges.isEmpty { member.loop.requestTurn() }
+    }
+
+    /// Continues after the scan of the claims: responds to a dry run, locks the namespace, or puts the new policy in force.
+    private func goOn(_ change: PolicyChange, _ call: Call) throws(RequestError) {
+        if change.isDryRun {
+            var answer = DefineNamespaceResponse()
+            answer.header = member.header()
+            answer.version = change.old.version
+            answer.moved = UInt64(change.claims.count)
+            answer.collisions = change.collisions
+            return call.respond(answer.encoded())
+        }
+        if let rejection = change.rejection { throw RequestError(rejection) }
+        guard change.standstill > .zero else {
+            let command = UniqueCommand.standStill(namespace: change.name, version: change.old.version)
+            return try member.write(.registry(.unique(command), nil), call) {
+                [unowned self] outcome throws(RequestError) in
+                _ = try outcome.success()
+                var change = change
+                change.stoodStill(at: outcome.revision)
+                try scan(change)
+            }
+        }
+        let definition = UniqueDefinition(
+            change.name, change.new, standstill: change.standstill, claims: change.claims, blocks: change.blocks)
+        try member.write(.registry(.unique(.define(definition)), nil), call) {
+            [unowned member] outcome throws(RequestError) in
+            guard case .registry(let result) = try outcome.success(),
+                case .unique(.namespace(let version)) = result.answer
+            else { return try member.respond(outcome, call) }
+            var response = DefineNamespaceResponse()
+            response.header = member.header(outcome.revision)
+            response.version = version
+            response.moved = UInt64(change.claims.count)
+            call.respond(response.encoded())
+        }
+    }
+
+    /// If the namespace is locked, unlocks it with its old policy before the client gets the error.
+    private func giveUp(
+        _ change: PolicyChange, _ rejection: RequestError, _ call: Call
+    ) throws(RequestError) {
+        guard change.standstill > .zero else { throw rejection }
+        let same = UniqueDefinition(change.name, change.old, standstill: change.standstill)
+        try member.write(.registry(.unique(.define(same)), nil), call) { _ throws(RequestError) in throw rejection }
+    }
+}
+
+extension PolicyChange {
+    fileprivate var rejection: RegistryError? {
+        if hasTooManyMoves {
+            return RegistryError(
+                .limit,
+                "the new policy would change the normalized form of too many values at once (the limit is \(UniqueLimits.movesMax)), or of values that are too long",
+                current: Int64(UniqueLimits.movesMax))
+        }
+        guard let first = collisions.first else { return nil }
+        let fault =
+            first.state == .unfit
+            ? first.reason : "would have the same normalized form as another claim, \(first.value)"
+        return RegistryError(
+            .exists, "\(first.original) \(fault); a dry run lists all conflicts",
+            current: Int64(collisions.count))
+    }
+}

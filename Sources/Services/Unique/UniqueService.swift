@@ -1,0 +1,169 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+
+/// holdfast.v1.Unique.
+final class UniqueService: Service {
+    static let methods: [EtcdMethod] = [
+        .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueNamespaces, .uniqueAllocate,
+    ]
+
+    unowned let member: ServiceHost
+    /// Changes of policies whose claims are being scanned.
+    var policyChanges: [PolicyChange] = []
+
+    /// How often a change is prepared if its policy is replaced each time before the change is applied.
+    private static let attemptsMax = 10
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .uniqueChange: try changeClaims(member.decode(message), attempts: 0, call)
+        case .uniqueAllocate: try allocate(member.decode(message), call)
+        case .uniqueFind:
+            let request: FindClaimsRequest = try member.decode(message)
+            try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
+                try find(request, call)
+            }
+        case .uniqueList:
+            let request: ListClaimsRequest = try member.decode(message)
+            try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
+                try list(request, call)
+            }
+        case .uniqueNamespaces:
+            let request: NamespacesRequest = try member.decode(message)
+            member.read(call) { [unowned self] () throws(RequestError) in try listNamespaces(request, call) }
+        default:
+            let request: DefineNamespaceRequest = try member.decode(message)
+            member.read(call) { [unowned self] () throws(RequestError) in try define(request, call) }
+        }
+    }
+
+    func cancelled(_ call: Call) { policyChanges.removeAll { $0.call == call } }
+
+    // MARK: Reads
+
+    private func read(
+        serializable: Bool, _ call: Call, _ body: @escaping () throws(RequestError) -> Void
+    ) throws(RequestError) {
+        if serializable { try body() } else { member.read(call, body) }
+    }
+
+    /// The claims as they are now. Rejects the call if the caller may not read `range`.
+    private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader? {
+        try member.checkReliable()
+        guard let state = member.node?.state else { return nil }
+        try member.demandReadable(range, call)
+        return ClaimReader(view: state.view, time: state.time)
+    }
+
+    private func find(_ request: FindClaimsRequest, _ call: Call) throws(RequestError) {
+        guard let reader = try reader(of: ClaimReader.claims(in: request.namespace), call) else { return }
+        var response = try reader.find(request)
+        response.header = member.header()
+        call.respond(response.encoded())
+    }
+
+    private func list(_ request: ListClaimsRequest, _ call: Call) throws(RequestError) {
+        guard let reader = try reader(of: ClaimReader.claims(in: request.namespace), call) else { return }
+        var response = try reader.list(request)
+        response.header = member.header()
+        call.respond(response.encoded())
+    }
+
+    private func listNamespaces(_ request: NamespacesRequest, _ call: Call) throws(RequestError) {
+        guard let reader = try reader(of: ClaimReader.range(of: request), call) else { return }
+        var response = reader.namespaces(request)
+        response.header = member.header()
+        call.respond(response.encoded())
+    }
+
+    // MARK: Changes
+
+    private func changeClaims(
+        _ request: ChangeClaimsRequest, attempts: Int, _ call: Call
+    ) throws(RequestError) {
+        let transaction = try member.attachedTransaction(request.transaction)
+        guard let view = member.node?.state.view else { return }
+        switch try ClaimPlan(request.changes, in: view) {
+        case .steps(let steps):
+            let command = Command.registry(.unique(try command(steps, request)), transaction)
+            try member.write(command, asked: request, call) { [unowned self] outcome throws(RequestError) in
+                // The policy was replaced between the preparation and the entry.
+                if case .success(.rejected(let rejection)) = outcome.answer, rejection.code == .stalePolicy,
+                    attempts + 1 < Self.attemptsMax
+                {
+                    return try changeClaims(request, attempts: attempts + 1, call)
+                }
+                try member.respond(outcome, call)
+            }
+        case .rejected(let rejection):
+            // This member may not have applied the current policy yet.
+            guard attempts > 0 else {
+                return member.read(call) { [unowned self] () throws(RequestError) in
+                    try member.checkReliable()
+                    try changeClaims(request, attempts: 1, call)
+                }
+            }
+            // Clients without permission to claim the values must not learn what is defined for them.
+            try member.demandWritable(request.changes.map { $0.subject(in: view) }, call)
+            throw RequestError(rejection)
+        }
+    }
+
+    private func command(
+        _ steps: [ClaimStep], _ request: ChangeClaimsRequest
+    ) throws(RequestError) -> UniqueCommand {
+        guard !request.outcomeTopic.isEmpty else { return .change(steps) }
+        guard request.transaction.isEmpty else {
+            throw RequestError(
+                .invalidArgument, "holdfast: transaction cannot be used when the outcome is published")
+        }
+        return .submit(steps, outcome: try Topic(named: request.outcomeTopic))
+    }
+
+    private func allocate(
+        _ request: AllocateRequest, _ call: Call
+    ) throws(RequestError) {
+        let sequence = Array(request.sequence.utf8)
+        guard ClaimName.isNamespace(sequence) else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: a sequence name must have 1 to \(UniqueLimits.namespaceBytesMax) letters, digits, '.', '_' and '-'"
+            )
+        }
+        let command = UniqueCommand.allocate(sequence: sequence, count: max(request.count, 1))
+        try member.write(.registry(.unique(command), member.attachedTransaction(request.transaction)), call)
+    }
+}
+
+extension HoldfastResponse {
+    static func unique(_ result: UniqueResult, _ header: ResponseHeader) -> [UInt8] {
+        switch result {
+        case .claims(let claims):
+            var answer = ClaimsResponse()
+            answer.header = header
+            answer.claims = claims.map { ClaimMessage($0) }
+            return answer.encoded()
+        case .submitted(let offset):
+            var answer = ClaimsResponse()
+            (answer.header, answer.outcomeOffset) = (header, offset)
+            return answer.encoded()
+        case .allocated(let first):
+            var answer = AllocateResponse()
+            (answer.header, answer.first) = (header, first)
+            return answer.encoded()
+        case .namespace(let version):
+            var answer = DefineNamespaceResponse()
+            answer.header = header
+            answer.version = version
+            return answer.encoded()
+        }
+    }
+}

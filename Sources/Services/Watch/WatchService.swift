@@ -1,0 +1,206 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import MVCC
+internal import Protobuf
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+
+/// etcdserverpb.Watch: requests on the clients' streams.
+final class WatchService: Service {
+    static let methods: [EtcdMethod] = [.watch]
+
+    unowned let member: ServiceHost
+    /// Nil until the member has read its log.
+    var watchers: WatchStreams?
+    let outlet: WatchResponseWriter
+    /// Users and roles at the last check of the watchers' permissions.
+    var permissionsVersion = ServiceHost.PermissionsVersion()
+
+    init(_ member: ServiceHost) {
+        self.member = member
+        outlet = WatchResponseWriter(
+            fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
+    }
+
+    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
+        guard watchers != nil else { throw .memberIsStarting }
+        try member.checkLeader(for: call)
+        guard let id = watchers?.open() else { return }
+        outlet.open(WatchStream(id, call, writer: outlet))
+        call.beginAnswer()
+    }
+
+    func message(_ message: UnsafeRawBufferPointer, _ call: Call) {
+        guard let stream = outlet.stream(call) else { return }
+        let request: WatchRequest
+        do throws(RequestError) {
+            request = try member.decode(message)
+        } catch {
+            return endWatch(stream, error)
+        }
+        switch request.request {
+        case .create(let create): createWatcher(create, on: stream)
+        case .cancel(let cancel):
+            guard watchers?.remove(cancel.watchID, of: stream.id) == true else { return }
+            stream.count(watcherBytes: watchers?.watcherBytes(of: stream.id) ?? 0)
+            send(WatchResponse(header: member.header(), watchID: cancel.watchID, canceled: true), to: stream)
+        case .progress: tellProgress(of: stream)
+        case nil: break
+        }
+        if stream.isUnbearable {
+            endWatch(
+                stream, RequestError(.unavailable, "holdfast: the client does not read the responses of this stream"))
+        }
+        member.noteWatched()
+    }
+
+    /// The client sends no more requests. Its watchers continue. Without watchers the stream ends.
+    func halfClosed(_ call: Call) {
+        guard let stream = outlet.stream(call) else { return }
+        stream.isHalfClosed = true
+        finishIfDone(stream)
+    }
+
+    /// Ends a half-closed stream that has no watchers left.
+    func finishIfDone(_ stream: WatchStream) {
+        guard stream.isHalfClosed, !stream.hasEnded, watchers?.watcherCount(of: stream.id) == 0 else { return }
+        stream.handOver()
+        // Responses for which there was no room are sent first.
+        guard !stream.hasUnsent else { return }
+        closeWatch(stream)
+        stream.call.finish()
+    }
+
+    /// Ends a stream with an error.
+    func endWatch(_ stream: WatchStream, _ rejection: RequestError) {
+        outlet.metrics.cancelled(.streamEnded, count: watchers?.watcherCount(of: stream.id) ?? 0)
+        stream.handOver()
+        closeWatch(stream)
+        stream.call.fail(rejection)
+        member.noteWatched()
+    }
+
+    func cancelled(_ call: Call) {
+        guard let stream = outlet.stream(call) else { return }
+        closeWatch(stream)
+        member.noteWatched()
+    }
+
+    private func closeWatch(_ stream: WatchStream) {
+        watchers?.close(stream.id)
+        stream.count(watcherBytes: 0)
+        outlet.close(stream)
+    }
+
+    func writable(_ call: Call) {
+        guard let stream = outlet.stream(call) else { return }
+        stream.resume()
+        watchers?.resume(stream.id)
+        finishIfDone(stream)
+        member.loop.requestTurn()
+    }
+
+    /// The client has read enough of all its responses: the stream may read old revisions again.
+    func mayReadHistory(_ call: Call) {
+        if let stream = outlet.stream(call) { watchers?.resume(stream.id) }
+    }
+
+    // MARK: Watchers
+
+    private func createWatcher(_ request: WatchCreateRequest, on stream: WatchStream) {
+        guard let view = member.node?.state.view else { return }
+        let key = request.key.isEmpty ? [0] : request.key
+        let range = KeyRange(key: key, end: request.rangeEnd)
+        let rejection: WatchCancelReason?
+        if !stream.call.hasRoom(forWatcherOf: range) {
+            return rejectWatcher(
+                "holdfast: clients use all the memory that this member reserves for them; use another member",
+                on: stream)
+        } else if let denied = watchError(range, on: stream) {
+            return rejectWatcher(denied.rpcText, on: stream)
+        } else if request.startRevision < 0 {
+            rejection = .negativeStart
+        } else if !range.isSingleKey, !range.isOpenEnded, !KeyRange.precedes(key, request.rangeEnd) {
+            rejection = .emptyRange
+        } else {
+            rejection = nil
+        }
+        if let rejection { return rejectWatcher(rejection.rawValue, on: stream) }
+        guard let number = watchers?.number(for: request.watchID, of: stream.id) else {
+            return rejectWatcher(WatchCancelReason.duplicateID.rawValue, on: stream)
+        }
+        let interest = WatchFilter(
+            range, wantsPuts: !request.filters.contains(.noPut), wantsDeletes: !request.filters.contains(.noDelete),
+            wantsPrevious: request.prevKV)
+        let first = request.startRevision == 0 ? nil : Revision(request.startRevision)
+        send(WatchResponse(header: member.header(), watchID: number, created: true), to: stream)
+        watchers?.add(
+            interest, from: first, as: number, to: stream.id, wantsProgress: request.progressNotify,
+            wantsFragments: request.fragment, on: view)
+        stream.count(watcherBytes: watchers?.watcherBytes(of: stream.id) ?? 0)
+    }
+
+    /// As in etcd, the rejection is a response to the create request, without the ID of a watcher.
+    private func rejectWatcher(_ reason: String, on stream: WatchStream) {
+        outlet.metrics.cancelled(.rejected)
+        let answer = WatchResponse(
+            header: member.header(), watchID: -1, created: true, canceled: true, cancelReason: reason)
+        send(answer, to: stream)
+    }
+
+    /// Reports the revision up to which every watcher has received everything.
+    /// If that differs between watchers, each one that is up to date gets its own response.
+    private func tellProgress(of stream: WatchStream) {
+        switch watchers?.progress(of: stream.id) {
+        case nil: break
+        case .ofAll(let through): send(WatchResponse(header: member.header(through), watchID: -1), to: stream)
+        case .ofEach(let watchers):
+            // A client that does not read gets no response, and can ask again later.
+            for watcher in watchers where !stream.isFull {
+                send(WatchResponse(header: member.header(watcher.through), watchID: watcher.number), to: stream)
+            }
+        }
+    }
+
+    private func send(_ answer: WatchResponse, to stream: WatchStream) { stream.answer(answer.encoded()) }
+}
+
+/// Permissions of watchers: checked when a watcher is created, and again after each change of users and roles.
+extension WatchService {
+    /// The error if the stream's caller may not watch these keys. Stores the caller in the stream.
+    func watchError(_ range: KeyRange, on stream: WatchStream) -> RequestError? {
+        guard member.isAuthEnabled else { return nil }
+        do throws(RequestError) {
+            let principal = try member.principal(of: stream.call)
+            stream.user = principal?.user
+            if let rejection = member.node?.state.auth.readError(range, principal) { return RequestError(rejection) }
+        } catch {
+            return error
+        }
+        return nil
+    }
+
+    /// Ends watchers whose users have lost the permission to read their keys, before further events are sent. A watcher may outlive its user's token.
+    func checkPermissions() {
+        guard let version = member.permissionsVersion, version != permissionsVersion else { return }
+        permissionsVersion = version
+        guard version.isEnabled, let auth = member.node?.state.auth else { return }
+        for stream in outlet.ordered {
+            let principal = stream.user.map { Principal($0, at: auth.revision) }
+            for number in watchers?.numbers(of: stream.id) ?? [] {
+                guard let range = watchers?.interest(of: number, of: stream.id)?.range,
+                    let rejection = auth.readError(range, principal)
+                else { continue }
+                watchers?.remove(number, of: stream.id)
+                let reason = RequestError(rejection).rpcText
+                stream.answer(
+                    WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
+                        .encoded())
+            }
+        }
+        member.noteWatched()
+    }
+}

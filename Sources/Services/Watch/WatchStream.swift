@@ -1,0 +1,112 @@
+internal import Coordination
+internal import GRPC
+internal import HTTP2
+internal import MVCC
+
+/// The output of one client's watch stream: what has been sent and not read yet.
+final class WatchStream {
+    let id: WatchStreamID
+    let call: Call
+    private unowned let writer: WatchResponseWriter
+    /// The client's metadata requests an error while there is no leader.
+    let requiresLeader: Bool
+    /// The caller, if a watcher has been created while authentication is enabled.
+    var user: UserName?
+    /// The client has not read what was sent. Nothing more is sent before it has.
+    private var isCongested = false
+    /// The client sends no more requests.
+    var isHalfClosed = false
+    private(set) var hasEnded = false
+    /// Responses of this turn. Those to many watchers are sent in one frame.
+    private var gathered = MessageBatch()
+    /// Responses for which the connection had no room. They are sent before all others.
+    private var unsent: [MessageBatch] = []
+    /// At this size responses are passed on before the turn has ended. One more response usually still fits into the frame.
+    private static let gatheredBytesMax = 8 << 10
+    /// Bytes of responses to requests that arrived while the client did not read.
+    private var unreadBytes = 0
+    /// The memory that this stream's watchers add to that of the connection.
+    private var watcherBytes = 0
+
+    /// The member stops reading requests of a client that does not read responses.
+    /// Requests that are already on their way cause fewer bytes than this. The stream of a client that exceeds its flow-control window is ended.
+    private static let unreadBytesMax = 4 << 20
+
+    var isUnbearable: Bool { unreadBytes > Self.unreadBytesMax }
+
+    /// Whether to send nothing more until the client has read what was sent.
+    var isFull: Bool {
+        if !isCongested { isCongested = call.holdsBack() }
+        return isCongested
+    }
+
+    var hasUnsent: Bool { !unsent.isEmpty }
+
+    init(_ id: WatchStreamID, _ call: Call, writer: WatchResponseWriter) {
+        self.writer = writer
+        self.id = id
+        self.call = call
+        requiresLeader = call.requiresLeader
+    }
+
+    /// Sends the response to a request.
+    func answer(_ bytes: [UInt8]) {
+        send { $0 += bytes }
+        guard isFull else { return }
+        if unreadBytes == 0 { call.pauseRequests() }
+        unreadBytes += bytes.count
+    }
+
+    /// Updates the memory that the watchers take.
+    func count(watcherBytes bytes: Int) {
+        call.addWatcherBytes(bytes - watcherBytes)
+        watcherBytes = bytes
+    }
+
+    /// Sends the response that `encode` appends, at the latest when the turn ends.
+    func send(_ encode: (inout [UInt8]) -> Void) {
+        if gathered.count == 0 { writer.gathers(self) }
+        gathered.append(encode)
+        if gathered.bytes.count >= Self.gatheredBytesMax { handOver() }
+    }
+
+    /// Passes the collected responses to the connection.
+    func handOver() {
+        guard gathered.count > 0 else { return }
+        var batch = MessageBatch()
+        swap(&batch, &gathered)
+        send(batch)
+    }
+
+    /// The call has ended: nothing more can be sent.
+    func end() {
+        gathered = MessageBatch()
+        unsent = []
+        hasEnded = true
+    }
+
+    /// Keeps responses for which there is no room until there is: their events count as delivered.
+    private func send(_ batch: MessageBatch) {
+        if unsent.isEmpty {
+            switch call.send(batch) {
+            case .accepted, .gone: return
+            case .congested:
+                isCongested = true
+                return
+            case .rejected: break
+            }
+        }
+        isCongested = true
+        unsent.append(batch)
+    }
+
+    /// There is room again.
+    func resume() {
+        isCongested = false
+        var waiting: [MessageBatch] = []
+        swap(&waiting, &unsent)
+        if unreadBytes > 0 { call.resumeRequests() }
+        unreadBytes = 0
+        for batch in waiting { send(batch) }
+    }
+}

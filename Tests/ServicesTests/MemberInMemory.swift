@@ -1,0 +1,112 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import Observability
+import Protobuf
+import Raft
+import Reactor
+import Replica
+import ServerConfiguration
+import Storage
+import StorageTestKit
+import Testing
+
+@testable import Services
+
+/// The services of a cluster of one member, on a simulated disk and without sockets. Nothing happens between calls of ``settle()``.
+final class MemberInMemory {
+    let host: ServiceHost
+    let connection = RecordingConnection()
+    private var disk = SimulatedDisk()
+    private var operations: [DiskOperation] = []
+
+    struct NotStarted: Error {}
+
+    init() throws {
+        guard case .run(let settings, _) = ServerSettings.parse(arguments: []) else { throw NotStarted() }
+        host = try ServiceHost(
+            settings, EventLoop(), Logger(component: "test", now: { 0 }, sink: { _ in }), responseBytesMax: 1 << 20)
+        let id = MemberID(1)
+        (host.id, host.clusterID) = (id, 7)
+        let members = Configuration(voters: [id], addresses: [.init(member: id, peerURLs: ["http://127.0.0.1:2380"])])
+        var recovery = ReplicaRecovery(
+            member: id, options: Replica.Options(),
+            storage: DurableLog(options: Self.storage, identity: Identity(clusterID: 7, memberID: id, storeID: 1)),
+            start: .newCluster(members), description: MemberDescription(name: "m1", clientURLs: [], version: ""),
+            seed: 1)
+        var progress = recovery.begin(now: host.loop.now)
+        while case .working(let operations) = progress, !operations.isEmpty {
+            progress = recovery.completed(operations.map { disk.perform($0) }, now: host.loop.now)
+        }
+        guard case .ready(let node, _, let operations) = progress else { throw NotStarted() }
+        self.operations = operations
+        host.start(node)
+        for _ in 0..<100 {
+            step(.tick)
+            settle()
+        }
+        try #require(host.node?.raft.isLeader == true)
+    }
+
+    private static var storage: StorageOptions {
+        var options = StorageOptions()
+        (options.segmentBytes, options.batchBytesMax, options.entryBytesMax, options.fillBytes) = (
+            64 << 10, 8_192, 4_096, 4_096
+        )
+        return options
+    }
+
+    /// Begins a call with one request.
+    func request(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
+        let call = try connection.begin(method)
+        request.encoded().withUnsafeBytes { host.request(call.method, $0, call.call) }
+        return call
+    }
+
+    /// Begins a call with a stream of requests, sends them, and ends the stream.
+    func stream(_ method: EtcdMethod, _ requests: [some ProtobufMessage], token: [UInt8]? = nil) throws -> RecordedCall
+    {
+        let call = try connection.begin(method)
+        call.token = token
+        host.open(call.method, call.call)
+        for request in requests { request.encoded().withUnsafeBytes { host.message(call.method, $0, call.call) } }
+        host.halfClosed(call.method, call.call)
+        return call
+    }
+
+    /// Runs turns until no request and no disk operation is left.
+    func settle() {
+        for _ in 0..<100 {
+            finishDiskOperations()
+            host.proposeRenewals()
+            let isIdle = host.collectedRequests.isEmpty && operations.isEmpty
+            stepRequests()
+            host.endTurn()
+            if isIdle { return }
+        }
+        Issue.record("the member does not become idle")
+    }
+
+    /// Passes the collected requests to the replica. Writes then wait for the disk.
+    func stepRequests() {
+        let (notices, requests) = (host.collectedNotices, host.collectedRequests)
+        (host.collectedNotices, host.collectedRequests) = ([], [])
+        for notice in notices { step(notice) }
+        if !requests.isEmpty { step(.requests(requests)) }
+    }
+
+    private func finishDiskOperations() {
+        while !operations.isEmpty {
+            let completions = operations.map { disk.perform($0) }
+            operations = []
+            step(.disk(completions))
+        }
+    }
+
+    private func step(_ input: Replica.Input) {
+        guard let effects = host.node?.step(input, now: host.loop.now, boottime: nil) else { return }
+        operations += effects.disk
+        for result in effects.answers { host.complete(result) }
+        if effects.hasMoreWork { step(.proceed) }
+    }
+}

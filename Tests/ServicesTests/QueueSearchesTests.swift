@@ -1,0 +1,75 @@
+import Coordination
+import MVCC
+import Testing
+
+@testable import Services
+
+/// Searches for the predecessor of each waiter, and the number of keys that they read.
+@Suite struct QueueSearchesTests {
+    private struct Scene {
+        var store = VersionedStore()
+        let queue = EtcdLockQueue(Array("a".utf8))
+        var searches = QueueSearches<Int>()
+
+        /// Adds a waiter and searches for its predecessor. The order of keys differs from the order of arrival.
+        mutating func enter(_ number: Int) {
+            let key = queue.key(of: LeaseID(Int64(number &* 7919 % 100_003)))
+            _ = store.apply(.put(PutOperation(key: key, value: [1])), leaseExists: { _ in true })
+            searches.ask(.before(queue), created: store.revision, by: number)
+        }
+
+        /// Returns the create revision of the key found for each waiter; zero for none.
+        mutating func answers(keysMax: Int, sliceMax: Int, answersMax: Int = .max) throws -> [Int: Revision] {
+            var answers: [Int: Revision] = [:]
+            while !searches.isEmpty {
+                let some = searches.advance(
+                    on: store.view, keysMax: keysMax, sliceMax: sliceMax, answersMax: answersMax)
+                #expect(some.count <= answersMax)
+                for answer in some {
+                    let created = try answer.found.get()?.created ?? .zero
+                    #expect(answers.updateValue(created, forKey: answer.asker) == nil)
+                }
+            }
+            return answers
+        }
+    }
+
+    @Test("thousands that begin to wait in one turn are answered by one reading of the queue")
+    func oneReading() throws {
+        var scene = Scene()
+        for number in 1...3_000 { scene.enter(number) }
+        let answers = try scene.answers(keysMax: 4_096, sliceMax: 500, answersMax: 256)
+        #expect(answers.count == 3_000)
+        // The first write in a store has revision 2.
+        #expect(answers[1] == .zero && (2...3_000).allSatisfy { answers[$0] == Revision(Int64($0)) })
+        #expect((3_000...3_100).contains(scene.searches.keysRead))
+    }
+
+    @Test("who asks while a queue is being read is answered by the next reading, in which its own key is")
+    func joining() throws {
+        var scene = Scene()
+        for number in 1...10 { scene.enter(number) }
+        #expect(scene.searches.advance(on: scene.store.view, keysMax: 4, sliceMax: 4, answersMax: 9).isEmpty)
+        for number in 11...20 { scene.enter(number) }
+        let answers = try scene.answers(keysMax: 4, sliceMax: 4)
+        #expect((2...20).allSatisfy { answers[$0] == Revision(Int64($0)) })
+    }
+
+    @Test("queues are read by turns, and the oldest key comes with its value")
+    func byTurns() throws {
+        var scene = Scene()
+        for number in 1...100 { scene.enter(number) }
+        let other = EtcdLockQueue(Array("b".utf8))
+        scene.searches.ask(.oldest(other), by: -1)
+        scene.searches.ask(.oldest(scene.queue), by: -2)
+        let first = scene.searches.advance(on: scene.store.view, keysMax: 150, sliceMax: 50, answersMax: 9)
+        #expect(first.map(\.asker) == [-1])
+        #expect(try first[0].found.get() == nil)
+        var oldest: KeyValue?
+        while !scene.searches.isEmpty {
+            for answer in scene.searches.advance(on: scene.store.view, keysMax: 150, sliceMax: 50, answersMax: 9)
+            where answer.asker == -2 { oldest = try answer.found.get() }
+        }
+        #expect(oldest?.created == Revision(2) && oldest?.value == [1])
+    }
+}

@@ -1,0 +1,108 @@
+import Coordination
+import Determinism
+import EtcdAPI
+import GRPC
+import HTTP2
+import LinuxSystem
+import MVCC
+import Testing
+
+@testable import Services
+
+/// A call, and what its service has sent.
+final class RecordedCall {
+    let call: Call
+    let method: Int
+    var token: [UInt8]?
+    var responses: [[UInt8]] = []
+    /// Nil until the call has ended.
+    var status: StatusCode?
+
+    init(_ call: Call, method: Int) { (self.call, self.method) = (call, method) }
+}
+
+/// The connection of a client that reads each response at once.
+final class RecordingConnection: CallConnection {
+    private var calls: [CallID: RecordedCall] = [:]
+    private var streams: [CallID: any ResponseStream] = [:]
+
+    func begin(_ method: EtcdMethod) throws -> RecordedCall {
+        let id = CallID(number: UInt32(2 * calls.count + 1))
+        let call = RecordedCall(
+            Call(id, on: self, number: 1), method: try #require(ServiceTable.methods.firstIndex(of: method)))
+        calls[id] = call
+        return call
+    }
+
+    let peer = SocketAddress.loopback(port: 1)
+    let certifiedName: String? = nil
+    func methodIndex(of call: CallID) -> Int? { calls[call]?.method }
+    func deadline(of call: CallID) -> Instant? { nil }
+    func requiresLeader(_ call: CallID) -> Bool { false }
+    func token(of call: CallID) -> [UInt8]? { calls[call]?.token }
+    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) { (nil, []) }
+    func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
+
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
+        _ = send(call, message)
+        finish(call)
+    }
+
+    func send(_ call: CallID, _ message: [UInt8]) -> SendOutcome {
+        guard let call = calls[call], call.status == nil else { return .gone }
+        call.responses.append(message)
+        return .accepted
+    }
+
+    /// Each message of a batch has gRPC's prefix: a flag, and four bytes of length.
+    func send(_ call: CallID, _ batch: MessageBatch) -> SendOutcome {
+        var rest = batch.bytes[...]
+        while !rest.isEmpty {
+            let length = rest.prefix(5).dropFirst().reduce(0) { $0 << 8 | Int($1) }
+            guard send(call, Array(rest.dropFirst(5).prefix(length))) == .accepted else { return .gone }
+            rest = rest.dropFirst(5 + length)
+        }
+        return .accepted
+    }
+
+    func stream(_ call: CallID, _ responses: any ResponseStream) {
+        streams[call] = responses
+        wake(call)
+    }
+
+    func wake(_ call: CallID) {
+        while streams[call]?.isFinished == false {
+            if let message = streams[call]?.next() {
+                _ = send(call, message)
+                continue
+            }
+            switch streams[call]?.idleReason {
+            case .working: continue
+            case .waiting, nil: return
+            case .rejected(let error): return reject(call, error)
+            }
+        }
+        finish(call)
+    }
+
+    func beginAnswer(_ call: CallID) {}
+    func finish(_ call: CallID) { end(call, .ok) }
+    func reject(_ call: CallID, _ error: RequestError) { end(call, error.code) }
+    func endStream(_ call: CallID, _ error: RequestError) { end(call, error.code) }
+
+    private func end(_ call: CallID, _ status: StatusCode) {
+        streams[call] = nil
+        if calls[call]?.status == nil { calls[call]?.status = status }
+    }
+
+    let hasUnreadResponses = false
+    var watcherBytes = 0
+    func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) {
+        Issue.record("a read was postponed although the client has read everything")
+    }
+    func pauseRequests(_ call: CallID) {}
+    func resumeRequests(_ call: CallID) {}
+    func holdsBack(_ call: CallID) -> Bool { false }
+    func mayReadHistory(_ call: CallID) -> Bool { true }
+    func hasRoom(forWatcherOf range: KeyRange) -> Bool { true }
+}

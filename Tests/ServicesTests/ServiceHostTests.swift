@@ -1,0 +1,80 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import Protobuf
+import Raft
+import Replica
+import Testing
+
+@testable import Services
+
+/// Orders of events that tests over sockets cannot choose.
+@Suite struct ServiceHostTests {
+    private let member: MemberInMemory
+    private let key = Array("a".utf8)
+
+    init() throws { member = try MemberInMemory() }
+
+    private func storedValues() throws -> [[UInt8]] {
+        let read = try member.request(.kvRange, RangeRequest(key: key))
+        member.settle()
+        return try RangeResponse(decoding: #require(read.responses.first)).kvs.map(\.value)
+    }
+
+    @Test("a write gets its response only when it is durable")
+    func durableWrite() throws {
+        let put = try member.request(.kvPut, PutRequest(key: key, value: [1]))
+        member.stepRequests()
+        #expect(put.status == nil && member.host.pendingWrites == 1)
+        member.settle()
+        #expect(put.status == .ok && member.host.pendingWrites == 0)
+        #expect(try storedValues() == [[1]])
+    }
+
+    @Test("a cancelled write is applied only if it had been proposed, and gets no response", arguments: [false, true])
+    func cancelledWrite(isProposed: Bool) throws {
+        let put = try member.request(.kvPut, PutRequest(key: key, value: [1]))
+        if isProposed { member.stepRequests() }
+        member.host.cancelled(put.call)
+        member.settle()
+        #expect(put.responses == [] && member.host.pendingWrites == 0)
+        #expect(try storedValues() == (isProposed ? [[1]] : []))
+    }
+
+    @Test("a watcher's memory counts for its connection until the call is cancelled")
+    func watcherMemory() throws {
+        let watch = try member.stream(.watch, [WatchRequest(request: .create(WatchCreateRequest(key: key)))])
+        _ = try member.request(.kvPut, PutRequest(key: key, value: [1]))
+        member.settle()
+        #expect(try watch.responses.map { try WatchResponse(decoding: $0).events.count } == [0, 1])
+        #expect(member.connection.watcherBytes > 0)
+        member.host.cancelled(watch.call)
+        #expect(member.connection.watcherBytes == 0)
+    }
+
+    @Test("a stream that ends while it waits for its token gets its responses and its status")
+    func halfCloseBeforeToken() throws {
+        _ = try member.request(.leaseGrant, LeaseGrantRequest(ttl: 60, id: 5))
+        let (user, role) = (UserName("root"), RoleName("root"))
+        let commands: [AuthCommand] = [
+            .addUser(user, .password(hash: [1])), .addRole(role), .grantRole(role, to: user), .enable,
+        ]
+        for command in commands { member.host.propose(.auth(command)) }
+        member.settle()
+
+        // The login is in the log and not applied yet, as on a follower that lags.
+        let node = try #require(member.host.node)
+        try #require(node.state.auth.isEnabled)
+        let letters = [UInt8](repeating: UInt8(ascii: "a"), count: CallToken.letterCount)
+        let token = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: 60_000_000_000)
+        member.host.propose(.auth(.authenticate(user, checkedAt: node.state.auth.revision, token)))
+        member.stepRequests()
+
+        let text = CallToken.text(letters, index: node.raft.lastIndex.position + 1)
+        let call = try member.stream(.leaseKeepAlive, [LeaseKeepAliveRequest(id: 5)], token: text)
+        #expect(member.host.services.auth.tokenWaiters.contains(call.call.requestID))
+        member.settle()
+        #expect(try call.responses.map { try LeaseKeepAliveResponse(decoding: $0).ttl } == [60])
+        #expect(call.status == .ok)
+    }
+}
