@@ -39,7 +39,7 @@ import Testing
     /// The first run with light faults and several lease holders with short TTLs.
     private static let heldSeed: UInt64 =
         (0...1_000 as ClosedRange<UInt64>).first {
-            let load = LeaseWorkload(profile: .light, seed: $0)
+            let load = LeaseWorkloadOptions(profile: .light, seed: $0)
             return load.holders > 3 && load.milliseconds.upperBound < 2_000 && load.neglect > 10
         } ?? 0
 }

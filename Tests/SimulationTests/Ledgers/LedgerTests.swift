@@ -69,9 +69,9 @@ import Testing
         let old = Configuration(voters: list([1, 2, 3]))
         let joint = Configuration(voters: list([3, 4, 5]), outgoing: list([1, 2, 3]))
         let new = Configuration(voters: list([3, 4, 5]))
-        #expect(World.majoritiesMeet(old, joint) && World.majoritiesMeet(joint, new))
-        #expect(!World.majoritiesMeet(old, new))
-        #expect(World.majoritiesMeet(old, Configuration(voters: list([1, 2, 3, 4]))))
-        #expect(!World.majoritiesMeet(old, Configuration(voters: list([1, 2, 3, 4, 5]))))
+        #expect(Configuration.majoritiesMeet(old, joint) && Configuration.majoritiesMeet(joint, new))
+        #expect(!Configuration.majoritiesMeet(old, new))
+        #expect(Configuration.majoritiesMeet(old, Configuration(voters: list([1, 2, 3, 4]))))
+        #expect(!Configuration.majoritiesMeet(old, Configuration(voters: list([1, 2, 3, 4, 5]))))
     }
 }

@@ -8,9 +8,9 @@ import Testing
 @Suite struct PeaceTests {
     @Test("attempts to be served do not all fall into the moments in which a leader that comes and goes is away")
     func flappingLeader() throws {
-        var world = World(Self.options, trace: Trace())
+        let world = World(Self.options, trace: Trace())
         world.begin()
-        world.isOpen = false
+        world.workloads.deactivate()
         world.run(until: world.now + 20 * Self.election)
         let leader = try #require(world.leader)
 
@@ -21,10 +21,10 @@ import Testing
             period: period, up: period / 2, start: Instant(nanoseconds: world.now - UInt64(period) * 3 / 5))
         let links = LinkSet.isolating(world.node(leader), among: world.nodes)
         _ = world.network.add(NetworkLayer(.flaps(flapping), on: links))
-        world.checkService(of: world.members.indices.filter { $0 != leader })
+        LivenessPhase(world).checkService(of: world.members.indices.filter { $0 != leader })
 
         #expect(world.violations == [])
-        #expect(world.leader == leader && world.operations.contains { !$0.isAnswered })
+        #expect(world.leader == leader && world.workloads.keyValue.operations.contains { !$0.isAnswered })
     }
 
     private static let election: UInt64 = 100_000_000

@@ -4,8 +4,8 @@ import Testing
 
 /// Runs with clients that use registries.
 @Suite struct RegistryRunTests {
-    @Test("each registry is used in some runs, and judged", arguments: RegistryWorkload.Kind.allCases)
-    func used(_ kind: RegistryWorkload.Kind) {
+    @Test("each registry is used in some runs, and judged", arguments: RegistryWorkloadOptions.Kind.allCases)
+    func used(_ kind: RegistryWorkloadOptions.Kind) {
         let seed = Self.seed(of: kind)
         let report = Run.execute(RunOptions(seed: seed, profile: .light))
         #expect(report.violations == [], "swift run -c release simulate --seed \(seed) --profile light")
@@ -22,7 +22,7 @@ import Testing
     }
 
     /// Returns the first run with light faults in which several clients use this registry and no other.
-    private static func seed(of kind: RegistryWorkload.Kind) -> UInt64 {
+    private static func seed(of kind: RegistryWorkloadOptions.Kind) -> UInt64 {
         (0...5_000 as ClosedRange<UInt64>).first { seed in
             let users = RunOptions(seed: seed, profile: .light).registries.users
             // Transfers exist only together with other workloads.

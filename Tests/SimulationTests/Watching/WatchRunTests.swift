@@ -23,5 +23,5 @@ import Testing
     /// The first run with light faults and watches.
     private static let watchedSeed: UInt64 =
         (0...100 as ClosedRange<UInt64>)
-        .first { WatchWorkload(profile: .light, seed: $0).clients > 0 } ?? 0
+        .first { WatchWorkloadOptions(profile: .light, seed: $0).clients > 0 } ?? 0
 }

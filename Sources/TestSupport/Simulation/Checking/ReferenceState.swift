@@ -1,5 +1,6 @@
 internal import Coordination
 internal import MVCC
+internal import Raft
 
 /// Applies the committed entries to an empty state, one after the other. All responses and members are compared with the result.
 struct ReferenceState {
@@ -10,54 +11,33 @@ struct ReferenceState {
     private(set) var changes: [Int64: [Change]] = [:]
     /// Number of state comparisons between members.
     private(set) var comparisons = 0
-    /// The expected leases; nil if no client uses leases.
-    private(set) var leases: LeaseModel?
 
-    /// The expected permissions of users; nil if they are not checked.
-    private(set) var rights: PermissionModel?
-    /// The expected registries; nil if no client uses them.
-    private(set) var registries: RegistryModel?
-
-    init(
-        leases: LeaseModel? = nil, rights: PermissionModel? = nil, registries: RegistryModel? = nil,
-        answersKept: Int = ClientRequestLimits.sequencesMax
-    ) {
-        state.answersKept = answersKept
-        self.leases = leases
-        self.rights = rights
-        self.registries = registries
-    }
+    init(answersKept: Int) { state.answersKept = answersKept }
 
     /// Length of the request header, which precedes the command in an entry's payload.
-    private static let headerBytes = 24
+    fileprivate static let headerBytes = 24
 
-    enum Fault: Equatable {
+    enum Failure: Error {
         case notUnderstood
         case configurationNotUnderstood
     }
 
-    mutating func apply(index: UInt64, _ entry: EntryOracle.Entry, members: ([UInt8]) -> [UInt64]?) -> Fault? {
-        registries?.passed(stamp: entry.stamp)
-        if entry.kind != 1 { leases?.passed(stamp: entry.stamp, term: entry.term) }
+    /// Returns the result of the entry's command; nil if it has none.
+    mutating func apply(index: UInt64, _ entry: EntryOracle.Entry) throws(Failure) -> Outcome? {
         switch entry.kind {
         case 0: state.skip(index: index, term: entry.term, stamp: entry.stamp)
         case 1:
             let progress = state.apply(
                 index: index, term: entry.term, stamp: entry.stamp, payload: entry.payload.dropFirst(Self.headerBytes))
-            guard case .done(let outcome) = progress else { return .notUnderstood }
+            guard case .done(let outcome) = progress else { throw .notUnderstood }
             note(outcome)
-            if leases != nil || rights != nil || registries != nil,
-                let command = try? Command.decode(entry.payload.dropFirst(Self.headerBytes)).get()
-            {
-                leases?.note(command, index: index, term: entry.term, stamp: entry.stamp, outcome)
-                rights?.note(command, index: index, outcome)
-                registries?.note(command, index: index, outcome, state.view)
-            }
+            return outcome
         default:
-            guard let ids = members(entry.payload) else { return .configurationNotUnderstood }
+            guard let ids = ConfigurationEntry(decoding: entry.payload)?.configuration.members.map(\.rawValue) else {
+                throw .configurationNotUnderstood
+            }
             state.configure(index: index, term: entry.term, stamp: entry.stamp, memberIDs: ids)
         }
-        rights?.checkReads(at: index)
         return nil
     }
 
@@ -78,5 +58,33 @@ struct ReferenceState {
         }
     }
 
+    static func snapshot(of state: CoordinationState) -> [UInt8] {
+        var encoder = StateSnapshotEncoder(state)
+        var bytes: [UInt8] = []
+        while let piece = encoder.next(bytesMax: 1 << 16) { bytes += piece }
+        return bytes
+    }
+
     static func number(of value: [UInt8]) -> UInt64 { value.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
+}
+
+/// An entry that the reference state has just applied.
+struct CommittedEntry {
+    let index: UInt64
+    let term: UInt64
+    let stamp: UInt64
+    /// The result of its command; nil if it has none.
+    let outcome: Outcome?
+    private let payload: [UInt8]
+
+    init(index: UInt64, _ entry: EntryOracle.Entry, _ outcome: Outcome?) {
+        self.index = index
+        term = entry.term
+        stamp = entry.stamp
+        self.outcome = outcome
+        payload = entry.payload
+    }
+
+    /// Decodes the command of an entry that has an outcome. Most runs do not need it.
+    func decodeCommand() -> Command? { try? Command.decode(payload.dropFirst(ReferenceState.headerBytes)).get() }
 }

@@ -1,27 +1,15 @@
 internal import Determinism
 
-/// A separate random stream for each purpose, so that an additional draw in one does not change the others.
+/// A separate random stream for each purpose, so that an additional draw in one does not change the others. Workloads own their streams.
 struct RandomStreams {
     var disk: SplitMix64
-    var clients: SplitMix64
     var members: SplitMix64
     var links: SplitMix64
-    var watches: SplitMix64
-    var leases: SplitMix64
-    var rights: SplitMix64
-    var repeats: SplitMix64
-    var registries: SplitMix64
 
     init(seed: UInt64) {
         links = .stream(.links, of: seed)
         disk = .stream(.disk, of: seed)
-        clients = .stream(.clients, of: seed)
         members = .stream(.members, of: seed)
-        watches = .stream(.watches, of: seed)
-        leases = .stream(.leases, of: seed)
-        rights = .stream(.rights, of: seed)
-        repeats = .stream(.repeats, of: seed)
-        registries = .stream(.registries, of: seed)
     }
 }
 

@@ -7,12 +7,12 @@ public enum Run {
     public static func execute(
         _ options: RunOptions, listener: ((String) -> Void)? = nil, recorder: ((TraceEvent) -> Void)? = nil
     ) -> RunReport {
-        var world = World(options, trace: Trace(listener: listener, recorder: recorder))
+        let world = World(options, trace: Trace(listener: listener, recorder: recorder))
         let start = world.now
         world.begin()
         world.run(until: start + options.faultNanoseconds)
-        let excuse = world.violations.isEmpty ? world.startLivenessPhase() : nil
-        if world.violations.isEmpty { world.checkRun() }
+        let excuse = world.violations.isEmpty ? LivenessPhase(world).run() : nil
+        if world.violations.isEmpty { FinalChecker(world: world).check() }
         return RunReport(
             seed: options.seed, profile: options.profile, violations: world.violations, counters: world.counters,
             marks: world.marks, traceHash: world.trace.hash, nanoseconds: world.now - start, excuse: excuse)

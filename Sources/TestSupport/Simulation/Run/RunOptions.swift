@@ -17,11 +17,11 @@ public struct RunOptions: Sendable {
     public var replica: Replica.Options
     public var storage: StorageOptions
     var clients: Int
-    var workload: Workload
-    var watch: WatchWorkload
-    var lease: LeaseWorkload
-    var rights: PermissionWorkload
-    var registries: RegistryWorkload
+    var workload: KeyValueWorkloadOptions
+    var watch: WatchWorkloadOptions
+    var lease: LeaseWorkloadOptions
+    var rights: PermissionWorkloadOptions
+    var registries: RegistryWorkloadOptions
     /// Whether clients retry writes with request IDs until they have a result.
     var repeatsWrites: Bool
     /// Whether clients send the newest revision that they have seen with each local read, so that these reads never go back in time.
@@ -50,12 +50,12 @@ public struct RunOptions: Sendable {
         storage = Self.storage(&random)
         clients = random.within(3...5)
         workload = Self.workload(profile, electionNanoseconds, &random)
-        watch = WatchWorkload(profile: profile, seed: seed)
+        watch = WatchWorkloadOptions(profile: profile, seed: seed)
         upgrade = UpgradePlan(members: members, faultNanoseconds: faultNanoseconds, seed: seed)
         // The clients have to use the commands that only the newer release has.
-        lease = LeaseWorkload(profile: profile, seed: seed, isWanted: upgrade != nil)
-        rights = PermissionWorkload(profile: profile, seed: seed, leases: lease)
-        registries = RegistryWorkload(
+        lease = LeaseWorkloadOptions(profile: profile, seed: seed, isWanted: upgrade != nil)
+        rights = PermissionWorkloadOptions(profile: profile, seed: seed, leases: lease)
+        registries = RegistryWorkloadOptions(
             profile: profile, seed: seed, rights: rights, electionNanoseconds: electionNanoseconds)
         var repeats = SplitMix64.stream(.repeatLoad, of: seed)
         repeatsWrites = profile != .light && repeats.draw(below: 5) == 0
@@ -191,8 +191,10 @@ public struct RunOptions: Sendable {
         return options
     }
 
-    private static func workload(_ profile: Profile, _ election: UInt64, _ random: inout SplitMix64) -> Workload {
-        var workload = Workload()
+    private static func workload(_ profile: Profile, _ election: UInt64, _ random: inout SplitMix64)
+        -> KeyValueWorkloadOptions
+    {
+        var workload = KeyValueWorkloadOptions()
         workload.paceNanoseconds = profile == .light ? 48_000_000 : random.pick([10_000_000, 25_000_000, 45_000_000])
         workload.pendingMax = random.within(1...4)
         workload.keys = random.pick([1, 3, 5, 12])

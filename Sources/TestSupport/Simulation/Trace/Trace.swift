@@ -88,7 +88,7 @@ struct Trace {
     }
 
     /// Writes a line for readers. It is not part of the hash.
-    func note(_ time: UInt64, _ text: @autoclosure () -> String) {
+    func log(_ time: UInt64, _ text: @autoclosure () -> String) {
         if let listener { listener("\(Self.stamp(time)) \(text())") }
     }
 

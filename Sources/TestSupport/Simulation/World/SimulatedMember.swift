@@ -108,8 +108,6 @@ final class SimulatedMember {
     final class Process {
         // Unchecked for speed: millions of steps a second access it, one after the other.
         @exclusivity(unchecked) var replica: ReplicaNode
-        /// Nil until the first watch.
-        var watches: WatchServing?
 
         init(_ replica: ReplicaNode) { self.replica = replica }
 

@@ -4,18 +4,18 @@ internal import Storage
 
 /// Disks: each operation takes some time, and the operations of a lane run one after the other.
 extension World {
-    mutating func submit(_ operations: [DiskOperation], of member: SimulatedMember) {
+    func submit(_ operations: [DiskOperation], of member: SimulatedMember) {
         for operation in operations { submit(operation, of: member) }
     }
 
-    mutating func submit(_ operation: DiskOperation, of member: SimulatedMember) {
+    func submit(_ operation: DiskOperation, of member: SimulatedMember) {
         let lane = Int(operation.id.lane.rawValue)
         let wasIdle = member.lanes[lane].first == nil
         member.lanes[lane].operations.append(operation)
         if wasIdle { awaitDisk(member, lane, operation) }
     }
 
-    private mutating func awaitDisk(_ member: SimulatedMember, _ lane: Int, _ operation: DiskOperation) {
+    private func awaitDisk(_ member: SimulatedMember, _ lane: Int, _ operation: DiskOperation) {
         let nanoseconds = member.latency.draw(for: operation, at: Instant(nanoseconds: now), using: &random.disk)
         if nanoseconds > Int(options.electionNanoseconds) { member.stallEnds = now + UInt64(nanoseconds) }
         member.lanes[lane].ticket &+= 1
@@ -25,7 +25,7 @@ extension World {
     }
 
     /// Restores the disk's normal speed, also for the current operations.
-    mutating func speedUpDisk(of member: SimulatedMember) {
+    func speedUpDisk(of member: SimulatedMember) {
         member.latency = options.baseline.disk
         for (lane, queue) in member.lanes.enumerated() {
             if let operation = queue.first { awaitDisk(member, lane, operation) }
@@ -33,10 +33,10 @@ extension World {
     }
 
     /// Executes the next operation of a lane and reports its completion.
-    mutating func operate(_ member: SimulatedMember, _ lane: Int) {
+    func operate(_ member: SimulatedMember, _ lane: Int) {
         guard let operation = member.lanes[lane].first else { return }
         if operation.isFlushOfLog, member.ledger.isPromiseUnderWay, options.profile != .light {
-            checkTornWrites(of: member)
+            consensus.disks.checkTornWrites(of: member)
         }
         if member.crashPoint?.isReached(before: operation, promises: member.ledger.isPromiseUnderWay) == true {
             return losePower(member, isBetweenOperations: true)
@@ -58,9 +58,9 @@ extension World {
     }
 
     @discardableResult
-    mutating func perform(_ operation: DiskOperation, of member: SimulatedMember) -> DiskCompletion {
+    func perform(_ operation: DiskOperation, of member: SimulatedMember) -> DiskCompletion {
         counters[.diskOperations] += 1
-        trace.note(now, "m\(member.index + 1) disk \(operation.summary)")
+        log("m\(member.index + 1) disk \(operation.summary)")
         let completion = member.disk.perform(operation)
         if case .failed(_, let failure) = completion {
             if failure.kind == .noSpace { member.hadFullDisk = true }
@@ -70,7 +70,7 @@ extension World {
             member.ledger.failed(operation)
             return completion
         }
-        noteWritten(operation, by: member)
+        consensus.disks.noteWritten(operation, by: member)
         return completion
     }
 }

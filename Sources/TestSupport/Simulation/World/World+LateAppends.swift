@@ -9,18 +9,19 @@ extension World {
     /// Number of entries after the end of the snapshot.
     private static let excess: UInt64 = 3
 
-    mutating func receiveLateAppend(
+    func receiveLateAppend(
         before chunk: SnapshotChunk, _ term: Term, from leader: Sender, at member: SimulatedMember
     ) {
         let (last, lastTerm) = (member.facts.last, member.facts.lastTerm)
-        let end = min(commits.lastIndex, chunk.metadata.index.position + Self.excess)
-        guard member.facts.term == term.number, commits.term(at: last) == lastTerm,
+        let end = min(consensus.commits.lastIndex, chunk.metadata.index.position + Self.excess)
+        guard member.facts.term == term.number, consensus.commits.term(at: last) == lastTerm,
             last < chunk.metadata.index.position, end > chunk.metadata.index.position,
             end - last <= Self.entriesMax
         else { return }
         var late: [Entry] = []
         for index in last + 1...end {
-            guard let term = commits.term(at: index), let entry = entries.entry(index: index, term: term),
+            guard let term = consensus.commits.term(at: index),
+                let entry = consensus.disks.entries.entry(index: index, term: term),
                 let kind = Entry.Kind(rawValue: entry.kind)
             else { return }
             late.append(

@@ -4,13 +4,18 @@ internal import Replica
 
 /// Connections between members, and their messages.
 extension World {
+    func node(_ member: Int) -> NetworkNode { NetworkNode(member) }
+
+    /// All machines, except those of removed members.
+    var nodes: NodeSet { NodeSet(members.filter { !$0.isBarred }.map { node($0.index) }) }
+
     func isLinked(_ from: Int, _ to: Int) -> Bool { links[from * members.count + to] }
 
-    private mutating func setLink(_ from: Int, _ to: Int, _ isUp: Bool) { links[from * members.count + to] = isUp }
+    private func setLink(_ from: Int, _ to: Int, _ isUp: Bool) { links[from * members.count + to] = isUp }
 
     // MARK: Connections
 
-    mutating func connectToPeers(_ member: SimulatedMember) {
+    func connectToPeers(_ member: SimulatedMember) {
         for peer in members where peer.index != member.index {
             agenda.insert(
                 .dial(from: member.index, to: peer.index, incarnation: member.incarnation),
@@ -24,7 +29,7 @@ extension World {
         }
     }
 
-    mutating func dial(_ from: SimulatedMember, _ to: SimulatedMember) {
+    func dial(_ from: SimulatedMember, _ to: SimulatedMember) {
         guard !isLinked(from.index, to.index), from.isUp else { return }
         let handshake = network.connects(from: node(from.index), to: node(to.index), at: later(0))
         if to.isUp, handshake == .established {
@@ -37,7 +42,7 @@ extension World {
         }
     }
 
-    mutating func disconnect(_ from: SimulatedMember, _ to: SimulatedMember, isRefused: Bool) {
+    func disconnect(_ from: SimulatedMember, _ to: SimulatedMember, isRefused: Bool) {
         guard isLinked(from.index, to.index) else { return }
         setLink(from.index, to.index, false)
         network.reset(from: node(from.index), to: node(to.index))
@@ -48,8 +53,7 @@ extension World {
     }
 
     /// A connection is lost. The member that opened it detects this after a while.
-    mutating func loseConnection(from: SimulatedMember, to: SimulatedMember, isRefused: Bool, after nanoseconds: UInt64)
-    {
+    func loseConnection(from: SimulatedMember, to: SimulatedMember, isRefused: Bool, after nanoseconds: UInt64) {
         guard isLinked(from.index, to.index) else { return }
         agenda.insert(
             .hangUp(from: from.index, to: to.index, incarnation: from.incarnation, isRefused: isRefused),
@@ -57,7 +61,7 @@ extension World {
     }
 
     /// Ends the connections of a process that has ended. Peers detect it immediately if its machine responds, otherwise after a timeout.
-    mutating func loseConnections(of member: SimulatedMember, machineIsUp: Bool) {
+    func loseConnections(of member: SimulatedMember, machineIsUp: Bool) {
         for peer in members where peer.index != member.index {
             setLink(member.index, peer.index, false)
             network.reset(from: node(member.index), to: node(peer.index))
@@ -73,7 +77,7 @@ extension World {
     }
 
     /// A member rejects a peer and closes the connection.
-    mutating func turnAway(_ turned: PeerRejection, by member: SimulatedMember) {
+    func turnAway(_ turned: PeerRejection, by member: SimulatedMember) {
         let index = Int(turned.sender.member.rawValue) - 1
         guard index >= 0, index < members.count, index != member.index else { return }
         loseConnection(from: members[index], to: member, isRefused: false, after: 1_000_000)
@@ -86,15 +90,15 @@ extension World {
 
     // MARK: Messages
 
-    mutating func send(_ envelope: PeerEnvelope, from sender: SimulatedMember) {
+    func send(_ envelope: PeerEnvelope, from sender: SimulatedMember) {
         transmit(envelope.message, to: envelope.to, from: sender)
-        triggerFault(envelope, from: sender)
+        faults.triggerFault(envelope, from: sender)
     }
 
-    private mutating func transmit(_ message: PeerMessage, to receiver: MemberID, from sender: SimulatedMember) {
+    private func transmit(_ message: PeerMessage, to receiver: MemberID, from sender: SimulatedMember) {
         let to = Int(receiver.rawValue) - 1
         if case .raft(let message) = message {
-            checkPromises(of: message, from: sender, to: receiver)
+            consensus.messages.checkPromises(of: message, from: sender, to: receiver)
         }
         let kind = MessageKind(message)
         counters[.messages] += 1
@@ -119,7 +123,7 @@ extension World {
     }
 
     /// Delivers an old message again, in the name of the incarnation that sent it.
-    private mutating func repeatOld(_ replay: Replay) {
+    private func repeatOld(_ replay: Replay) {
         guard let incarnation = incarnations[replay.from.position]?.last(where: { $0.began <= replay.sent.nanoseconds })
         else {
             return
@@ -130,7 +134,7 @@ extension World {
     }
 
     /// Delivers the leader's last TimeoutNow request to a member once more. Returns false if there is none of an earlier term.
-    mutating func repeatRequest(from leader: Int, to member: SimulatedMember, after nanoseconds: UInt64) -> Bool {
+    func repeatRequest(from leader: Int, to member: SimulatedMember, after nanoseconds: UInt64) -> Bool {
         guard let request = timeoutNowRequests[leader]?[member.index], request.term.number < member.facts.term,
             let incarnation = incarnations[leader]?.last
         else { return false }
@@ -140,16 +144,16 @@ extension World {
         return true
     }
 
-    private mutating func bring(
+    private func bring(
         _ message: PeerMessage, _ kind: MessageKind, by sender: Sender, to: Int, _ arrival: Arrival
     ) {
         let slot = underway.insert(
-            MessagesUnderway.Item(
+            MessageInFlight(
                 message, kind, by: sender, to: to, toIncarnation: members[to].incarnation, arrival, sent: now))
         agenda.insert(.arrival(slot: slot), due: arrival.due)
     }
 
-    mutating func arrive(_ slot: Int, _ event: WorldEvent) {
+    func arrive(_ slot: Int, _ event: WorldEvent) {
         guard let item = underway[slot] else { return }
         let (from, to) = (item.from, item.to)
         let receiver = members[to]
@@ -183,21 +187,10 @@ extension World {
         }
         let timer = receiver.facts.isLeader ? nil : receiver.process?.replica.raft.ticksUntilElection
         step(receiver, .received([item.message], from: item.sender))
-        checkElectionTimer(of: receiver, before: timer, item.message, from: item.sender.member)
+        consensus.checkElectionTimer(of: receiver, before: timer, item.message, from: item.sender.member)
         if case .raft(let message) = item.message, message.term.number == receiver.facts.term {
             receiver.heard[from] = receiver.ticks
         }
-    }
-
-    /// V1: a member resets its election timer for a candidate only if it grants its vote.
-    private mutating func checkElectionTimer(
-        of member: SimulatedMember, before timer: Int?, _ message: PeerMessage, from sender: MemberID
-    ) {
-        guard let timer, case .raft(let message) = message, message.body.isVoteRequest,
-            let raft = member.process?.replica.raft, raft.ticksUntilElection != timer
-        else { return }
-        if case .requestVote = message.body, raft.hardState.vote == sender { return }
-        violate(.v1, "m\(member.index + 1) refuses its vote to \(sender), and resets its election timer")
     }
 
     /// Checks, for some messages, that decoding an encoded message gives the same message.
@@ -206,15 +199,6 @@ extension World {
         var bytes: [UInt8] = []
         message.encode(into: &bytes)
         return bytes.withUnsafeBytes { PeerMessage(decoding: $0) } == message
-    }
-}
-
-extension Message.Body {
-    fileprivate var isVoteRequest: Bool {
-        switch self {
-        case .requestVote, .preVote: true
-        default: false
-        }
     }
 }
 

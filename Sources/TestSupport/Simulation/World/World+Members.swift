@@ -9,7 +9,7 @@ internal import Storage
 extension World {
     // MARK: Start
 
-    mutating func start(_ member: SimulatedMember) {
+    func start(_ member: SimulatedMember) {
         guard member.isDown, !member.isBarred, member.holds == 0 else { return }
         member.incarnation &+= 1
         member.failure = nil
@@ -38,20 +38,26 @@ extension World {
 
     static let clusterID: UInt64 = 0xC0
 
-    private mutating func scheduleRetry(_ member: SimulatedMember) {
+    /// The commands that the member's release knows. Joining members run the newer one.
+    func vocabulary(of member: SimulatedMember) -> CommandSet {
+        guard options.upgrade != nil else { return .current }
+        return member.isOlderRelease ? .olderInRehearsal : .newerInRehearsal
+    }
+
+    private func scheduleRetry(_ member: SimulatedMember) {
         guard member.recovery != nil else { return }
         agenda.insert(
             .retryRecovery(member: member.index, incarnation: member.incarnation),
             due: later(2 * options.electionNanoseconds))
     }
 
-    mutating func retryRecovery(_ member: SimulatedMember) {
+    func retryRecovery(_ member: SimulatedMember) {
         guard let progress = member.recovery?.retry(now: member.reading(at: now)) else { return }
         go(on: progress, member)
         scheduleRetry(member)
     }
 
-    mutating func go(on progress: ReplicaRecovery.Progress, _ member: SimulatedMember) {
+    func go(on progress: ReplicaRecovery.Progress, _ member: SimulatedMember) {
         switch progress {
         case .working(let operations): submit(operations, of: member)
         case .failed(let failure):
@@ -59,11 +65,11 @@ extension World {
             failed(member, failure)
         case .ready(let node, let recovered, let operations):
             member.recovery = nil
-            checkRecovery(recovered, of: member)
+            consensus.disks.checkRecovery(recovered, of: member)
             member.facts = MemberFacts(node.raft.facts)
             member.configuration = node.raft.configuration
             member.process = SimulatedMember.Process(node)
-            beginRefinement(of: member, node.raft)
+            consensus.beginRefinement(of: member, node.raft)
             incarnations[member.index, default: []].append((now, node.sender))
             counters[.starts] += 1
             if recovered.hadTornTail {
@@ -80,14 +86,14 @@ extension World {
 
     // MARK: Steps
 
-    mutating func tick(_ member: SimulatedMember) {
+    func tick(_ member: SimulatedMember) {
         agenda.insert(
             .tick(member: member.index, incarnation: member.incarnation),
             due: nextTick(of: member))
         member.ticks += 1
         step(member, .tick)
         if options.replica.pledgesVote, member.process?.replica.holdsLeaderLease == true { marks.hit(.leaderLease) }
-        checkQuorum(of: member)
+        consensus.checkQuorum(of: member)
     }
 
     /// When the member's own clock has advanced by a tick.
@@ -98,7 +104,7 @@ extension World {
         return member.clock.moment(reaching: Instant(nanoseconds: reading + tick), from: later(0)) ?? later(tick)
     }
 
-    mutating func step(_ member: SimulatedMember, _ input: Replica.Input) {
+    func step(_ member: SimulatedMember, _ input: Replica.Input) {
         guard
             let effects = member.process?.replica.step(
                 input, now: member.reading(at: now), boottime: member.clock.boottime(at: Instant(nanoseconds: now)))
@@ -106,19 +112,18 @@ extension World {
         counters[.steps] += 1
         if member.stepNanoseconds > 0 { member.busyUntil = now + member.stepNanoseconds }
         // Check the member's new state before the messages that depend on it.
-        observe(member)
-        follow(effects.consensusSteps, of: member)
+        consensus.checkStep(of: member, effects.consensusSteps)
         carryOut(effects, of: member)
-        noteNews(at: member)
+        for observer in observers { observer.didStep(member) }
     }
 
     /// Executes the effects of a step one by one. A crash may happen between any two.
-    private mutating func carryOut(_ effects: Replica.Effects, of member: SimulatedMember) {
+    private func carryOut(_ effects: Replica.Effects, of member: SimulatedMember) {
         let incarnation = member.incarnation
         for operation in effects.disk where goesOn(member, incarnation) { submit(operation, of: member) }
         for envelope in effects.send where goesOn(member, incarnation) { send(envelope, from: member) }
         for turned in effects.turnedAway where goesOn(member, incarnation) { turnAway(turned, by: member) }
-        for answer in effects.answers where goesOn(member, incarnation) { answered(answer, by: member) }
+        for answer in effects.answers where goesOn(member, incarnation) { deliver(answer, from: member) }
         for event in effects.events where member.incarnation == incarnation { happened(event, at: member) }
         guard effects.hasMoreWork, !member.isProceeding, member.incarnation == incarnation else { return }
         member.isProceeding = true
@@ -126,7 +131,7 @@ extension World {
     }
 
     /// Whether the process still runs for the next effect. It may lose power here.
-    private mutating func goesOn(_ member: SimulatedMember, _ incarnation: UInt32) -> Bool {
+    private func goesOn(_ member: SimulatedMember, _ incarnation: UInt32) -> Bool {
         guard member.incarnation == incarnation, let left = member.effectsUntilCrash else {
             return member.incarnation == incarnation
         }
@@ -140,7 +145,7 @@ extension World {
     /// The delay until the process continues with remaining work.
     private static let turnNanoseconds: UInt64 = 50_000
 
-    private mutating func happened(_ event: ReplicaEvent, at member: SimulatedMember) {
+    private func happened(_ event: ReplicaEvent, at member: SimulatedMember) {
         switch event {
         case .failed(let failure): failed(member, failure)
         case .closed:
@@ -152,60 +157,47 @@ extension World {
             }
         case .snapshotTaken:
             counters[.snapshotsTaken] += 1
-            noteSoundness(of: member)
+            consensus.disks.noteSoundness(of: member)
         case .restoredFromLeader:
             counters[.snapshotsInstalled] += 1
-            if let watches = member.process?.watches {
-                watches.outlet.storeCameWhole()
-                if watches.board.watcherCount > 0 { marks.hit(.snapshotWhileWatched) }
-            }
+            for observer in observers { observer.didInstallSnapshot(member) }
         case .diskFull:
             counters[.fullDisks] += 1
             if member.facts.isLeader { marks.hit(.leaderDiskFull) }
         case .removed:
-            trace.note(now, "m\(member.index + 1) was removed")
-            if configuration.contains(member.id) { violate(.s17, "m\(member.index + 1) believes that it was removed") }
+            log("m\(member.index + 1) was removed")
             member.isBarred = true
             marks.hit(.memberRemoved)
         case .featureLevelRaised: marks.hit(.featureLevelRaised)
-        case .damageFound(let damage):
-            marks.hit(.rotFound)
-            guard !member.isDiskSpoilt, damage.file != member.damagedSnapshot else { break }
-            violate(
-                .s19, "m\(member.index + 1) finds damage in \(damage.file) at \(damage.offset), and none was done")
+        case .damageFound: marks.hit(.rotFound)
         case .damageRepaired:
             marks.hit(.rotMended)
-            noteSoundness(of: member)
+            consensus.disks.noteSoundness(of: member)
         case .diskSetBack(let end, let before, _):
-            trace.note(now, "m\(member.index + 1) learns that its disk was set back from \(before) to \(end)")
+            log("m\(member.index + 1) learns that its disk was set back from \(before) to \(end)")
             marks.hit(.setBackNoticed)
-            // Two damages on one disk can look like a torn tail. Then only other members can detect that entries are missing.
-            if !member.wasSetBack, !member.isDiskSpoilt {
-                violate(.s19, "m\(member.index + 1) takes its disk for an earlier copy, and it is none")
-            }
         case .abstaining: marks.hit(.forgottenVotesAwaited)
         case .leadershipChanged, .configurationChanged, .registered, .snapshotStarted, .snapshotFailed, .diskRecovered,
             .diskSlow,
-            .waitingForAdmission, .initialStateDiffers, .entriesRecovered, .repairStalled:
+            .waitingForAdmission, .initialStateDiffers, .entriesRecovered, .repairStalled, .statesDiffer:
             break
-        case .statesDiffer(let result):
-            violate(.s12, "members' states differ at entry \(result.index): \(result.corrupt)")
         case .logRepaired(let end):
-            trace.note(now, "m\(member.index + 1) has its log again, through entry \(end.index.position)")
+            log("m\(member.index + 1) has its log again, through entry \(end.index.position)")
             member.damage = nil
             counters[.repairs] += 1
             marks.hit(.logRepaired)
         }
+        consensus.check(event, of: member)
     }
 
     /// The process stopped with an error.
-    private mutating func failed(_ member: SimulatedMember, _ failure: ReplicaError) {
+    private func failed(_ member: SimulatedMember, _ failure: ReplicaError) {
         trace.happened(now, .failed, member.index)
-        trace.note(now, "m\(member.index + 1) stops: \(failure)")
+        log("m\(member.index + 1) stops: \(failure)")
         member.failure = failure
         // Corruption that happened while it ran does not count here: the next start examines the disk.
         member.isBeyondRepair = member.damage != nil || member.isWiped
-        checkFailure(failure, of: member)
+        consensus.disks.checkFailure(failure, of: member)
         stop(member)
         // A supervisor restarts the process after a while, unless that is useless.
         guard !member.isBeyondRepair else { return }
@@ -217,7 +209,7 @@ extension World {
     // MARK: Stop
 
     /// Ends the process. Its machine and the page cache remain.
-    mutating func stop(_ member: SimulatedMember) {
+    func stop(_ member: SimulatedMember) {
         guard !member.isDown else { return }
         finishFirstOperationPerhaps(member)
         end(member)
@@ -225,7 +217,7 @@ extension World {
     }
 
     /// The machine loses power: unflushed data is lost, kept or torn. `isBetweenOperations`: no disk operation is in progress.
-    mutating func losePower(_ member: SimulatedMember, isBetweenOperations: Bool = false) {
+    func losePower(_ member: SimulatedMember, isBetweenOperations: Bool = false) {
         guard !member.isDown else { return }
         if member.recovery != nil { marks.hit(.powerLostInRecovery) }
         if member.isUp, member.facts.isLeader, member.facts.last > member.facts.commit {
@@ -243,7 +235,7 @@ extension World {
         loseConnections(of: member, machineIsUp: false)
     }
 
-    private mutating func end(_ member: SimulatedMember) {
+    private func end(_ member: SimulatedMember) {
         trace.happened(now, .ended, member.index)
         if let rot = member.rot.take() { member.damage = rot }
         member.process = nil
@@ -258,7 +250,7 @@ extension World {
     }
 
     /// An operation in progress may have been executed, although the process was not notified.
-    private mutating func finishFirstOperationPerhaps(_ member: SimulatedMember) {
+    private func finishFirstOperationPerhaps(_ member: SimulatedMember) {
         for lane in member.lanes {
             guard let operation = lane.first, random.disk.draw(below: 2 as UInt64) == 0 else { continue }
             perform(operation, of: member)
@@ -267,7 +259,7 @@ extension World {
 
     // MARK: Pauses
 
-    mutating func pause(_ member: SimulatedMember) {
+    func pause(_ member: SimulatedMember) {
         guard !member.isPaused else { return }
         member.isPaused = true
         member.pausedAt = now
@@ -275,7 +267,7 @@ extension World {
     }
 
     /// Ends a pause. Like the server's event loop, it mostly processes the waiting input before the overdue tick.
-    mutating func resume(_ member: SimulatedMember) {
+    func resume(_ member: SimulatedMember) {
         guard member.isPaused else { return }
         member.isPaused = false
         if member.isUp, now - member.pausedAt > options.electionNanoseconds { marks.hit(.longPause) }
@@ -283,7 +275,7 @@ extension World {
         var backlog: [WorldEvent] = []
         swap(&backlog, &member.backlog)
         // If the process was paused between reading its connections and its clock, the tick comes first.
-        let ticksFirst = leasing.isWanted && random.leases.draw(below: 2) == 0
+        let ticksFirst = ticksFirstAfterPause()
         for isTurnOfTicks in [ticksFirst, !ticksFirst] {
             for event in backlog {
                 let isTick = if case .tick = event { true } else { false }

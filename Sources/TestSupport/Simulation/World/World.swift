@@ -1,58 +1,61 @@
+internal import Bytes
+internal import Coordination
 internal import Determinism
 internal import Raft
 internal import Replica
-internal import ModelChecking
 internal import Storage
 
-/// Members with their real replicas on simulated disks, clocks and links, with clients, in one thread and from one seed.
+/// Members with their real replicas on simulated disks, clocks and links, in one thread and from one seed.
 ///
 /// Everything that happens is an event at some moment. The part that schedules the event draws the moment from its own random stream.
-struct World {
+///
+/// The world owns three parts: ``workloads`` send requests, ``faults`` injects faults, and ``consensus`` checks the members.
+final class World {
+    /// Receives a member's response. The number is the request ID minus the first one of the receiver's range.
+    typealias ResponseHandler = (_ number: UInt64, Reply, SimulatedMember) -> Void
+
+    /// The event of a part. A struct, because a generic table would allocate a wrapper for a bare closure.
+    private struct Action {
+        let perform: () -> Void
+    }
+
+    // Properties that most events use are unchecked for speed. Accesses to them never overlap.
+
     let options: RunOptions
-    var random: RandomStreams
+    @exclusivity(unchecked) var random: RandomStreams
     /// Simulated time in nanoseconds.
-    var now: UInt64 = 1_000_000_000
-    var agenda = EventQueue<WorldEvent>()
-    var members: [SimulatedMember] = []
+    @exclusivity(unchecked) private(set) var now: UInt64 = 1_000_000_000
+    @exclusivity(unchecked) var agenda = EventQueue<WorldEvent>()
+    @exclusivity(unchecked) private var actions = SlotTable<Action>()
+
+    @exclusivity(unchecked) private(set) var members: [SimulatedMember] = []
     let bootstrap: Configuration
-    /// The latest committed configuration.
-    var configuration: Configuration
-    /// The index of its entry; 0 for the initial configuration.
-    var configurationIndex: UInt64 = 0
-    var network: SimulatedNetwork
+    /// Whether all members tick at the same moments.
+    @exclusivity(unchecked) var ticksTogether = false
+    /// Decides at the end of each pause whether the member processes its overdue tick before the input that has arrived.
+    var ticksFirstAfterPause = { false }
+
+    @exclusivity(unchecked) var network: SimulatedNetwork
     /// Whether the connection that one member opened to another is up: a row for each member that opens connections.
-    var links: [Bool] = []
-    var underway = MessagesUnderway()
+    @exclusivity(unchecked) var links: [Bool] = []
+    @exclusivity(unchecked) var underway = SlotTable<MessageInFlight>()
     /// Every incarnation of each member, in order, for repeated messages.
     var incarnations: [Int: [(began: UInt64, sender: Sender)]] = [:]
     /// The last TimeoutNow request from each member to each other one, by sender and receiver.
     var timeoutNowRequests: [Int: [Int: Message]] = [:]
     var rejections: [(PeerRejection, MemberID)] = []
 
-    var clients: [SimulatedClient] = []
-    var operations: [ClientCall] = []
-    /// Members' responses to requests from outside the simulated world.
-    var trialAnswers: [UInt64: Reply] = [:]
-    var watching: Watching
-    var leasing: LeaseClients
-    var administration: Administration
-    var registries: Registries
-    /// Clients send no requests while this is false.
-    var isOpen = true
-    /// Whether all members tick at the same moments.
-    var ticksTogether = false
+    @exclusivity(unchecked) private(set) var violations: [Violation] = []
+    @exclusivity(unchecked) var trace: Trace
+    @exclusivity(unchecked) var counters = Counters()
+    @exclusivity(unchecked) var marks = Marks()
 
-    var entries = EntryOracle()
-    var commits = CommitOracle()
-    var promises = PromiseOracle()
-    var states = StateOracle()
-    var refinement = Refinement()
-    var violations: [Violation] = []
-
-    var trace: Trace
-    var counters = Counters()
-    var marks = Marks()
-    var faults: FaultState
+    /// Nil only during initialisation, because the parts refer to the world.
+    @exclusivity(unchecked) private var parts:
+        (consensus: ConsensusChecker, faults: FaultInjector, workloads: Workloads)?
+    @exclusivity(unchecked) var observers: [any MemberObserver] = []
+    /// Sorted by the first request ID of their ranges.
+    private var responseHandlers: [(first: UInt64, handle: ResponseHandler)] = []
 
     init(_ options: RunOptions, trace: Trace) {
         self.options = options
@@ -61,20 +64,50 @@ struct World {
         network = options.makeNetwork()
         let ids = (1...UInt64(options.members)).map { MemberID($0) }
         bootstrap = Configuration(voters: ids, addresses: ids.map(Self.address))
-        configuration = bootstrap
-        faults = FaultState(options.plan)
-        watching = Watching(options.watch)
-        leasing = LeaseClients(options.lease, members: options.members)
-        administration = Administration(options.rights, keys: options.workload.keys)
-        registries = Registries(options.registries, members: options.members)
         for _ in 0..<options.members { addMachine() }
-        for index in 0..<options.clients {
-            clients.append(
-                SimulatedClient(
-                    index: index, member: index % options.members, session: UInt64(index),
-                    seen: [Int64](repeating: 0, count: options.workload.keys)))
-        }
+        parts = (ConsensusChecker(self), FaultInjector(self), Workloads(self))
     }
+
+    // MARK: Parts
+
+    var consensus: ConsensusChecker {
+        guard let part = parts?.consensus else { unreachable("no part uses another in its initialiser") }
+        return part
+    }
+
+    var faults: FaultInjector {
+        guard let part = parts?.faults else { unreachable("no part uses another in its initialiser") }
+        return part
+    }
+
+    var workloads: Workloads {
+        guard let part = parts?.workloads else { unreachable("no part uses another in its initialiser") }
+        return part
+    }
+
+    /// Reserves the request IDs from `first` up to the next reserved range, and passes their responses to the handler.
+    func routeResponses(from first: UInt64, to handler: @escaping ResponseHandler) {
+        invariant(responseHandlers.allSatisfy { $0.first != first }, "a range of request IDs has one owner")
+        responseHandlers.append((first, handler))
+        responseHandlers.sort { $0.first < $1.first }
+    }
+
+    func deliver(_ response: RequestAnswer, from member: SimulatedMember) {
+        guard let handler = responseHandlers.last(where: { $0.first <= response.id.number }) else {
+            unreachable("the key-value workload owns the request IDs from 0")
+        }
+        handler.handle(response.id.number - handler.first, response.answer, member)
+    }
+
+    // MARK: Machines
+
+    /// The leader with the highest term, if there is one.
+    var leader: Int? {
+        members.filter { $0.facts.isLeader && $0.isUp }.max { $0.facts.term < $1.facts.term }?.index
+    }
+
+    /// The indexes of all members that were not removed.
+    var currentMembers: [Int] { members.filter { !$0.isBarred }.map(\.index) }
 
     static func address(_ id: MemberID) -> Configuration.Address {
         Configuration.Address(member: id, peerURLs: ["http://10.0.0.\(id.rawValue):2380"])
@@ -82,7 +115,7 @@ struct World {
 
     /// Adds a machine with an empty disk, without starting it.
     @discardableResult
-    mutating func addMachine() -> SimulatedMember {
+    func addMachine() -> SimulatedMember {
         let index = members.count
         let member = SimulatedMember(
             index: index, options: options.replica, latency: options.baseline.disk,
@@ -101,24 +134,22 @@ struct World {
     func later(_ nanoseconds: UInt64) -> Instant { Instant(nanoseconds: now + nanoseconds) }
 
     /// Starts all members, and schedules the clients and faults.
-    mutating func begin() {
-        planUpgrade()
+    func begin() {
+        RollingUpgrade(self).begin()
         for member in members { start(member) }
-        for client in clients.indices {
-            agenda.insert(
-                .ask(client: client), due: later(random.clients.draw(below: options.workload.paceNanoseconds)))
-        }
-        beginWatching()
-        beginLeasing()
-        beginAdministration()
-        beginRegistries()
-        for (index, fault) in faults.plan.enumerated() {
-            agenda.insert(.faultBegins(index), due: Instant(nanoseconds: fault.begins))
-        }
+        for workload in workloads.all { workload.begin() }
+        faults.begin()
     }
 
+    /// An event that calls the closure. It may happen only once.
+    func event(calling action: @escaping () -> Void) -> WorldEvent {
+        .action(slot: actions.insert(Action(perform: action)))
+    }
+
+    func schedule(at due: Instant, _ action: @escaping () -> Void) { agenda.insert(event(calling: action), due: due) }
+
     /// Processes all events until the given moment, or until an invariant is violated.
-    mutating func run(until end: UInt64) {
+    func run(until end: UInt64) {
         let end = Instant(nanoseconds: end)
         while violations.isEmpty, let (due, event) = agenda.popFirst(dueBy: end) {
             now = max(now, due.nanoseconds)
@@ -131,17 +162,17 @@ struct World {
     }
 
     /// Processes events until the condition holds, which is checked periodically. False if it does not hold within the time limit.
-    mutating func run(nanoseconds: UInt64, until condition: (inout World) -> Bool) -> Bool {
+    func run(nanoseconds: UInt64, until condition: () -> Bool) -> Bool {
         let end = now + nanoseconds
         while violations.isEmpty {
-            if condition(&self) { return true }
+            if condition() { return true }
             guard now < end else { return false }
             run(until: min(end, now + options.electionNanoseconds / 4))
         }
         return false
     }
 
-    private mutating func happen(_ event: WorldEvent) {
+    private func happen(_ event: WorldEvent) {
         counters[.events] += 1
         switch event {
         case .tick(let index, let incarnation):
@@ -167,74 +198,59 @@ struct World {
         case .turnedAway(let rejection, let index, let incarnation):
             guard isDue(event, at: index, incarnation) else { return }
             step(members[index], .turnedAway(rejections[rejection].0, by: rejections[rejection].1))
-        case .ask(let client): ask(client)
-        case .request(let operation): takeRequest(operation, event)
-        case .answer(let operation): takeAnswer(operation)
-        case .giveUp(let operation): giveUp(operation)
-        case .faultBegins(let index): beginFault(index)
-        case .faultEnds(let index): endFault(index)
-        case .clog(let fault, let place): clog(fault, place)
-        case .setBack(let fault): continueSetBack(fault)
-        case .oldRequest(let fault): continueOldRequest(fault)
-        case .missedElection(let fault, let follower): beginElection(missedBy: follower, fault)
-        case .copyTurn(let fault): advanceCopy(fault)
-        case .loneRepair(let fault, let stage): continueLoneRepair(fault, stage)
-        case .askForChanges(let fault, let index, let incarnation):
-            guard isDue(event, at: index, incarnation) else { return }
-            askForChanges(of: members[index], by: fault)
         case .start(let index): start(members[index])
-        case .upgrade(let index): upgrade(members[index])
         case .losePower(let index): losePower(members[index])
-        case .resume(let index): resume(members[index])
-        case .watchAct(let client): actAsWatcher(client)
-        case .watchRequest(let connection): takeWatchRequest(connection, event)
-        case .watchAnswer(let connection, let isArrival): takeWatchAnswers(connection, isArrival: isArrival)
-        case .watchRoom(let connection): makeWatchRoom(connection, event)
-        case .watchGone(let connection): endWatchStream(connection, event)
-        case .watchTurn(let index, let incarnation):
-            guard isDue(event, at: index, incarnation) else { return }
-            turnWatches(of: members[index])
-        case .watchProgress(let index, let incarnation):
-            guard isDue(event, at: index, incarnation) else { return }
-            tellProgress(of: members[index])
-        case .leaseAct(let client): actAsHolder(client)
-        case .leaseRequest(let call): takeLeaseRequest(call, event)
-        case .leaseAnswer(let call): takeLeaseAnswer(call)
-        case .leaseGivenUp(let call): giveLeaseCallUp(call)
-        case .leaseBatch(let index, let incarnation):
-            guard isDue(event, at: index, incarnation) else { return }
-            renewGathered(at: members[index])
-        case .registryAct(let client): actOnRegistry(client)
-        case .registryRequest(let call, let attempt): takeRegistryRequest(call, attempt, event)
-        case .registryAnswer(let call, let attempt): takeRegistryAnswer(call, attempt)
-        case .registryGivenUp(let call, let attempt): giveRegistryCallUp(call, attempt)
-        case .outsideWrite(let client, let token): registries.outside.write(token, by: client)
-        case .leaderStalls: stallLeader()
-        case .administration: administer()
-        case .leaderStallEnds(let index, let sleeps): endLeaderStall(members[index], sleeps: sleeps)
+        case .action(let slot):
+            let action = actions[slot]
+            actions.remove(slot)
+            action?.perform()
         }
     }
 
     /// Whether a member's event may happen now: its incarnation must be current, and the member neither paused nor busy. Events that have to wait are
     /// postponed.
-    mutating func isDue(_ event: WorldEvent, at index: Int, _ incarnation: UInt32) -> Bool {
+    func isDue(_ event: @autoclosure () -> WorldEvent, at index: Int, _ incarnation: UInt32) -> Bool {
         let member = members[index]
         guard member.incarnation == incarnation else { return false }
         if member.isPaused {
-            member.backlog.append(event)
+            member.backlog.append(event())
             return false
         }
         if member.busyUntil > now {
-            agenda.insert(event, due: Instant(nanoseconds: member.busyUntil))
+            agenda.insert(event(), due: Instant(nanoseconds: member.busyUntil))
             return false
         }
         return true
     }
 
-    mutating func violate(_ invariant: Invariant, _ finding: String) {
+    // MARK: Reporting
+
+    /// Writes a line to the trace. It is not part of the hash.
+    func log(_ text: @autoclosure () -> String) { trace.log(now, text()) }
+
+    /// The state of all members, for the analysis of a failure.
+    var situation: String {
+        let lines = members.map { member -> String in
+            let name = "m\(member.index + 1)"
+            guard let node = member.process?.replica else {
+                return
+                    "\(name): down, \(member.failure.map { "\($0)" } ?? (member.recovery == nil ? "stopped" : "starting"))"
+            }
+            let raft = node.raft
+            return "\(name): \(raft.role) term \(raft.term.number) leader \(raft.leader?.rawValue ?? 0)"
+                + " log \(raft.firstIndex.position)...\(raft.lastIndex.position) durable \(raft.durableIndex.position)"
+                + " commit \(raft.commitIndex.position) applied \(raft.appliedIndex.position)/\(node.state.appliedIndex)"
+                + " pending \(node.requestsPending) paused \(member.isPaused)"
+                + " voters \(raft.configuration.voters.map(\.rawValue)) outgoing \(raft.configuration.outgoing.map(\.rawValue))"
+                + " flow \(raft.memberStatuses.map { "\($0.member)>\($0.match.position):\($0.flow)" })"
+        }
+        return lines.joined(separator: "\n")
+    }
+
+    func violate(_ invariant: Invariant, _ finding: String) {
         let violation = Violation(invariant, at: now, finding)
         violations.append(violation)
-        trace.note(now, "violated: \(violation)")
+        log("violated: \(violation)")
         trace.record(TraceEvent(now, .violated, 0, violation.description))
     }
 }

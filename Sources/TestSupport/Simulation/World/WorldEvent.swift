@@ -16,62 +16,31 @@ enum WorldEvent {
     case hangUp(from: Int, to: Int, incarnation: UInt32, isRefused: Bool)
     /// A member learns that a peer rejects it.
     case turnedAway(rejection: Int, member: Int, incarnation: UInt32)
-    /// A client sends a request.
-    case ask(client: Int)
-    /// A request arrives at its member.
-    case request(operation: Int)
-    /// A response arrives at its client.
-    case answer(operation: Int)
-    /// A client's timeout expires.
-    case giveUp(operation: Int)
-    case faultBegins(Int)
-    case faultEnds(Int)
-    case clog(fault: Int, place: Int)
-    case setBack(fault: Int)
-    case oldRequest(fault: Int)
-    case missedElection(fault: Int, follower: Int)
-    case copyTurn(fault: Int)
-    case loneRepair(fault: Int, stage: FaultState.LoneRepair.Stage)
-    /// The operator requests changes from a new leader.
-    case askForChanges(fault: Int, member: Int, incarnation: UInt32)
     case start(member: Int)
-    /// A member restarts with a newer release.
-    case upgrade(member: Int)
     case losePower(member: Int)
-    case resume(member: Int)
-    /// A watch client acts.
-    case watchAct(client: Int)
-    /// A request arrives at the member.
-    case watchRequest(connection: Int)
-    /// A response arrives at the client, or the client reads responses again after a pause.
-    case watchAnswer(connection: Int, isArrival: Bool)
-    /// The member learns that the client has read responses.
-    case watchRoom(connection: Int)
-    /// The member learns that the client has disconnected.
-    case watchGone(connection: Int)
-    /// A member sends new events to its watches.
-    case watchTurn(member: Int, incarnation: UInt32)
-    /// A member sends progress notifications to idle watches.
-    case watchProgress(member: Int, incarnation: UInt32)
-    /// A client of the lease workload acts.
-    case leaseAct(client: Int)
-    /// A lease request arrives at its member, its response at the client, or the client's timeout expires.
-    case leaseRequest(call: Int)
-    case leaseAnswer(call: Int)
-    case leaseGivenUp(call: Int)
-    /// A member renews the leases of the collected keepalives.
-    case leaseBatch(member: Int, incarnation: UInt32)
-    /// A client of a registry acts.
-    case registryAct(client: Int)
-    /// An attempt of a registry request arrives at its member, its response at the client, or the client's timeout expires.
-    case registryRequest(call: Int, attempt: Int)
-    case registryAnswer(call: Int, attempt: Int)
-    case registryGivenUp(call: Int, attempt: Int)
-    /// A write arrives at the store outside the cluster.
-    case outsideWrite(client: Int, token: Int64)
-    /// The administrator changes users and roles.
-    case administration
-    /// The leader stalls for a moment.
-    case leaderStalls
-    case leaderStallEnds(member: Int, sleeps: Bool)
+
+    /// The event of a workload or a fault: see ``EventHandler``.
+    case action(slot: Int)
+}
+
+/// Keeps each item in its own slot, so that events need to contain only the slot's number.
+struct SlotTable<Item> {
+    private var items: [Item?] = []
+    private var free: [Int] = []
+
+    subscript(slot: Int) -> Item? { items[slot] }
+
+    mutating func insert(_ item: Item) -> Int {
+        if let slot = free.popLast() {
+            items[slot] = item
+            return slot
+        }
+        items.append(item)
+        return items.count - 1
+    }
+
+    mutating func remove(_ slot: Int) {
+        items[slot] = nil
+        free.append(slot)
+    }
 }

@@ -1,0 +1,51 @@
+internal import Coordination
+internal import MVCC
+internal import Raft
+internal import Replica
+
+/// Checks of a whole run, after its end.
+struct FinalChecker: WorldPart {
+    let world: World
+
+    func check() {
+        guard let truth = establishTruth() else { return }
+        world.counters[.stateComparisons] += truth.comparisons
+        checkStates(truth)
+        for workload in world.workloads.all { workload.check(against: truth) }
+    }
+
+    /// Applies all committed entries to an empty state.
+    private func establishTruth() -> ReferenceState? {
+        var truth = ReferenceState(answersKept: world.options.replica.answersKept)
+        for index in 1...max(1, world.consensus.commits.lastIndex) where index <= world.consensus.commits.lastIndex {
+            guard let term = world.consensus.commits.term(at: index),
+                let entry = world.consensus.disks.entries.entry(index: index, term: term)
+            else {
+                violate(.s9, "entry \(index) is committed, and nobody ever wrote it")
+                return nil
+            }
+            do throws(ReferenceState.Failure) {
+                let outcome = try truth.apply(index: index, entry)
+                let committed = CommittedEntry(index: index, entry, outcome)
+                for workload in world.workloads.all { workload.replay(committed, truth) }
+            } catch {
+                violate(.s14, "entry \(index) is committed and cannot be applied: \(error)")
+                return nil
+            }
+        }
+        return truth
+    }
+
+    /// S12, S13: each member that has applied all entries must have exactly the expected state, byte for byte, however it got there.
+    private func checkStates(_ truth: ReferenceState) {
+        let expected = ReferenceState.snapshot(of: truth.state)
+        for member in members {
+            guard let process = member.process,
+                process.replica.state.appliedIndex == truth.state.appliedIndex
+            else { continue }
+            if ReferenceState.snapshot(of: process.replica.state) != expected {
+                violate(.s12, "m\(member.index + 1) has another state than the entries make")
+            }
+        }
+    }
+}

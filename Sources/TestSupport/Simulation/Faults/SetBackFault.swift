@@ -1,0 +1,154 @@
+internal import Determinism
+internal import Raft
+internal import Storage
+
+/// Sets disks back to an earlier copy.
+///
+///     fault begins: the disk is copied ──► half-way: the member loses power ──► once the others do not need what it loses: the copy
+///                                                                               replaces the disk, and the member starts
+///
+/// Members send each other what they remember of each other, which does not help if no member that remembers is there. So a disk is set back only
+/// when a majority of the others has all that it loses, and no vote that it forgets could elect a candidate.
+///
+/// In runs without other faults, another member is down from the copy of the disk until it is set back. Then it is enough that one member that ran
+/// all the time has the committed entries.
+final class SetBackFault: WorldPart {
+    /// The disk of a member when a fault began.
+    private struct EarlierDisk {
+        var member: Int
+        var disk: SimulatedDisk
+        var ledger: DiskOracle
+        /// Number of starts of the member before that.
+        var starts: Int
+    }
+
+    unowned let world: World
+
+    init(_ world: World) { self.world = world }
+
+    func begin(_ fault: PlannedFault, _ index: Int, _ chance: inout SplitMix64) -> Bool {
+        let candidates = world.faults.dispensableMembers.filter { $0.isUp && !$0.isBeyondRepair && !$0.isDiskSpoilt }
+        guard !candidates.isEmpty else { return false }
+        var member = chance.pick(candidates)
+        var wait = (fault.ends - min(fault.ends, now)) / 2
+        if case .setBack(_, whileOneIsAway: true) = fault.kind {
+            // Mostly the leader, and soon after the copy: the other members do not know yet which entries are on its disk.
+            if chance.draw(below: 3) > 0, let leader = candidates.first(where: { $0.facts.isLeader }) {
+                member = leader
+            }
+            if chance.draw(below: 3) > 0 { wait = chance.draw(below: world.options.electionNanoseconds / 4) }
+            guard configuration.voters.count > 2, configuration.outgoing.isEmpty,
+                configuration.voters.allSatisfy({ members[Int($0.rawValue) - 1].isUp })
+            else { return false }
+            let absent = chance.pick(members.filter { $0.id != member.id && configuration.voters.contains($0.id) })
+            world.losePower(absent)
+            world.faults.hold(absent, index)
+        }
+        let earlier = EarlierDisk(
+            member: member.index, disk: member.disk, ledger: member.ledger,
+            starts: world.incarnations[member.index]?.count ?? 0)
+        world.schedule(at: later(wait)) { self.advance(index, earlier) }
+        return true
+    }
+
+    private func advance(_ index: Int, _ earlier: EarlierDisk) {
+        guard !world.faults.isOver, world.faults.plan[index].ends > now,
+            case .setBack(let lastSegmentAlone, let oneIsAway) = world.faults.plan[index].kind
+        else { return }
+        let member = members[earlier.member]
+        if !member.isDown {
+            guard mayGoBack(member, to: earlier) else {
+                // The member's log has not grown since the copy.
+                if oneIsAway {
+                    world.schedule(at: later(world.options.electionNanoseconds / 50)) { self.advance(index, earlier) }
+                }
+                return
+            }
+            world.losePower(member)
+            world.faults.hold(member, index)
+        }
+        guard mayGoBack(member, to: earlier) else { return }
+        guard oneIsAway ? isCommittedLogKnown(beside: member) : othersHaveLog(of: member) else {
+            world.schedule(at: later(world.options.electionNanoseconds / 4)) { self.advance(index, earlier) }
+            return
+        }
+        goBack(member, to: earlier, lastSegmentAlone: lastSegmentAlone)
+        world.faults.cleanUp(index)
+    }
+
+    private func mayGoBack(_ member: SimulatedMember, to earlier: EarlierDisk) -> Bool {
+        let (now, then) = (member.ledger.durable, earlier.ledger.durable)
+        // A disk from before the member's last start is rejected, like a lost disk.
+        return world.incarnations[member.index]?.count == earlier.starts && !member.isLost && !member.isBarred
+            && configuration.contains(member.id) && then.term > 0
+            && (now.lastTerm, now.lastIndex) > (then.lastTerm, then.lastIndex)
+            && ((now.term, now.vote) == (then.term, then.vote) || areElectionsOver(through: now.term, without: member))
+    }
+
+    /// Whether the voters that can still vote in terms up to this one, including this member, are fewer than a majority. Then no candidate can win
+    /// such a term.
+    private func areElectionsOver(through term: UInt64, without member: SimulatedMember) -> Bool {
+        [configuration.voters, configuration.outgoing].allSatisfy { half in
+            guard !half.isEmpty else { return true }
+            let free = half.count { voter in
+                let place = Int(voter.rawValue) - 1
+                guard voter != member.id, members.indices.contains(place), !members[place].isLost else { return true }
+                let disk = members[place].ledger.durable
+                return disk.term < term || (disk.term == term && disk.vote == 0)
+            }
+            return free <= half.count / 2
+        }
+    }
+
+    private func isCommittedLogKnown(beside member: SimulatedMember) -> Bool {
+        let last = world.consensus.commits.lastIndex
+        return members.contains { other in
+            other.id != member.id && other.isUp && !other.isLost && configuration.voters.contains(other.id)
+                && other.ledger.holds(index: last, term: world.consensus.commits.term(at: last) ?? 0)
+        }
+    }
+
+    private func othersHaveLog(of member: SimulatedMember) -> Bool {
+        let log = member.ledger.durable
+        return [configuration.voters, configuration.outgoing].allSatisfy { half in
+            guard !half.isEmpty else { return true }
+            let holders = half.count { voter in
+                let place = Int(voter.rawValue) - 1
+                return voter != member.id && members.indices.contains(place) && !members[place].isLost
+                    && members[place].ledger.holds(index: log.lastIndex, term: log.lastTerm)
+            }
+            return holders > half.count / 2
+        }
+    }
+
+    private func goBack(
+        _ member: SimulatedMember, to earlier: EarlierDisk, lastSegmentAlone: Bool
+    ) {
+        let last = (term: member.ledger.durable.lastTerm, index: member.ledger.durable.lastIndex)
+        var (disk, ledger) = (earlier.disk, earlier.ledger)
+        // Both copies were made while the machine ran, so they contain only what had been flushed.
+        _ = disk.crash(.losesAll, using: &world.random.disk)
+        ledger.losePower()
+        let segments = Self.files("wal-", of: member.disk)
+        if lastSegmentAlone, let segment = segments.last, segments == Self.files("wal-", of: disk),
+            Self.files("snapshot-", of: member.disk) == Self.files("snapshot-", of: disk),
+            let contents = disk.contents(of: segment)
+        {
+            member.disk.replace(segment, with: contents)
+        } else {
+            member.disk = disk
+        }
+        member.lostLedger = member.ledger
+        member.ledger = ledger
+        member.setBack = last
+        member.wasSetBack = true
+        world.counters[.damages] += 1
+        world.log(
+            "m\(member.index + 1) gets an earlier copy of its disk, with \(ledger.durable.lastIndex)/\(ledger.durable.lastTerm) instead of \(last.index)/\(last.term)"
+        )
+    }
+
+    private static func files(_ prefix: String, of disk: SimulatedDisk) -> [FileName] {
+        disk.fileNames.filter { $0.rawValue.hasPrefix(prefix) }
+    }
+}
