@@ -14,11 +14,11 @@ enum MutationsCommand {
         let progress = ProgressLine()
         var (table, ending) = try search(rows, options, progress)
         if options.isFast, ending == .finished { ending = try searchOtherSeeds(&table, options, progress) }
-        if ending == .interrupted { progress.say("interrupted") }
+        if ending == .interrupted { progress.printLine("interrupted") }
         let left = table.rows.filter { !$0.isCaught }
-        if !left.isEmpty { progress.say("\nnot detected:") }
-        for row in left { progress.say(row.line) }
-        progress.say("\n" + table.summary)
+        if !left.isEmpty { progress.printLine("\nnot detected:") }
+        for row in left { progress.printLine(row.line) }
+        progress.printLine("\n" + table.summary)
         let isGood = options.isFast ? left.isEmpty : table.isComplete
         return isGood && ending == .finished ? 0 : CommandError.failureCode
     }
@@ -27,13 +27,13 @@ enum MutationsCommand {
         _ rows: [MutationRow], _ options: MutationOptions, _ progress: ProgressLine
     ) throws(CommandError) -> (MutationTable, WorkerPool.Ending) {
         var table = MutationTable(rows, profile: options.profile)
-        var told = 0
+        var printed = 0
         do throws(SystemError) {
             let pool = try WorkerPool(
                 jobs: options.jobs ?? max(1, ThisProcess.processorCount), minutes: nil, progress: progress)
             let ending = try pool.run(&table) { table in
-                for place in table.decided[told...] { progress.say(table.rows[place].line) }
-                told = table.decided.count
+                for place in table.decided[printed...] { progress.printLine(table.rows[place].line) }
+                printed = table.decided.count
             }
             return (table, ending)
         } catch {
@@ -48,15 +48,15 @@ enum MutationsCommand {
     ) throws(CommandError) -> WorkerPool.Ending {
         let left = table.rows.filter { !$0.isCaught }
         guard !left.isEmpty else { return .finished }
-        progress.say(
+        progress.printLine(
             "\n\(left.count) mutations are not detected by their known seeds; trying seeds below \(MutationOptions.otherSeeds)"
         )
         let others = left.map { MutationRow($0.mutation, text: $0.text, seeds: 0..<MutationOptions.otherSeeds) }
         let (found, ending) = try search(others, options, progress)
-        progress.say("\nnew seeds for FastCatches.swift:")
+        progress.printLine("\nnew seeds for FastCatches.swift:")
         for row in found.rows {
-            guard case .caught(let seed, _, _) = row.verdict else { continue }
-            progress.say("\(row.mutation.name): \(seed)")
+            guard case .caught(let seed, _, _) = row.result else { continue }
+            progress.printLine("\(row.mutation.name): \(seed)")
         }
         table = table.replacing(found.rows)
         return ending

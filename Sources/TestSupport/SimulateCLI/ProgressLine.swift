@@ -13,7 +13,7 @@ final class ProgressLine {
     private var hasLine = false
 
     /// Writes permanent lines.
-    func say(_ text: String) {
+    func printLine(_ text: String) {
         Terminal.write((hasLine ? "\r\u{1B}[K" : "") + text + "\n", to: .output)
         hasLine = false
     }
@@ -25,7 +25,7 @@ final class ProgressLine {
         lastShown = now
         let line = "\((now - origin) / 1_000_000_000) s  \(text())"
         guard isTerminal else {
-            say(line)
+            printLine(line)
             return
         }
         let columns = Terminal.size(of: .output)?.columns ?? 80

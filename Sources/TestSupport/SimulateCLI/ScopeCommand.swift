@@ -49,7 +49,7 @@ enum ScopeCommand {
             scope.isRefined = !request.seeksConsequences
             if let states = request.states { scope.statesMax = states }
             try MutationSwitch.choose(request.mutation)
-            progress.say("\(scope.name): \(scope.explanation)")
+            progress.printLine("\(scope.name): \(scope.explanation)")
             if !search(scope, request, progress) { isGood = false }
         }
         return isGood ? 0 : CommandError.failureCode
@@ -63,30 +63,32 @@ enum ScopeCommand {
         let footsteps = Footsteps()
         if MutationSwitch.known != nil {
             options.beforeCoreStep = { script in footsteps.script.withLock { $0 = script } }
-            MutationSwitch.onInvariant { finding in tellEnd(footsteps.script.withLock { $0 }, finding, scope, request) }
+            MutationSwitch.onInvariant { finding in
+                printAbort(footsteps.script.withLock { $0 }, finding, scope, request)
+            }
         }
         let start = Clocks.monotonic()
         let report = scope.search(options)
         let hundredths = (Clocks.monotonic() - start) / 10_000_000
         let seconds = "\(hundredths / 100).\(hundredths % 100 / 10)\(hundredths % 10) s"
-        progress.say(
+        progress.printLine(
             "  \(report.states) states, \(report.transitions) transitions, depth \(report.depth),"
                 + " \(report.coreSteps) steps of the Raft core, \(seconds)")
-        if request.mutation != nil { progress.say("  mutated line executed \(MutationSwitch.hits) times") }
+        if request.mutation != nil { progress.printLine("  mutated line executed \(MutationSwitch.hits) times") }
         switch report.verdict {
-        case .holds: progress.say("  complete: every invariant holds in every state")
-        case .unfinished: progress.say("  incomplete: the limit of states was reached; no violation so far")
+        case .holds: progress.printLine("  complete: every invariant holds in every state")
+        case .unfinished: progress.printLine("  incomplete: the limit of states was reached; no violation so far")
         case .violated(let violation, let script, let story):
-            progress.say("  violated: \(violation)\n  script: \(script)")
-            for line in story { progress.say("  \(line)") }
-            progress.say("  repeat with: \(request.command(scope.name))")
+            progress.printLine("  violated: \(violation)\n  script: \(script)")
+            for line in story { progress.printLine("  \(line)") }
+            progress.printLine("  repeat with: \(request.command(scope.name))")
             return false
         }
         return true
     }
 
     /// Prints the path to a failed invariant of the core and ends the process, because the core cannot continue.
-    private static func tellEnd(
+    private static func printAbort(
         _ script: String, _ finding: String, _ scope: Scope, _ request: ScopeRequest
     ) -> Never {
         Terminal.write("  violated: \(finding)\n  script: \(script)\n", to: .output)

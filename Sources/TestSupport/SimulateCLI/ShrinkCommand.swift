@@ -26,7 +26,7 @@ enum ShrinkCommand {
         }
         shrinker.shrink()
         if let failure { throw failure }
-        return try tell(shrinker, options, progress)
+        return try printResult(shrinker, options, progress)
     }
 
     /// Applies a cut to the requested run. An empty cut leaves the requested one; all others already include it.
@@ -51,19 +51,19 @@ enum ShrinkCommand {
         return run
     }
 
-    private static func tell(
+    private static func printResult(
         _ shrinker: Shrinker, _ options: ShrinkOptions, _ progress: ProgressLine
     ) throws(CommandError) -> Int32 {
         var request = part(options.run, shrinker.cut)
         request.isTraced = true
-        progress.say("after \(shrinker.attempts) runs: \(shrinker.violation)")
+        progress.printLine("after \(shrinker.attempts) runs: \(shrinker.violation)")
         let schedule = request.options.schedule
-        progress.say("\(schedule.count) faults, \(shrinker.cut.clients ?? 0) clients")
-        for line in schedule { progress.say("  \(line)") }
+        progress.printLine("\(schedule.count) faults, \(shrinker.cut.clients ?? 0) clients")
+        for line in schedule { progress.printLine("  \(line)") }
         if schedule.count > Shrinker.faultsMax {
-            progress.say("more than \(Shrinker.faultsMax) faults remain; the command exits with code 1")
+            progress.printLine("more than \(Shrinker.faultsMax) faults remain; the command exits with code 1")
         }
-        progress.say("repeat with: \(request.command)")
+        progress.printLine("repeat with: \(request.command)")
         let run = try execute(request, records: true, progress)
         let diagram = Diagram(
             run.events, title: "\(shrinker.violation.invariant.rawValue): \(shrinker.violation.invariant.fact)",
@@ -76,7 +76,7 @@ enum ShrinkCommand {
         } catch {
             throw CommandError(error.description)
         }
-        progress.say("diagram: \(path)")
+        progress.printLine("diagram: \(path)")
         return schedule.count > Shrinker.faultsMax ? CommandError.failureCode : 0
     }
 }

@@ -42,8 +42,8 @@ enum SimulateProgram {
 
 /// `simulate leases`: measures how exactly leases expire while their leader is killed repeatedly. Runs in this process.
 enum LeasesCommand {
-    static func run(_ options: LeaseTrialOptions) -> Int32 {
-        let report = LeaseTrial.run(options)
+    static func run(_ options: LeaseBenchmarkOptions) -> Int32 {
+        let report = LeaseBenchmark.run(options)
         for line in report.lines { Terminal.write(line + "\n", to: .output) }
         return report.isGood ? 0 : CommandError.failureCode
     }
@@ -61,7 +61,9 @@ enum RunCommand {
         Terminal.write(
             "trace hash \(String(report.traceHash, radix: 16)) after \(report.nanoseconds / 1_000_000) simulated ms\n",
             to: .output)
-        if let excuse = report.excuse { Terminal.write("recovery was not checked: \(excuse)\n", to: .output) }
+        if let livenessSkipReason = report.livenessSkipReason {
+            Terminal.write("recovery was not checked: \(livenessSkipReason)\n", to: .output)
+        }
         for violation in report.violations { Terminal.write("violated: \(violation)\n", to: .output) }
         return report.violations.isEmpty ? 0 : CommandError.failureCode
     }
@@ -77,28 +79,28 @@ enum CampaignCommand {
         let jobs = options.jobs ?? max(1, ThisProcess.processorCount)
         let progress = ProgressLine()
         var campaign = Campaign(options, jobs: jobs)
-        var told = 0
+        var printed = 0
         let ending: WorkerPool.Ending
         do throws(SystemError) {
             let pool = try WorkerPool(jobs: jobs, minutes: options.minutes, progress: progress)
             ending = try pool.run(&campaign) { campaign in
-                for failure in campaign.failures[told...] { tell(failure, progress) }
-                told = campaign.failures.count
+                for failure in campaign.failures[printed...] { emit(failure, progress) }
+                printed = campaign.failures.count
             }
         } catch {
             throw CommandError(error.description)
         }
         if ending != .finished { campaign.isOver = true }
-        for line in CampaignSummary.lines(campaign) { progress.say(line) }
-        for finding in campaign.findings { progress.say("violated: \(finding)") }
-        if ending == .interrupted { progress.say("interrupted") }
+        for line in CampaignSummary.lines(campaign) { progress.printLine(line) }
+        for finding in campaign.findings { progress.printLine("violated: \(finding)") }
+        if ending == .interrupted { progress.printLine("interrupted") }
         let isGood = campaign.failures.isEmpty && campaign.findings.isEmpty && ending != .interrupted
         return isGood ? 0 : CommandError.failureCode
     }
 
-    private static func tell(_ failure: Campaign.Failure, _ progress: ProgressLine) {
-        progress.say("seed \(failure.report.seed) failed; repeat with: \(failure.command)")
-        for violation in failure.report.violations.prefix(violationsMax) { progress.say("  \(violation)") }
+    private static func emit(_ failure: Campaign.Failure, _ progress: ProgressLine) {
+        progress.printLine("seed \(failure.report.seed) failed; repeat with: \(failure.command)")
+        for violation in failure.report.violations.prefix(violationsMax) { progress.printLine("  \(violation)") }
     }
 }
 
@@ -110,24 +112,24 @@ enum WorkCommand {
         }
         var spent = processorNanoseconds()
         for seed in order.seeds {
-            guard tell(.began(seed: seed)) else { return 0 }
+            guard emit(.began(seed: seed)) else { return 0 }
             try MutationSwitch.choose(order.mutation)
             let began = spent
             MutationSwitch.onInvariant { finding in
                 let hits = MutationSwitch.hits
                 let run = RunReport(of: seed, profile: order.profile, endedBy: finding)
-                tell(
+                emit(
                     .reported(WorkerReport(run: run, processorNanoseconds: processorNanoseconds() - began, hits: hits)))
                 exit(0)
             }
             var options = RunOptions(seed: seed, profile: order.profile)
             options.apply(order.cut)
-            var report = Run.execute(options, recorder: order.records ? { tell(.happened($0)) } : nil)
+            var report = Run.execute(options, recorder: order.records ? { emit(.happened($0)) } : nil)
             if order.hasCanary { Canary.sing(&report) }
             let now = processorNanoseconds()
             let line = WorkerReport(run: report, processorNanoseconds: now - spent, hits: MutationSwitch.hits)
             spent = now
-            guard tell(.reported(line)) else { return 0 }
+            guard emit(.reported(line)) else { return 0 }
             if order.stopsAtViolation, !report.violations.isEmpty { return 0 }
         }
         return 0
@@ -135,7 +137,7 @@ enum WorkCommand {
 
     /// False if the parent process no longer reads the output.
     @discardableResult
-    private static func tell(_ line: WorkerLine) -> Bool { Terminal.write(line.text + "\n", to: .output) }
+    private static func emit(_ line: WorkerLine) -> Bool { Terminal.write(line.text + "\n", to: .output) }
 
     private static func processorNanoseconds() -> UInt64 {
         (try? ProcessStatistics(pid: ThisProcess.id).processorNanoseconds) ?? 0

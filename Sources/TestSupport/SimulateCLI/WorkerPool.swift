@@ -34,17 +34,18 @@ final class WorkerPool {
     }
 
     /// - Parameter changed: called after each round of reading reports.
-    func run<Boss: WorkScheduler>(_ foreman: inout Boss, changed: (borrowing Boss) -> Void) throws(SystemError)
+    func run<Scheduler: WorkScheduler>(_ scheduler: inout Scheduler, changed: (borrowing Scheduler) -> Void)
+        throws(SystemError)
         -> Ending
     {
         while true {
-            while workers.count < jobs, let order = foreman.nextOrder() { try start(order) }
+            while workers.count < jobs, let order = scheduler.nextOrder() { try start(order) }
             guard !workers.isEmpty else { return .finished }
             _ = try poll.wait(milliseconds: 100)
             if try signals.next() != nil { return .interrupted }
-            for number in workers.keys.sorted() { try attend(number, &foreman) }
-            changed(foreman)
-            progress.show(foreman.progress)
+            for number in workers.keys.sorted() { try attend(number, &scheduler) }
+            changed(scheduler)
+            progress.show(scheduler.progress)
             if let deadline, Clocks.monotonic() >= deadline { return .timeIsOver }
         }
     }
@@ -56,29 +57,29 @@ final class WorkerPool {
         try worker.watch(with: poll, data: workersMade)
     }
 
-    private func attend(_ number: UInt64, _ foreman: inout some WorkScheduler) throws(SystemError) {
+    private func attend(_ number: UInt64, _ scheduler: inout some WorkScheduler) throws(SystemError) {
         guard let worker = workers[number] else { return }
-        try hear(try worker.listen(), from: worker, &foreman)
-        let silence = Clocks.monotonic() - worker.lastHeard
+        try receive(try worker.listen(), from: worker, &scheduler)
+        let silence = Clocks.monotonic() - worker.lastOutput
         if silence > Self.secondsPerRunMax * Self.nanosecondsPerSecond {
             try worker.end(.hung(seconds: Int(Self.secondsPerRunMax)))
         }
         guard let end = try worker.poll() else { return }
-        try hear(end.told, from: worker, &foreman)
+        try receive(end.received, from: worker, &scheduler)
         worker.stopWatching(with: poll)
         workers[number] = nil
-        foreman.ended(worker.order, lost: end.lost, rest: end.rest)
+        scheduler.ended(worker.order, lost: end.lost, rest: end.rest)
     }
 
-    private func hear(
-        _ lines: [WorkerLine], from worker: WorkerProcess, _ foreman: inout some WorkScheduler
+    private func receive(
+        _ lines: [WorkerLine], from worker: WorkerProcess, _ scheduler: inout some WorkScheduler
     ) throws(SystemError) {
         for line in lines {
             switch line {
             case .began: break
             case .reported(let report):
-                if !foreman.reported(report, of: worker.order) { try worker.end(.dismissed) }
-            case .happened(let event): foreman.happened(event)
+                if !scheduler.reported(report, of: worker.order) { try worker.end(.dismissed) }
+            case .happened(let event): scheduler.happened(event)
             }
         }
     }

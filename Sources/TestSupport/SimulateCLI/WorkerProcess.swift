@@ -11,13 +11,13 @@ final class WorkerProcess {
     private var errorLines = LineBuffer()
     private var lastError = ""
     /// When the worker last wrote a line.
-    private(set) var lastHeard: UInt64
+    private(set) var lastOutput: UInt64
     /// Why this process killed the worker; nil if it did not.
-    private var fate: WorkerEnding?
+    private var forcedEnding: WorkerEnding?
 
     init(_ order: WorkerOrder) throws(SystemError) {
         assignment = Assignment(order)
-        lastHeard = Clocks.monotonic()
+        lastOutput = Clocks.monotonic()
         var output = try Pipe()
         var error = try Pipe()
         let nothing = try File.open("/dev/null", .read)
@@ -56,18 +56,18 @@ final class WorkerProcess {
     /// Reads the available output.
     func listen() throws(SystemError) -> [WorkerLine] {
         for line in errorLines.take(try Self.read(error)) where !line.isEmpty { lastError = line }
-        var told: [WorkerLine] = []
+        var received: [WorkerLine] = []
         for text in lines.take(try Self.read(output)) {
-            lastHeard = Clocks.monotonic()
+            lastOutput = Clocks.monotonic()
             do throws(WorkerLine.Malformed) {
                 let line = try WorkerLine(text)
-                assignment.heard(line)
-                told.append(line)
+                assignment.received(line)
+                received.append(line)
             } catch {
                 try end(.babbled(text))
             }
         }
-        return told
+        return received
     }
 
     private static func read(_ pipe: borrowing Pipe) throws(SystemError) -> [UInt8] {
@@ -88,24 +88,24 @@ final class WorkerProcess {
 
     /// Kills the worker, unless that was done before.
     func end(_ reason: WorkerEnding) throws(SystemError) {
-        guard fate == nil else { return }
-        fate = reason
+        guard forcedEnding == nil else { return }
+        forcedEnding = reason
         try child.send(.kill)
     }
 
     /// Nil while the worker runs. Then its last output, the run that was lost with it, and the order for the seeds that it has not started.
-    func poll() throws(SystemError) -> (told: [WorkerLine], lost: RunReport?, rest: WorkerOrder?)? {
+    func poll() throws(SystemError) -> (received: [WorkerLine], lost: RunReport?, rest: WorkerOrder?)? {
         guard let ending = try child.poll() else { return nil }
-        let told = try listen()
+        let received = try listen()
         if !errorLines.unfinished.isEmpty { lastError = errorLines.unfinished }
         let how: WorkerEnding =
             switch ending {
             case .exited(let code): .exited(code: code)
             case .killed(let signal): .killed(signal: signal.description)
             }
-        if fate == .dismissed { return (told, nil, nil) }
-        let (lost, rest) = assignment.ended(fate ?? how, lastError: lastError)
-        return (told, lost, rest)
+        if forcedEnding == .dismissed { return (received, nil, nil) }
+        let (lost, rest) = assignment.ended(forcedEnding ?? how, lastError: lastError)
+        return (received, lost, rest)
     }
 
     /// Kills the worker and waits for its exit.

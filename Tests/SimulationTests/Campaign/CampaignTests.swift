@@ -10,7 +10,7 @@ import Testing
         #expect(orders.allSatisfy { $0.environment.contains("SWIFT_DETERMINISTIC_HASHING=1") == $0.hashesAlike })
     }
 
-    @Test("all seeds run twice when that is asked for, or none")
+    @Test("all seeds run twice on request, or none")
     func twice() {
         var options = CampaignOptions(seeds: 0..<10)
         options.twice = .all
@@ -32,14 +32,14 @@ import Testing
         #expect(campaign.failures[0].command == "swift run -c release simulate --seed 4 --profile light --trace")
     }
 
-    @Test("a worker that dies fails the seed under way with its last words, and another does the rest")
+    @Test("a worker that dies fails the seed under way with its exit message, and another does the rest")
     func death() throws {
         var campaign = Campaign(CampaignOptions(seeds: 1..<9), jobs: 2)
         let order = try takeOrder(of: &campaign)
         var assignment = Assignment(order)
-        assignment.heard(.began(seed: 1))
-        assignment.heard(.reported(worker(report(1))))
-        assignment.heard(.began(seed: 3))
+        assignment.received(.began(seed: 1))
+        assignment.received(.reported(worker(report(1))))
+        assignment.received(.began(seed: 3))
         let (lost, rest) = assignment.ended(.killed(signal: "signal 6"), lastError: "holdfast: invariant violated: x")
         campaign.ended(order, lost: lost, rest: rest)
         let failure = try #require(campaign.failures.first)
@@ -50,10 +50,10 @@ import Testing
         #expect(Array(next.seeds) == [5, 7])
     }
 
-    @Test("a worker that tells nothing for too long fails its seed with V6")
+    @Test("a worker that writes nothing for too long fails its seed with V6")
     func hang() throws {
         var assignment = Assignment(WorkerOrder(SeedSlice(from: 0, below: 2), profile: .full))
-        assignment.heard(.began(seed: 0))
+        assignment.received(.began(seed: 0))
         let (lost, rest) = assignment.ended(.hung(seconds: 120), lastError: "")
         #expect(lost?.violations.map(\.invariant) == [.v6])
         #expect(rest.map { Array($0.seeds) } == [1])
@@ -74,8 +74,8 @@ import Testing
     @Test("a worker that ends between two runs loses none")
     func endsBetween() {
         var assignment = Assignment(WorkerOrder(SeedSlice(from: 0, below: 3), profile: .full))
-        assignment.heard(.began(seed: 0))
-        assignment.heard(.reported(worker(report(0))))
+        assignment.received(.began(seed: 0))
+        assignment.received(.reported(worker(report(0))))
         let (lost, rest) = assignment.ended(.exited(code: 0), lastError: "")
         #expect(lost == nil)
         #expect(rest.map { Array($0.seeds) } == [1, 2])
@@ -86,7 +86,7 @@ import Testing
     func determinism(_ secondFirst: Bool) throws {
         var options = CampaignOptions(seeds: 0..<1)
         options.twice = .all
-        for change in [{ $0.traceHash += 1 }, { $0.counters[.events] += 1 }, { $0.excuse = "another" }]
+        for change in [{ $0.traceHash += 1 }, { $0.counters[.events] += 1 }, { $0.livenessSkipReason = "another" }]
             as [(inout RunReport) -> Void]
         {
             var campaign = Campaign(options, jobs: 1)
@@ -107,7 +107,7 @@ import Testing
         ]
         for order in orders { _ = campaign.reported(worker(report(0)), of: order) }
         #expect(campaign.failures == [])
-        #expect(campaign.tally.comparedRuns == 1 && campaign.tally.runs == 1)
+        #expect(campaign.statistics.comparedRuns == 1 && campaign.statistics.runs == 1)
     }
 
     @Test("what is over hands out nothing and wants no more of its workers")
@@ -146,8 +146,8 @@ import Testing
         #expect(oneClass.map(\.invariant) == [.h2])
     }
 
-    @Test("H2: few runs, and light ones, have no floors")
-    func noFloors() {
+    @Test("H2: few runs, and light ones, have no coverage requirements")
+    func noMinimums() {
         #expect(findings(runs: 49) { $0.counters[.answered] = 0 } == [])
         #expect(findings(runs: 50, profile: .light) { $0.counters[.answered] = 0 } == [])
     }
@@ -179,7 +179,7 @@ import Testing
         #expect(campaign.failures.count == 2)
     }
 
-    @Test("the summary tells every counter and every mark")
+    @Test("the summary prints every counter and every mark")
     func summary() throws {
         var campaign = Campaign(CampaignOptions(seeds: 0..<3), jobs: 1)
         let order = try takeOrder(of: &campaign)
@@ -224,7 +224,7 @@ import Testing
         counters[.processFaults] = 1
         return RunReport(
             seed: seed, profile: .full, violations: violations, counters: counters, marks: Marks(), traceHash: seed,
-            nanoseconds: 20_000_000_000, excuse: nil)
+            nanoseconds: 20_000_000_000, livenessSkipReason: nil)
     }
 
     private func worker(_ report: RunReport) -> WorkerReport {

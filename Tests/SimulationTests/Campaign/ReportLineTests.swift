@@ -16,7 +16,7 @@ import Testing
                 Violation(.k1, at: .max, "seed=5\tviolation=S1 0 x"),
             ],
             counters: counters, marks: marks, traceHash: 0xFFFF_FFFF_FFFF_FFF0, nanoseconds: 12,
-            excuse: "no \r majority")
+            livenessSkipReason: "no \r majority")
     }
 
     @Test("a report survives its line, whatever its texts hold")
@@ -84,7 +84,7 @@ import Testing
         }
     }
 
-    @Test("a line without an end is given in pieces: nobody fills the memory of who listens")
+    @Test("a line without an end is returned in pieces, which limits the reader's memory")
     func endless() {
         var buffer = LineBuffer()
         let pieces = buffer.take(repeatElement(0x61, count: 2 * LineBuffer.bytesMax + 5))

@@ -6,7 +6,7 @@ import Testing
 @Suite struct MemberClockTests {
     private static func seconds(_ count: UInt64) -> Instant { Instant(nanoseconds: count * 1_000_000_000) }
 
-    @Test("a clock without drift says how much time has passed since its first reading")
+    @Test("a clock without drift shows how much time has passed since its first reading")
     func plain() {
         let clock = MemberClock(reading: Self.seconds(5), at: Self.seconds(100))
         #expect(clock.monotonic(at: Self.seconds(100)) == Self.seconds(5))
@@ -64,7 +64,7 @@ import Testing
         #expect(clock.moment(reaching: Self.seconds(14), from: Self.seconds(7)) == Self.seconds(8))
     }
 
-    @Test("a coarse clock says whole multiples, and reaches a reading with the tick that is not before it")
+    @Test("a coarse clock shows whole multiples, and reaches a reading with the tick that is not before it")
     func coarse() {
         let clock = MemberClock(reading: Instant(nanoseconds: 5), granularity: 16)
         #expect(clock.monotonic(at: Instant(nanoseconds: 10)).nanoseconds == 0)
@@ -105,7 +105,7 @@ import Testing
             : .strobe(first: rate(), second: rate(), halfPeriod: 1 + random.draw(below: 40))
     }
 
-    @Test("at every nanosecond of a random life the clock says what counting says", arguments: seeds(40))
+    @Test("at every nanosecond of a random history the clock equals a simple counter", arguments: seeds(40))
     func counted(_ seed: UInt64) {
         var random = SplitMix64(seed: seed)
         let drift = Self.someDrift(&random)

@@ -13,7 +13,7 @@ import Testing
         #expect(try parse("--seed 7 --profile light --mutation Z21 --unmasked --trace") == .run(request))
     }
 
-    @Test("a campaign, with everything that can be said of it")
+    @Test("a campaign, with all its flags")
     func campaign() throws {
         var options = CampaignOptions(seeds: 5..<1_005)
         #expect(try parse("--seeds 5..<1005") == .campaign(options))
@@ -104,7 +104,7 @@ import Testing
         }
     }
 
-    @Test("nothing, and a call for help, are answered with help")
+    @Test("an empty command line and the help command print the help text")
     func help() throws {
         for text in ["", "help", "--help", "--seed 1 --help"] { #expect(try parse(text) == .help) }
     }

@@ -89,7 +89,7 @@ import Testing
         #expect(try WorkerLine(WorkerLine.happened(event).text) == .happened(event))
     }
 
-    @Test("whoever records a run does not change it, and sees its elections")
+    @Test("recording a run does not change it, and sees its elections")
     func recorded() {
         var events: [TraceEvent] = []
         let options = RunOptions(seed: 5, profile: .light)

@@ -125,7 +125,7 @@ import Testing
         #expect(view(disk.crashed(.tears, seed: 7)) == ["b": [3]])
     }
 
-    @Test("a crash tells what it kept and what it lost")
+    @Test("a crash reports what it kept and what it lost")
     func report() {
         var disk = SimulatedDisk()
         disk.settle("wal-1", sectors([1, 1, 1]))

@@ -40,7 +40,7 @@ import Testing
         return before.indices.filter { $0 >= after.count || before[$0] != after[$0] }
     }
 
-    @Test("a flipped bit is one bit, where the description says, in bytes that were written")
+    @Test("a flipped bit is one bit, at the described position, in bytes that were written")
     func flip() {
         let damages = Self.damages(.bitFlipped)
         #expect(damages.count == 80)

@@ -102,7 +102,7 @@ import Testing
         #expect(disk.failure(of: .flush(Self.id, file: snapshot)) != nil)
     }
 
-    @Test("files have the roles that their names tell")
+    @Test("a file's name determines its role")
     func roleNames() {
         let roles: [(FileName, FileRoles)] = [
             (.identity, .identity), (.identityTemporary, .temporary), (.segment(7), .log), (.spare, .spare),
@@ -112,7 +112,7 @@ import Testing
         for (name, role) in roles { #expect(FileRoles(of: name) == role) }
     }
 
-    @Test("a full disk writes what fits and refuses the rest; deleting or a larger disk makes room again")
+    @Test("a full disk writes what fits and rejects the rest; deleting or a larger disk makes room again")
     func full() {
         var disk = SimulatedDisk()
         disk.faults.capacityBytes = 4 * 512
@@ -143,7 +143,7 @@ import Testing
         #expect(disk.crashed(.losesAll, seed: 0).usedBytes == 1_024)
     }
 
-    @Test("a read-only directory answers reads and nothing else")
+    @Test("a read-only directory allows reads and nothing else")
     func readOnly() {
         var disk = SimulatedDisk()
         disk.settle("wal-1", sectors([1]))
@@ -160,7 +160,7 @@ import Testing
         #expect(disk.perform(.read(Self.id, file: file, at: 0, count: 1)) == .read(Self.id, [2]))
     }
 
-    @Test("a misread changes one bit of one answer and nothing that is stored")
+    @Test("a misread changes one bit of one result and nothing that is stored")
     func misread() {
         var disk = SimulatedDisk(seed: 4)
         disk.settle("wal-1", sectors([0, 0]))
@@ -174,7 +174,7 @@ import Testing
         #expect(disk.perform(read) == .read(Self.id, sectors([0, 0])))
     }
 
-    @Test("a misdirected read answers with another place of the file, once")
+    @Test("a misdirected read returns another place of the file, once")
     func misdirectedRead() {
         let read = DiskOperation.read(Self.id, file: FileName("wal-1"), at: 512, count: 512)
         let seen = Set(
@@ -189,7 +189,7 @@ import Testing
         #expect(seen == [[1], [2], [3]])
     }
 
-    @Test("an operation on a file that is not there is answered so, and reads end where the file does")
+    @Test("an operation on a missing file fails, and reads end where the file does")
     func missing() {
         var disk = SimulatedDisk()
         let name = FileName("nothing")

@@ -9,7 +9,7 @@ import Testing
     private static let now = Instant(nanoseconds: 1_000)
     private static let flush = DiskOperation.flush(id, file: FileName("wal-1"))
 
-    @Test("delays have their minimum and their mean, and a tail as often as they say")
+    @Test("delays have their minimum and their mean, and a tail at the configured rate")
     func distribution() {
         var random = SplitMix64(seed: 1)
         let plain = DelayDistribution(minimum: 1_000, mean: 9_000)
@@ -29,7 +29,7 @@ import Testing
         #expect(DelayDistribution.exactly(5).draw(&random) == 5)
     }
 
-    @Test("longer transfers and slow disks take longer, and a stalled one answers after its stall")
+    @Test("longer transfers and slow disks take longer, and a stalled one completes after its stall")
     func operations() {
         var random = SplitMix64(seed: 2)
         var latency = DiskLatency(flush: .exactly(100), cached: .exactly(10), picosecondsPerByte: 500)

@@ -15,7 +15,7 @@ import Testing
         #expect(log.model.ends.count == (milliseconds < 2_000 ? 0 : 1))
     }
 
-    @Test("a lease that is due and named and lives on is found")
+    @Test("a due lease that survives its expiry entry is found")
     func late() {
         var log = Log()
         log.grant(1)
@@ -27,17 +27,17 @@ import Testing
     func renewed() {
         var log = Log()
         log.grant(1)
-        log.renew([1], at: 2_300, lives: [true])
+        log.renew([1], at: 2_300, found: [true])
         log.expire([LeaseGrant(LeaseID(1), generation: 1)], at: 3_000, ends: [1])
         #expect(log.model.finding?.invariant == .l1)
         #expect(log.model.marks.contains(.leaseRenewedLate))
     }
 
-    @Test("a renewal that finds a lease over which lives is found")
+    @Test("a renewal that reports a valid lease as expired is found")
     func lost() {
         var log = Log()
         log.grant(1)
-        log.renew([1], at: 100, lives: [false])
+        log.renew([1], at: 100, found: [false])
         #expect(log.model.finding?.invariant == .l1)
     }
 
@@ -52,7 +52,7 @@ import Testing
         #expect(log.model.finding?.invariant == .l3 && log.model.revocations == 1)
     }
 
-    @Test("a new leader may give two election time-outs, and not a lease's whole time", arguments: [2_200, 4_000])
+    @Test("a new leader may give two election timeouts, and not a lease's whole time", arguments: [2_200, 4_000])
     func deferred(_ deadline: UInt64) {
         var log = Log()
         log.grant(1)
@@ -89,22 +89,22 @@ import Testing
         private var revision: Int64 = 1
 
         mutating func add(
-            _ command: Command, _ answer: Answer, at milliseconds: UInt64, changes: [Change] = []
+            _ command: Command, _ result: Answer, at milliseconds: UInt64, changes: [Change] = []
         ) {
             index += 1
-            let outcome = Outcome(answer: .success(answer), revision: Revision(revision), changes: changes)
-            model.note(command, index: index, term: 1, stamp: milliseconds * 1_000_000, outcome)
+            let outcome = Outcome(answer: .success(result), revision: Revision(revision), changes: changes)
+            model.record(command, index: index, term: 1, stamp: milliseconds * 1_000_000, outcome)
         }
 
         /// Grants a lease for two seconds.
         mutating func grant(_ id: Int64, at milliseconds: UInt64 = 0) {
-            let life = TimeToLive(seconds: 2)
-            add(.grantLease(LeaseID(id), life), .grantLease(LeaseID(id), life), at: milliseconds)
+            let ttl = TimeToLive(seconds: 2)
+            add(.grantLease(LeaseID(id), ttl), .grantLease(LeaseID(id), ttl), at: milliseconds)
         }
 
-        mutating func renew(_ ids: [Int64], at milliseconds: UInt64, lives: [Bool]) {
-            let answers = lives.map { $0 ? TimeToLive(seconds: 2) : nil }
-            add(.renewLeases(ids.map { LeaseID($0) }), .renewLeases(answers), at: milliseconds)
+        mutating func renew(_ ids: [Int64], at milliseconds: UInt64, found: [Bool]) {
+            let results = found.map { $0 ? TimeToLive(seconds: 2) : nil }
+            add(.renewLeases(ids.map { LeaseID($0) }), .renewLeases(results), at: milliseconds)
         }
 
         mutating func expire(

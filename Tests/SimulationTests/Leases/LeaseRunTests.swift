@@ -6,7 +6,7 @@ import Testing
 /// Runs with clients that hold leases.
 @Suite struct LeaseRunTests {
     @Test(
-        "leases are granted, renewed, revoked and expire, and are judged; without holders the same run has none of it")
+        "leases are granted, renewed, revoked and expire, and are checked; without holders the same run has none of it")
     func held() {
         var options = RunOptions(seed: Self.heldSeed, profile: .light)
         #expect(options.lease.holders > 0)
@@ -39,7 +39,7 @@ import Testing
     /// The first run with light faults and several lease holders with short TTLs.
     private static let heldSeed: UInt64 =
         (0...1_000 as ClosedRange<UInt64>).first {
-            let load = LeaseWorkloadOptions(profile: .light, seed: $0)
-            return load.holders > 3 && load.milliseconds.upperBound < 2_000 && load.neglect > 10
+            let options = LeaseWorkloadOptions(profile: .light, seed: $0)
+            return options.holders > 3 && options.milliseconds.upperBound < 2_000 && options.neglect > 10
         } ?? 0
 }

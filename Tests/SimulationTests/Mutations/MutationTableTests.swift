@@ -8,11 +8,11 @@ import Testing
         let order = try takeOrder(of: &table)
         #expect(
             order.mutation == ChosenMutation("Z01") && order.stopsAtViolation && Array(order.seeds) == Array(0..<10))
-        #expect(hear(&table, order, seed: 0, hits: 0))
-        #expect(hear(&table, order, seed: 1, hits: 5))
-        #expect(!hear(&table, order, seed: 2, hits: 7, violation: .s5))
+        #expect(receive(&table, order, seed: 0, hits: 0))
+        #expect(receive(&table, order, seed: 1, hits: 5))
+        #expect(!receive(&table, order, seed: 2, hits: 7, violation: .s5))
         table.ended(order, lost: nil, rest: nil)
-        #expect(table.rows[0].verdict == .caught(seed: 2, Violation(.s5, at: 0, "found"), hits: 7))
+        #expect(table.rows[0].result == .caught(seed: 2, Violation(.s5, at: 0, "found"), hits: 7))
         #expect(table.rows[0].seedsNeeded == 3)
         #expect(table.isComplete && table.nextOrder() == nil)
         #expect(table.summary == "1 of 1 detected; seeds needed: median 3, maximum 3 (Z01)")
@@ -23,11 +23,11 @@ import Testing
     func withoutHits() throws {
         var table = table(["Z01"])
         let order = try takeOrder(of: &table)
-        #expect(hear(&table, order, seed: 0, hits: 0, violation: .s1))
+        #expect(receive(&table, order, seed: 0, hits: 0, violation: .s1))
         var rest = order
         rest.seeds = order.seeds.after(0)
         table.ended(order, lost: nil, rest: rest)
-        #expect(table.rows[0].verdict == .open)
+        #expect(table.rows[0].result == .open)
         #expect(try takeOrder(of: &table) == rest)
     }
 
@@ -36,21 +36,21 @@ import Testing
         var table = table(["Z01", "Z02"])
         let first = try takeOrder(of: &table)
         let second = try takeOrder(of: &table)
-        #expect(hear(&table, first, seed: 0, hits: 0))
-        #expect(hear(&table, second, seed: 0, hits: 3))
-        #expect(hear(&table, second, seed: 1, hits: 4))
+        #expect(receive(&table, first, seed: 0, hits: 0))
+        #expect(receive(&table, second, seed: 0, hits: 3))
+        #expect(receive(&table, second, seed: 1, hits: 4))
         table.ended(first, lost: nil, rest: nil)
         table.ended(second, lost: nil, rest: nil)
-        #expect(table.rows.map(\.verdict) == [.unreached, .missed(hits: 7)])
+        #expect(table.rows.map(\.result) == [.unreached, .missed(hits: 7)])
         #expect(table.summary == "none of 2 detected" && !table.isComplete)
     }
 
-    @Test("a run that ends its process without telling whether the mutated line ran is no catch")
+    @Test("a run that ends its process without reporting whether the mutated line ran is no catch")
     func ended() throws {
         var table = table(["Z01"])
         let order = try takeOrder(of: &table)
         table.ended(order, lost: RunReport(of: 0, profile: .full, endedBy: "trap"), rest: order)
-        #expect(table.rows[0].verdict == .ended(seed: 0, Violation(.own, at: 0, "trap")))
+        #expect(table.rows[0].result == .ended(seed: 0, Violation(.own, at: 0, "trap")))
         #expect(!table.isComplete && table.nextOrder() == nil)
     }
 
@@ -62,7 +62,7 @@ import Testing
         let unmasked = try takeOrder(of: &table)
         table.ended(masked, lost: nil, rest: nil)
         #expect(!table.isComplete)
-        _ = hear(&table, unmasked, seed: 0, hits: 1, violation: .s7)
+        _ = receive(&table, unmasked, seed: 0, hits: 1, violation: .s7)
         #expect(table.isComplete && table.summary.hasPrefix("1 of 1 detected"))
     }
 
@@ -81,7 +81,7 @@ import Testing
         return try #require(order)
     }
 
-    private func hear(
+    private func receive(
         _ table: inout MutationTable, _ order: WorkerOrder, seed: UInt64, hits: UInt64, violation: Invariant? = nil
     ) -> Bool {
         var run = RunReport(of: seed, profile: .full, endedBy: "")

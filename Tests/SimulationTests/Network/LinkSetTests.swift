@@ -7,7 +7,7 @@ import Testing
     private static func nodes(_ count: Int) -> [NetworkNode] { (0..<count).map { NetworkNode($0) } }
 
     /// Returns for each node the nodes whose messages it receives, including itself.
-    private static func heard(_ count: Int, cut: LinkSet) -> [Set<Int>] {
+    private static func senders(_ count: Int, cut: LinkSet) -> [Set<Int>] {
         (0..<count).map { receiver in
             Set(
                 (0..<count).filter { sender in
@@ -19,47 +19,47 @@ import Testing
     @Test("a cut between two sets leaves each its own links, in both directions")
     func between() {
         let cut = LinkSet.between(NodeSet(Self.nodes(2)), and: NodeSet(Self.nodes(5)[2...]))
-        #expect(Self.heard(5, cut: cut) == [[0, 1], [0, 1], [2, 3, 4], [2, 3, 4], [2, 3, 4]])
+        #expect(Self.senders(5, cut: cut) == [[0, 1], [0, 1], [2, 3, 4], [2, 3, 4], [2, 3, 4]])
     }
 
     @Test("a one-way cut silences one direction")
     func oneWay() {
         let cut = LinkSet.oneWay(from: NodeSet([NetworkNode(0)]), to: NodeSet(Self.nodes(3)))
-        #expect(Self.heard(3, cut: cut) == [[0, 1, 2], [1, 2], [1, 2]])
+        #expect(Self.senders(3, cut: cut) == [[0, 1, 2], [1, 2], [1, 2]])
     }
 
-    @Test("an isolated node hears nobody and is heard by nobody")
+    @Test("an isolated node can neither send nor receive")
     func isolated() {
         let cut = LinkSet.isolating(NetworkNode(1), among: NodeSet(Self.nodes(3)))
-        #expect(Self.heard(3, cut: cut) == [[0, 2], [1], [0, 2]])
+        #expect(Self.senders(3, cut: cut) == [[0, 2], [1], [0, 2]])
     }
 
     @Test("over a bridge two halves share one node and nothing else")
     func bridge() {
         let cut = LinkSet.bridge(Self.nodes(5))
-        #expect(Self.heard(5, cut: cut) == [[0, 1, 2], [0, 1, 2], [0, 1, 2, 3, 4], [2, 3, 4], [2, 3, 4]])
+        #expect(Self.senders(5, cut: cut) == [[0, 1, 2], [0, 1, 2], [0, 1, 2, 3, 4], [2, 3, 4], [2, 3, 4]])
     }
 
-    @Test("in a ring of majorities each node hears a majority, and no two the same", arguments: 3...7)
+    @Test("in a ring of majorities each node receives from a majority, and no two the same", arguments: 3...7)
     func ring(_ count: Int) {
-        let heard = Self.heard(count, cut: .ringOfMajorities(Self.nodes(count)))
-        #expect(heard.allSatisfy { $0.count > count / 2 && $0.count < count })
-        #expect(Set(heard).count == count)
+        let senders = Self.senders(count, cut: .ringOfMajorities(Self.nodes(count)))
+        #expect(senders.allSatisfy { $0.count > count / 2 && $0.count < count })
+        #expect(Set(senders).count == count)
     }
 
-    @Test("in a chain each node hears its neighbours, around a star all hear the centre")
+    @Test("in a chain each node receives from its neighbours, around a star all receive from the centre")
     func chainAndStar() {
         let chain = LinkSet.chain([NetworkNode(2), NetworkNode(0), NetworkNode(1), NetworkNode(3)])
-        #expect(Self.heard(4, cut: chain) == [[0, 1, 2], [0, 1, 3], [0, 2], [1, 3]])
+        #expect(Self.senders(4, cut: chain) == [[0, 1, 2], [0, 1, 3], [0, 2], [1, 3]])
         let star = LinkSet.star(around: NetworkNode(1), among: NodeSet(Self.nodes(4)))
-        #expect(Self.heard(4, cut: star) == [[0, 1], [0, 1, 2, 3], [1, 2], [1, 3]])
+        #expect(Self.senders(4, cut: star) == [[0, 1], [0, 1, 2, 3], [1, 2], [1, 3]])
     }
 
     @Test("random halves are halves, of either size, and all of them happen")
     func halves() {
         var random = SplitMix64(seed: 1)
         let cuts = (0..<400).map { _ in
-            Self.heard(5, cut: .randomHalves(of: NodeSet(Self.nodes(5)), using: &random))
+            Self.senders(5, cut: .randomHalves(of: NodeSet(Self.nodes(5)), using: &random))
         }
         #expect(cuts.allSatisfy { Set($0.map(\.count)) == [2, 3] && Set($0).count == 2 })
         #expect(Set(cuts).count == 10)

@@ -47,7 +47,7 @@ import Testing
         #expect(line.network.connects(from: Line.a, to: Line.b, at: Line.start) == .established)
     }
 
-    @Test("refused links are reset when that begins, and refuse until it ends")
+    @Test("a rejecting layer resets its links and rejects connections until it is removed")
     func rejection() throws {
         var line = Line(Line.exact())
         let before = try #require(line.send().arrival)
@@ -60,15 +60,15 @@ import Testing
         #expect(line.network.connects(from: Line.a, to: Line.b, at: Line.start) == .established)
     }
 
-    @Test("a handshake goes unanswered when either direction is cut")
+    @Test("a handshake times out when either direction is cut")
     func handshake() {
         var line = Line(Line.exact())
         _ = line.network.add(NetworkLayer(.blocks(.all), on: Self.forwards))
-        #expect(line.network.connects(from: Line.a, to: Line.b, at: Line.start) == .unanswered)
-        #expect(line.network.connects(from: Line.b, to: Line.a, at: Line.start) == .unanswered)
+        #expect(line.network.connects(from: Line.a, to: Line.b, at: Line.start) == .timedOut)
+        #expect(line.network.connects(from: Line.b, to: Line.a, at: Line.start) == .timedOut)
         line.network.heal()
         _ = line.network.add(NetworkLayer(.clogs(until: after(10)), on: Self.forwards))
-        #expect(line.network.connects(from: Line.a, to: Line.b, at: after(9)) == .unanswered)
+        #expect(line.network.connects(from: Line.a, to: Line.b, at: after(9)) == .timedOut)
         #expect(line.network.connects(from: Line.a, to: Line.b, at: after(10)) == .established)
     }
 
@@ -79,7 +79,7 @@ import Testing
             NetworkLayer(.flaps(Flapping(period: 100, up: 30, start: after(1_000))), on: Line.both))
         let up = [0, 999, 1_000, 1_029, 1_030, 1_099, 1_100, 1_129, 1_130].map { line.delay(at: after($0)) != nil }
         #expect(up == [true, true, true, true, false, false, true, true, false])
-        #expect(line.network.connects(from: Line.a, to: Line.b, at: after(1_050)) == .unanswered)
+        #expect(line.network.connects(from: Line.a, to: Line.b, at: after(1_050)) == .timedOut)
     }
 
     @Test("what is sent into a clogged link arrives when the clog is over")
@@ -113,7 +113,7 @@ import Testing
         #expect(line.send() == .breaks)
     }
 
-    @Test("messages of some kinds are lost as often as a layer says")
+    @Test("messages of some kinds are lost at the rate of a layer")
     func lossByKind() {
         var line = Line(Line.exact())
         _ = line.network.add(NetworkLayer(.loses(Odds(perMillion: 500_000), of: .heartbeats), on: Line.both))

@@ -7,7 +7,7 @@ import Testing
 @testable import Simulation
 
 @Suite struct NetworkTests {
-    @Test("messages are lost as often as the options say, and counted")
+    @Test("messages are lost at the configured rate, and counted")
     func loss() {
         var options = Line.exact()
         options.loss = Odds(perMillion: 300_000)
@@ -51,7 +51,7 @@ import Testing
         #expect(delays.contains { $0 > 1_000_000_000 } && delays.contains { $0 < 1_000_000 })
     }
 
-    @Test("corrupted messages say so as they arrive")
+    @Test("corrupted messages are marked on arrival")
     func corruption() {
         var options = Line.exact()
         options.corruption = Odds(perMillion: 100_000)
@@ -82,11 +82,11 @@ import Testing
         var line = Line(Line.exact(), nodes: 3)
         let other = NetworkNode(2)
         let sent = try #require(line.send().arrival)
-        let answered = try #require(line.send(back: true).arrival)
+        let response = try #require(line.send(back: true).arrival)
         let elsewhere = try #require(
             line.network.route(.append, bytes: 1, from: other, to: Line.a, at: Line.start).arrival)
         line.network.resetAll(of: Line.b)
-        #expect(!line.delivers(sent) && !line.delivers(answered, back: true))
+        #expect(!line.delivers(sent) && !line.delivers(response, back: true))
         #expect(line.network.delivers(elsewhere, .append, from: other, to: Line.a, at: elsewhere.due))
     }
 

@@ -16,14 +16,14 @@ import Testing
         var log = Log()
         log.grant(1, 2)
         log.add(.registry(.hold(.acquire(FencedLockRequest(Self.lock, .exclusive, lease: LeaseID(1)))), nil))
-        let answer = RegistryAnswer.hold(.placed(token: 1, isHeld: false, behind: 1))
+        let result = RegistryAnswer.hold(.placed(token: 1, isHeld: false, behind: 1))
         log.add(
             .registry(.hold(.acquire(FencedLockRequest(Self.lock, .exclusive, lease: LeaseID(2)))), nil),
-            told: .registry(RegistryResult(answer)))
+            returning: .registry(RegistryResult(result)))
         #expect(log.model.finding?.invariant == .l4)
     }
 
-    @Test("a write under a lock that went with its lease is found, and its refusal is not", arguments: [false, true])
+    @Test("a write under a lock that went with its lease is found, and its rejection is not", arguments: [false, true])
     func fences(_ isWritten: Bool) {
         var log = Log()
         log.grant(1)
@@ -33,7 +33,7 @@ import Testing
             Conditions(fences: [Fence(.hold(Self.lock), token: token)]), .put(PutOperation(key: [1], value: [])))
         log.add(write)
         log.add(.revokeLease(LeaseID(1)))
-        log.add(write, told: isWritten ? .stamp : nil)
+        log.add(write, returning: isWritten ? .stamp : nil)
         #expect(log.model.finding?.invariant == (isWritten ? .l5 : nil))
         #expect(log.model.counters[.writtenUnderFences] == (isWritten ? 2 : 1))
     }
@@ -65,23 +65,23 @@ import Testing
             log.add(Self.change("a", Self.claim()))
             log.add(Self.change("b", action))
             #expect(log.model.finding == nil)
-            log.add(Self.change("b", action), told: .registry(RegistryResult(.unique(.claims([])))))
+            log.add(Self.change("b", action), returning: .registry(RegistryResult(.unique(.claims([])))))
             #expect(log.model.finding?.invariant == invariant)
         }
     }
 
-    @Test("a claim that outlives its lease is found, and a value that is free and refused")
+    @Test("a claim that outlives its lease is found, and a value that is free and rejected")
     func leaked() {
         var log = Log()
         log.define()
         log.grant(1)
         log.add(Self.change("a", Self.claim(LeaseID(1))))
         var other = log
-        log.tell(.revokeLease(LeaseID(1)), .revokeLease)
+        log.record(.revokeLease(LeaseID(1)), .revokeLease)
         #expect(log.model.finding?.invariant == .u4)
         other.add(.revokeLease(LeaseID(1)))
         let rejection = RegistryError(.taken, "it is taken")
-        other.add(Self.change("b", Self.claim()), told: .rejected(rejection))
+        other.add(Self.change("b", Self.claim()), returning: .rejected(rejection))
         #expect(other.model.finding?.invariant == .u4)
     }
 
@@ -120,19 +120,19 @@ import Testing
         var model = RegistryModel()
 
         /// Applies a command and passes it to the model, with its real result or another one.
-        mutating func add(_ command: Command, told other: Answer? = nil, isHidden: Bool = false) {
+        mutating func add(_ command: Command, returning other: Answer? = nil, isHidden: Bool = false) {
             guard
                 case .done(var outcome) = state.apply(
                     index: state.appliedIndex + 1, term: 1, stamp: 0, payload: command.encode()[...])
             else { return }
             if let other { outcome.answer = .success(other) }
-            if !isHidden { model.note(command, index: state.appliedIndex, outcome, state.view) }
+            if !isHidden { model.record(command, index: state.appliedIndex, outcome, state.view) }
         }
 
         /// Passes an entry to the model that does not exist in the log.
-        mutating func tell(_ command: Command, _ answer: Answer) {
-            model.note(
-                command, index: 0, Outcome(answer: .success(answer), revision: state.revision), state.view)
+        mutating func record(_ command: Command, _ result: Answer) {
+            model.record(
+                command, index: 0, Outcome(answer: .success(result), revision: state.revision), state.view)
         }
 
         mutating func grant(_ leases: Int64...) {

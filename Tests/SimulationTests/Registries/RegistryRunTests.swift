@@ -4,7 +4,7 @@ import Testing
 
 /// Runs with clients that use registries.
 @Suite struct RegistryRunTests {
-    @Test("each registry is used in some runs, and judged", arguments: RegistryWorkloadOptions.Kind.allCases)
+    @Test("each registry is used in some runs, and checked", arguments: RegistryWorkloadOptions.Kind.allCases)
     func used(_ kind: RegistryWorkloadOptions.Kind) {
         let seed = Self.seed(of: kind)
         let report = Run.execute(RunOptions(seed: seed, profile: .light))

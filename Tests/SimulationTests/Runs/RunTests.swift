@@ -16,7 +16,7 @@ import Testing
         #expect(Run.execute(RunOptions(seed: 6, profile: .light)).traceHash != report.traceHash)
     }
 
-    @Test("whoever listens to a run does not change it")
+    @Test("tracing a run does not change it")
     func listened() {
         var lines = 0
         let report = Run.execute(RunOptions(seed: 5, profile: .light)) { _ in lines += 1 }

@@ -11,7 +11,7 @@ public struct Assignment: Sendable {
         rest = order.seeds
     }
 
-    public mutating func heard(_ line: WorkerLine) {
+    public mutating func received(_ line: WorkerLine) {
         hasBegun = true
         switch line {
         case .began(let seed):

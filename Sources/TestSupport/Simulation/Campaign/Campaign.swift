@@ -9,7 +9,7 @@ public struct Campaign: WorkScheduler, Sendable {
     public let options: CampaignOptions
     /// In the order of their reports.
     public private(set) var failures: [Failure] = []
-    public private(set) var tally = CampaignTally()
+    public private(set) var statistics = CampaignStatistics()
     /// Stops the distribution of seeds.
     public var isOver = false
     private var waiting: [WorkerOrder]
@@ -57,11 +57,11 @@ public struct Campaign: WorkScheduler, Sendable {
     public mutating func nextOrder() -> WorkerOrder? { isOver || waiting.isEmpty ? nil : waiting.removeFirst() }
 
     public mutating func reported(_ report: WorkerReport, of order: WorkerOrder) -> Bool {
-        tally.processorNanoseconds += report.processorNanoseconds
-        tally.simulatedNanoseconds += report.run.nanoseconds
+        statistics.processorNanoseconds += report.processorNanoseconds
+        statistics.simulatedNanoseconds += report.run.nanoseconds
         if options.twice.contains(report.run.seed) { compare(report.run) }
         guard !order.hashesAlike else { return !isOver }
-        tally.add(report.run)
+        statistics.add(report.run)
         if !report.run.violations.isEmpty { fail(report.run) }
         return !isOver
     }
@@ -70,7 +70,7 @@ public struct Campaign: WorkScheduler, Sendable {
         if let rest { waiting.insert(rest, at: 0) }
         guard let lost else { return }
         if !order.hashesAlike {
-            tally.lostRuns += 1
+            statistics.lostRuns += 1
             fail(lost)
         }
         if options.twice.contains(lost.seed) { compare(lost) }
@@ -86,9 +86,9 @@ public struct Campaign: WorkScheduler, Sendable {
             firsts[report.seed] = report
             return
         }
-        tally.comparedRuns += 1
+        statistics.comparedRuns += 1
         guard first != report else { return }
-        tally.differingRuns += 1
+        statistics.differingRuns += 1
         var report = report
         report.violations = [
             Violation(
@@ -104,7 +104,7 @@ public struct Campaign: WorkScheduler, Sendable {
 
     public var progress: String {
         let failed = failures.count == 1 ? "1 failure" : "\(failures.count) failures"
-        return "\(tally.runs + tally.lostRuns) of \(options.seeds.count) seeds, \(failed)"
+        return "\(statistics.runs + statistics.lostRuns) of \(options.seeds.count) seeds, \(failed)"
     }
 
     /// Violations of the requirements for the whole campaign.

@@ -12,33 +12,33 @@ enum CoverageRequirements {
     static let markedRunsMin = 1_000
 
     static func findings(in campaign: Campaign) -> [Violation] {
-        let tally = campaign.tally
+        let statistics = campaign.statistics
         var findings: [Violation] = []
-        if campaign.options.profile == .full, tally.runs >= runsMin {
-            findings += vacuity(tally).map { Violation(.h2, at: 0, $0) }
+        if campaign.options.profile == .full, statistics.runs >= runsMin {
+            findings += vacuity(statistics).map { Violation(.h2, at: 0, $0) }
         }
-        if campaign.options.profile == .full, tally.runs >= markedRunsMin {
-            let missing = Mark.allCases.filter { tally.runs(hitting: $0) == 0 }
+        if campaign.options.profile == .full, statistics.runs >= markedRunsMin {
+            let missing = Mark.allCases.filter { statistics.runs(hitting: $0) == 0 }
             findings += missing.map {
-                Violation(.h3, at: 0, "no \(CampaignSummary.words($0.name)) in \(tally.runs) runs")
+                Violation(.h3, at: 0, "no \(CampaignSummary.words($0.name)) in \(statistics.runs) runs")
             }
         }
         if campaign.options.hasCanary { findings += silence(of: campaign).map { Violation(.h5, at: 0, $0) } }
         return findings
     }
 
-    private static func vacuity(_ tally: CampaignTally) -> [String] {
+    private static func vacuity(_ statistics: CampaignStatistics) -> [String] {
         var texts = medians.compactMap { floor in
-            tally.median(floor.counter) >= floor.least
+            statistics.median(floor.counter) >= floor.least
                 ? nil
-                : "the median run has \(tally.median(floor.counter)) \(CampaignSummary.words(floor.counter.name)), the minimum is \(floor.least)"
+                : "the median run has \(statistics.median(floor.counter)) \(CampaignSummary.words(floor.counter.name)), the minimum is \(floor.least)"
         }
-        if tally.medianFaults < medianFaults {
-            texts.append("the median run has \(tally.medianFaults) faults, the minimum is \(medianFaults)")
+        if statistics.medianFaults < medianFaults {
+            texts.append("the median run has \(statistics.medianFaults) faults, the minimum is \(medianFaults)")
         }
-        if tally.medianFaultClasses < medianFaultClasses {
+        if statistics.medianFaultClasses < medianFaultClasses {
             texts.append(
-                "the median run has \(tally.medianFaultClasses) classes of faults, the minimum is \(medianFaultClasses)"
+                "the median run has \(statistics.medianFaultClasses) classes of faults, the minimum is \(medianFaultClasses)"
             )
         }
         return texts
@@ -46,8 +46,8 @@ enum CoverageRequirements {
 
     private static func silence(of campaign: Campaign) -> [String] {
         guard !campaign.isOver else { return [] }
-        let heard = Set(campaign.failures.map(\.report.seed))
-        return campaign.options.seeds.filter { Canary.isHit($0) && !heard.contains($0) }
+        let reported = Set(campaign.failures.map(\.report.seed))
+        return campaign.options.seeds.filter { Canary.isHit($0) && !reported.contains($0) }
             .map { "the injected failure of seed \($0) was not reported" }
     }
 }
@@ -67,17 +67,17 @@ public enum Canary {
 /// The printed summary of a campaign.
 public enum CampaignSummary {
     public static func lines(_ campaign: Campaign) -> [String] {
-        let tally = campaign.tally
-        var lines = [headline(campaign), speed(tally)]
+        let statistics = campaign.statistics
+        var lines = [headline(campaign), speed(statistics)]
         lines.append("  \(pad("per run", 24))\(right("sum", 16))\(right("median", 12))")
         for counter in Counter.allCases {
-            lines.append(row(words(counter.name), tally.sums[counter], tally.median(counter)))
+            lines.append(row(words(counter.name), statistics.sums[counter], statistics.median(counter)))
         }
-        lines.append(row("faults", tally.sums.faults, tally.medianFaults))
-        lines.append(row("classes of faults", nil, tally.medianFaultClasses))
-        lines.append("  rare events, with the number of runs that had them: \(marks(tally))")
+        lines.append(row("faults", statistics.sums.faults, statistics.medianFaults))
+        lines.append(row("classes of faults", nil, statistics.medianFaultClasses))
+        lines.append("  rare events, with the number of runs that had them: \(marks(statistics))")
         if campaign.options.twice != .none {
-            lines.append("  \(tally.comparedRuns) seeds ran twice, \(tally.differingRuns) differed")
+            lines.append("  \(statistics.comparedRuns) seeds ran twice, \(statistics.differingRuns) differed")
         }
         if campaign.options.hasCanary {
             let sung = campaign.failures.count { $0.report.violations.contains { $0.invariant == .h5 } }
@@ -87,19 +87,20 @@ public enum CampaignSummary {
     }
 
     private static func headline(_ campaign: Campaign) -> String {
-        let tally = campaign.tally
+        let statistics = campaign.statistics
         let seeds = campaign.options.seeds
-        return "\(tally.runs + tally.lostRuns) runs of seeds \(seeds.lowerBound)..<\(seeds.upperBound), profile"
-            + " \(campaign.options.profile.rawValue), \(campaign.failures.count) failed, \(tally.excusedRuns) not checked for recovery, because a majority of disks was lost"
+        return
+            "\(statistics.runs + statistics.lostRuns) runs of seeds \(seeds.lowerBound)..<\(seeds.upperBound), profile"
+            + " \(campaign.options.profile.rawValue), \(campaign.failures.count) failed, \(statistics.excusedRuns) not checked for recovery, because a majority of disks was lost"
     }
 
-    private static func speed(_ tally: CampaignTally) -> String {
-        "  simulated \(tally.simulatedNanoseconds / 1_000_000_000) s in \(tally.processorNanoseconds / 1_000_000_000) s of CPU time:"
-            + " \(Int(tally.ratio)) s per CPU second"
+    private static func speed(_ statistics: CampaignStatistics) -> String {
+        "  simulated \(statistics.simulatedNanoseconds / 1_000_000_000) s in \(statistics.processorNanoseconds / 1_000_000_000) s of CPU time:"
+            + " \(Int(statistics.ratio)) s per CPU second"
     }
 
-    private static func marks(_ tally: CampaignTally) -> String {
-        Mark.allCases.map { "\(words($0.name)) \(tally.runs(hitting: $0))" }.joined(separator: ", ")
+    private static func marks(_ statistics: CampaignStatistics) -> String {
+        Mark.allCases.map { "\(words($0.name)) \(statistics.runs(hitting: $0))" }.joined(separator: ", ")
     }
 
     private static func row(_ name: String, _ sum: Int?, _ median: Int) -> String {

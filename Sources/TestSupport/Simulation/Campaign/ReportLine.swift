@@ -11,7 +11,7 @@ public enum ReportLine {
         fields.append("profile", report.profile.rawValue)
         fields.append("hash", report.traceHash)
         fields.append("nanoseconds", report.nanoseconds)
-        if let excuse = report.excuse { fields.append("excuse", excuse) }
+        if let livenessSkipReason = report.livenessSkipReason { fields.append("excuse", livenessSkipReason) }
         fields.append(
             "counters",
             Counter.allCases.filter { report.counters[$0] != 0 }.map { "\($0.name):\(report.counters[$0])" }
@@ -40,7 +40,7 @@ public enum ReportLine {
         }
         return RunReport(
             seed: seed, profile: profile, violations: violations, counters: counters, marks: marks, traceHash: hash,
-            nanoseconds: nanoseconds, excuse: fields["excuse"])
+            nanoseconds: nanoseconds, livenessSkipReason: fields["excuse"])
     }
 
     private static func counters(_ text: String) -> Counters? {

@@ -8,15 +8,15 @@ struct FinalChecker: WorldPart {
     let world: World
 
     func check() {
-        guard let truth = establishTruth() else { return }
-        world.counters[.stateComparisons] += truth.comparisons
-        checkStates(truth)
-        for workload in world.workloads.all { workload.check(against: truth) }
+        guard let reference = replayLog() else { return }
+        world.counters[.stateComparisons] += reference.comparisons
+        checkStates(reference)
+        for workload in world.workloads.all { workload.check(against: reference) }
     }
 
     /// Applies all committed entries to an empty state.
-    private func establishTruth() -> ReferenceState? {
-        var truth = ReferenceState(answersKept: world.options.replica.answersKept)
+    private func replayLog() -> ReferenceState? {
+        var reference = ReferenceState(answersKept: world.options.replica.answersKept)
         for index in 1...max(1, world.consensus.commits.lastIndex) where index <= world.consensus.commits.lastIndex {
             guard let term = world.consensus.commits.term(at: index),
                 let entry = world.consensus.disks.entries.entry(index: index, term: term)
@@ -25,23 +25,23 @@ struct FinalChecker: WorldPart {
                 return nil
             }
             do throws(ReferenceState.Failure) {
-                let outcome = try truth.apply(index: index, entry)
+                let outcome = try reference.apply(index: index, entry)
                 let committed = CommittedEntry(index: index, entry, outcome)
-                for workload in world.workloads.all { workload.replay(committed, truth) }
+                for workload in world.workloads.all { workload.replay(committed, reference) }
             } catch {
                 violate(.s14, "entry \(index) is committed and cannot be applied: \(error)")
                 return nil
             }
         }
-        return truth
+        return reference
     }
 
     /// S12, S13: each member that has applied all entries must have exactly the expected state, byte for byte, however it got there.
-    private func checkStates(_ truth: ReferenceState) {
-        let expected = ReferenceState.snapshot(of: truth.state)
+    private func checkStates(_ reference: ReferenceState) {
+        let expected = ReferenceState.snapshot(of: reference.state)
         for member in members {
             guard let process = member.process,
-                process.replica.state.appliedIndex == truth.state.appliedIndex
+                process.replica.state.appliedIndex == reference.state.appliedIndex
             else { continue }
             if ReferenceState.snapshot(of: process.replica.state) != expected {
                 violate(.s12, "m\(member.index + 1) has another state than the entries make")

@@ -30,7 +30,7 @@ struct ReferenceState {
             let progress = state.apply(
                 index: index, term: entry.term, stamp: entry.stamp, payload: entry.payload.dropFirst(Self.headerBytes))
             guard case .done(let outcome) = progress else { throw .notUnderstood }
-            note(outcome)
+            record(outcome)
             return outcome
         default:
             guard let ids = ConfigurationEntry(decoding: entry.payload)?.configuration.members.map(\.rawValue) else {
@@ -41,7 +41,7 @@ struct ReferenceState {
         return nil
     }
 
-    private mutating func note(_ outcome: Outcome) {
+    private mutating func record(_ outcome: Outcome) {
         if case .success(.compareStates) = outcome.answer { comparisons += 1 }
         guard !outcome.changes.isEmpty else { return }
         let revision = outcome.revision.number

@@ -9,7 +9,7 @@ public enum SimulateCommand: Hashable, Sendable {
     /// Visit every state of small clusters.
     case scope(ScopeRequest)
     /// Measure leases while leaders are killed.
-    case leases(LeaseTrialOptions)
+    case leases(LeaseBenchmarkOptions)
     /// Run as a worker. Hidden: the program starts itself with this command. The worker ends with the process `parent`.
     case work(WorkerOrder, parent: Int32)
 
@@ -33,7 +33,7 @@ public enum SimulateCommand: Hashable, Sendable {
         case "mutations", "zoo": self = .mutations(try Self.mutations(rest))
         case "shrink": self = .shrink(try Self.shrink(rest))
         case "model-check", "scope": self = .scope(try ScopeRequest(rest))
-        case "leases": self = .leases(try LeaseTrialOptions(rest))
+        case "leases": self = .leases(try LeaseBenchmarkOptions(rest))
         case Self.workName: self = try Self.work(rest)
         case let first? where first.hasPrefix("-"): self = try Self.runs(arguments)
         case let unknown?:

@@ -25,18 +25,18 @@ public struct SimulatedDisk: Sendable {
     public mutating func perform(_ operation: DiskOperation) -> DiskCompletion {
         if let failure = faults.rejection(of: operation) { return reject(operation, with: failure) }
         switch operation {
-        case .create(let id, let file): return answer(id, create(file))
-        case .zeroFill(let id, let file, let at, let count): return answer(id, zeroFill(file, at, count))
-        case .write(let id, let file, let at, let bytes): return answer(id, write(file, at, bytes))
+        case .create(let id, let file): return completion(id, create(file))
+        case .zeroFill(let id, let file, let at, let count): return completion(id, zeroFill(file, at, count))
+        case .write(let id, let file, let at, let bytes): return completion(id, write(file, at, bytes))
         case .flush(let id, let file):
             guard let file = names.look(for: file) else { return .failed(id, .missingFile) }
             files[file].flush(&stale)
             return .done(id)
-        case .rename(let id, let from, let to): return answer(id, rename(from, to))
+        case .rename(let id, let from, let to): return completion(id, rename(from, to))
         case .flushDirectory(let id):
             flushNames()
             return .done(id)
-        case .delete(let id, let file): return answer(id, delete(file))
+        case .delete(let id, let file): return completion(id, delete(file))
         case .list(let id):
             return .listed(id, names.entries.map { FileInfo(name: $0.name, bytes: files[$0.file].cached.count) })
         case .read(let id, let file, let at, let count), .reread(let id, let file, let at, let count):
@@ -68,7 +68,7 @@ public struct SimulatedDisk: Sendable {
 
     // MARK: Operations
 
-    private func answer(_ id: OperationID, _ failure: DiskError?) -> DiskCompletion {
+    private func completion(_ id: OperationID, _ failure: DiskError?) -> DiskCompletion {
         if let failure { return .failed(id, failure) }
         return .done(id)
     }

@@ -8,13 +8,13 @@ struct BitRotPlan: Sendable {
     /// Nil in most runs.
     init?(faultNanoseconds: UInt64, seed: UInt64) {
         guard seed % Self.period == Self.place else { return nil }
-        var random = SplitMix64.stream(.rot, of: seed)
+        var random = SplitMix64.stream(.corruption, of: seed)
         verificationTicks = random.pick([1, 50, 200])
         faults = []
         for _ in 0..<random.within(3...8) {
             let begins =
                 FaultPlan.firstNanoseconds + faultNanoseconds / 10 + random.draw(below: faultNanoseconds * 8 / 10)
-            faults.append(PlannedFault(kind: .rot, begins: begins, ends: begins, seed: random.next()))
+            faults.append(PlannedFault(kind: .corruption, begins: begins, ends: begins, seed: random.next()))
         }
     }
 

@@ -14,12 +14,12 @@ final class ClusterOperator: WorldPart {
     }
 
     /// Sends operator requests to the given member, or to a random one that is up.
-    func ask(
-        _ operations: [Request.Operation], of someone: SimulatedMember?, _ chance: inout SplitMix64
+    func request(
+        _ operations: [Request.Operation], of target: SimulatedMember?, _ chance: inout SplitMix64
     ) -> Bool {
         let up = members.filter { $0.isUp && !$0.isPaused && configuration.contains($0.id) }
         guard !up.isEmpty, !operations.isEmpty else { return false }
-        let member = someone ?? chance.pick(up)
+        let member = target ?? chance.pick(up)
         let deadline = Instant(
             nanoseconds: member.reading(at: now).nanoseconds + 20 * world.options.electionNanoseconds)
         let requests = operations.map { operation in
@@ -34,8 +34,8 @@ final class ClusterOperator: WorldPart {
     }
 
     /// Records the response to an operator request.
-    private func record(_ answer: Reply) {
-        switch answer {
+    private func record(_ response: Reply) {
+        switch response {
         case .leader: world.marks.hit(.transferred)
         case .configuration: world.marks.hit(.configurationChanged)
         case .rejected: world.marks.hit(.operatorRejected)

@@ -27,7 +27,7 @@ final class DirectoryCopyFault: WorldPart {
 
     func begin(_ index: Int, _ chance: inout SplitMix64) -> Bool {
         let candidates = members.filter {
-            $0.isUp && !$0.isLost && !$0.isDiskSpoilt && $0.ledger.durable.term > 0 && configuration.contains($0.id)
+            $0.isUp && !$0.isLost && !$0.wasDiskDamaged && $0.oracle.durable.term > 0 && configuration.contains($0.id)
         }
         guard !candidates.isEmpty, configuration.voters.count > 1 else { return false }
         let member = chance.pick(candidates)

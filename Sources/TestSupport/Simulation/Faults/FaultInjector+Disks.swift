@@ -17,13 +17,13 @@ extension FaultInjector {
             case .flushFails:
                 member.disk.faults.flush = .once(after: chance.draw(below: 20))
                 member.disk.faults.failedFlushWritesSome = chance.draw(below: 2) == 0
-                add(.mendDisk(member.index), to: index)
+                add(.restoreDisk(member.index), to: index)
             case .writeFails:
                 member.disk.faults.write = .once(after: chance.draw(below: 20))
-                add(.mendDisk(member.index), to: index)
+                add(.restoreDisk(member.index), to: index)
             case .full:
                 member.disk.faults.capacityBytes = member.disk.usedBytes + 512 * chance.draw(below: 64)
-                add(.mendDisk(member.index), to: index)
+                add(.restoreDisk(member.index), to: index)
             case .slowDisk(_, let factor):
                 member.latency.slowness = factor
                 add(.speedUpDisk(member.index), to: index)
@@ -43,14 +43,14 @@ extension FaultInjector {
         guard !candidates.isEmpty else { return false }
         let member = chance.pick(candidates)
         guard case .wipe = kind else {
-            strike(member, by: index, &chance)
+            stopAndDamage(member, by: index, &chance)
             return member.damage != nil
         }
         takeDown(member, by: index, &chance)
         member.disk.wipe()
-        member.isDiskSpoilt = false
-        member.lostLedger = member.ledger
-        member.ledger = DiskOracle()
+        member.wasDiskDamaged = false
+        member.lostOracle = member.oracle
+        member.oracle = DiskOracle()
         member.isWiped = true
         world.counters[.damages] += 1
         world.log("m\(member.index + 1) loses its disk")
@@ -58,7 +58,7 @@ extension FaultInjector {
     }
 
     /// Damages the disk of a member and keeps the member down until the fault ends.
-    func strike(_ member: SimulatedMember, by index: Int, _ chance: inout SplitMix64) {
+    func stopAndDamage(_ member: SimulatedMember, by index: Int, _ chance: inout SplitMix64) {
         takeDown(member, by: index, &chance)
         for _ in 0...chance.draw(below: 2) { damage(member, &chance) }
     }
@@ -71,7 +71,7 @@ extension FaultInjector {
     /// Members whose disks may be damaged: a majority of intact disks remains, so no entry is ever damaged on a majority.
     var dispensableMembers: [SimulatedMember] {
         members.filter { member in
-            guard !member.isBarred, !member.isLost, configuration.contains(member.id), member.ledger.durable.term > 0
+            guard !member.isBarred, !member.isLost, configuration.contains(member.id), member.oracle.durable.term > 0
             else { return false }
             return [configuration.voters, configuration.outgoing].allSatisfy { half in
                 guard half.contains(member.id) else { return true }
@@ -91,13 +91,13 @@ extension FaultInjector {
         let before = member.disk
         guard let done = member.disk.damage(kind, in: roles, aim: aim, using: &chance) else { return }
         // The loss of all files is a separate fault.
-        guard !member.ledger.isBeyondModel(done), !member.disk.names.entries.isEmpty else {
+        guard !member.oracle.isBeyondModel(done), !member.disk.names.entries.isEmpty else {
             member.disk = before
             return
         }
         member.damage = done
-        member.ledger.suffered(done)
-        member.isDiskSpoilt = true
+        member.oracle.suffered(done)
+        member.wasDiskDamaged = true
         world.counters[.damages] += 1
         world.log("m\(member.index + 1) is damaged: \(done)")
     }
@@ -105,31 +105,31 @@ extension FaultInjector {
     // MARK: Corruption
 
     /// Corrupts the disk of a running member.
-    func beginRot(_ chance: inout SplitMix64) -> Bool {
+    func beginCorruption(_ chance: inout SplitMix64) -> Bool {
         let candidates = dispensableMembers.filter { $0.isUp && !$0.isBeyondRepair }
         guard !candidates.isEmpty else { return false }
         let member = chance.pick(candidates)
         let before = member.disk
-        guard world.consensus.disks.isSound(before, of: member),
+        guard world.consensus.disks.isIntact(before, of: member),
             let done = member.disk.damage(
-                chance.pick(Self.kindsOfRot), in: chance.pick([.log, .log, .log, .snapshot, .identity]),
+                chance.pick(Self.corruptionKinds), in: chance.pick([.log, .log, .log, .snapshot, .identity]),
                 aim: .written, using: &chance)
         else { return false }
         // Corruption that a restart would not notice needs no repair.
-        guard !member.ledger.isBeyondModel(done), !world.consensus.disks.isSound(member.disk, of: member) else {
+        guard !member.oracle.isBeyondModel(done), !world.consensus.disks.isIntact(member.disk, of: member) else {
             member.disk = before
             return false
         }
-        member.rot = done
-        member.ledger.suffered(done)
-        member.isDiskSpoilt = true
+        member.corruption = done
+        member.oracle.suffered(done)
+        member.wasDiskDamaged = true
         world.counters[.damages] += 1
         world.log("m\(member.index + 1) runs on a damaged disk: \(done)")
         return true
     }
 
     /// Lost and truncated files do not count as bit rot.
-    private static let kindsOfRot: [DiskDamage.Kind] = [
+    private static let corruptionKinds: [DiskDamage.Kind] = [
         .bitFlipped, .sectorZeroed, .sectorStale, .sectorMisdirected, .batchMisdirected,
     ]
 
@@ -155,15 +155,16 @@ extension FaultInjector {
 
     /// The newest snapshot, if the member also has an older one and wrote the log since then itself.
     private func replaceableSnapshot(of member: SimulatedMember) -> FileName? {
-        guard !member.isLost, !member.isDiskSpoilt, !member.hadFullDisk, member.ledger.durable.promisedIndex == 0 else {
+        guard !member.isLost, !member.wasDiskDamaged, !member.hadFullDisk, member.oracle.durable.promisedIndex == 0
+        else {
             return nil
         }
         let files = member.disk.fileNames.filter { DiskOracle.snapshot($0) != nil }.sorted()
         if let damaged = member.damagedSnapshot, files.contains(damaged) { return nil }
         guard files.count > 1, let newest = files.last, let end = DiskOracle.snapshot(newest),
             let older = DiskOracle.snapshot(files[files.count - 2]),
-            older.index.position >= member.ledger.durable.receivedIndex,
-            member.ledger.durable.term(at: end.index.position) == end.term.number
+            older.index.position >= member.oracle.durable.receivedIndex,
+            member.oracle.durable.term(at: end.index.position) == end.term.number
         else { return nil }
         return newest
     }

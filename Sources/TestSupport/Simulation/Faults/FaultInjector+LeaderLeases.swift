@@ -3,14 +3,14 @@ internal import Replica
 
 /// Scenarios for a leader that may read by its lease.
 extension FaultInjector {
-    func beginLeaseTrap(
-        _ trap: LeaderLeaseScenario, _ fault: PlannedFault, _ index: Int, _ chance: inout SplitMix64
+    func beginLeaseScenario(
+        _ scenario: LeaderLeaseScenario, _ fault: PlannedFault, _ index: Int, _ chance: inout SplitMix64
     ) -> Bool {
         guard let leader else { return false }
         let one = NodeSet([world.node(leader)])
         let others = world.nodes.subtracting(one)
         let length = fault.ends - now
-        switch trap {
+        switch scenario {
         case .lateAnswers:
             slowDown(to: one, from: others, by: index, &chance)
             blockLater(.oneWay(from: one, to: others), after: length / 2, by: index)
@@ -29,8 +29,8 @@ extension FaultInjector {
             lay(.blocks(.all), on: .between(one, and: NodeSet([stranger])), by: index)
             blockLater(.between(one, and: others), after: length / 2, by: index)
             for follower in followers.dropFirst() {
-                world.agenda.insert(.losePower(member: follower.position), due: later(length / 2))
-                world.agenda.insert(.start(member: follower.position), due: later(length / 2 + 1_000_000))
+                world.events.insert(.losePower(member: follower.position), due: later(length / 2))
+                world.events.insert(.start(member: follower.position), due: later(length / 2 + 1_000_000))
             }
         }
         return true
@@ -45,8 +45,8 @@ extension FaultInjector {
         let others = chance.shuffled(members.filter { $0.index != leader && $0.isUp })
         let delay = chance.draw(below: world.options.electionNanoseconds / 4)
         guard others.contains(where: { world.repeatRequest(from: leader, to: $0, after: delay) }) else {
-            let asked = others.first { world.timeoutNowRequests[$0.index]?[leader] != nil } ?? others.first
-            if let asked { _ = clusterOperator.ask([.transferLeadership(to: asked.id)], of: nil, &chance) }
+            let successor = others.first { world.timeoutNowRequests[$0.index]?[leader] != nil } ?? others.first
+            if let successor { _ = clusterOperator.request([.transferLeadership(to: successor.id)], of: nil, &chance) }
             return schedule(.oldRequest(fault: index), due: later(world.options.electionNanoseconds))
         }
         // Cuts off the leader as soon as the follower has the request.

@@ -10,13 +10,13 @@ extension FaultInjector {
             // The target may also be a learner, a member that is down, or none in particular.
             let targets: [MemberID?] = [nil] + members.map { $0.id }
             world.counters[.transfers] += 1
-            return clusterOperator.ask([.transferLeadership(to: chance.pick(targets))], of: nil, &chance)
+            return clusterOperator.request([.transferLeadership(to: chance.pick(targets))], of: nil, &chance)
         case .hastyChange:
             arm(.isAskedForChange, at: .firstAppendOfTerm, by: index)
-            return clusterOperator.ask([.transferLeadership(to: nil)], of: nil, &chance)
+            return clusterOperator.request([.transferLeadership(to: nil)], of: nil, &chance)
         default:
             guard let change = change(kind, &chance) else { return false }
-            return clusterOperator.ask([.changeMembership(change)], of: nil, &chance)
+            return clusterOperator.request([.changeMembership(change)], of: nil, &chance)
         }
     }
 
@@ -41,12 +41,12 @@ extension FaultInjector {
     }
 
     /// Requests one or two changes from a newly elected leader, and may cut it off once it has started with them.
-    func askForChanges(of leader: SimulatedMember, by fault: Int) {
+    func requestChanges(of leader: SimulatedMember, by fault: Int) {
         guard !isOver, plan[fault].ends > now else { return }
         var chance = SplitMix64(seed: plan[fault].seed)
         let kinds: [FaultKind] = [.removeMember, .addMember, .replaceMember]
         let changes = (0...chance.draw(below: 2)).compactMap { _ in change(chance.pick(kinds), &chance) }
-        guard clusterOperator.ask(changes.map { .changeMembership($0) }, of: leader, &chance),
+        guard clusterOperator.request(changes.map { .changeMembership($0) }, of: leader, &chance),
             chance.draw(below: 2) == 0
         else {
             return

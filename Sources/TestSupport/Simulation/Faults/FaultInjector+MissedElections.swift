@@ -24,6 +24,6 @@ extension FaultInjector {
         var chance = SplitMix64(seed: plan[index].seed ^ 1)
         let others = configuration.voters.filter { $0 != members[leader].id && $0 != members[follower].id }
         guard !others.isEmpty else { return }
-        _ = clusterOperator.ask([.transferLeadership(to: chance.pick(others))], of: members[leader], &chance)
+        _ = clusterOperator.request([.transferLeadership(to: chance.pick(others))], of: members[leader], &chance)
     }
 }

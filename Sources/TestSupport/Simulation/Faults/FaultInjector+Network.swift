@@ -18,7 +18,7 @@ extension FaultInjector {
                 of: everyone, from: Instant(nanoseconds: now), lasting: Int(fault.ends - now), using: &chance)
             for clog in swizzle.clogs { schedule(.clog(clog, fault: index), due: clog.begin) }
         case .filter(let shape): lay(.blocks(shape.blocked), on: .among(everyone), by: index)
-        case .storm:
+        case .degradedNetwork:
             let slow = DelayDistribution(
                 minimum: 0, mean: Int(world.options.electionNanoseconds) / chance.pick([50, 10, 3]),
                 tail: Odds(perMillion: 10_000), tailFactor: 20)
@@ -62,7 +62,7 @@ extension FaultInjector {
                 add(.reachable(member.index), to: index)
             }
             return !hit.isEmpty
-        case .leaseTrap(let trap): return beginLeaseTrap(trap, fault, index, &chance)
+        case .leaseScenario(let scenario): return beginLeaseScenario(scenario, fault, index, &chance)
         case .missedElection: return beginMissedElection(fault, index, &chance)
         default: return false
         }

@@ -68,8 +68,8 @@ extension FaultInjector {
                 member.options = world.options.otherReplicaOptions(&chance)
             }
             return !hit.isEmpty
-        case .ambush(let ambush, let blow):
-            arm(blow, at: ambush, by: index)
+        case .trigger(let trigger, let effect):
+            arm(effect, at: trigger, by: index)
             return true
         default: return false
         }
@@ -86,11 +86,11 @@ extension FaultInjector {
         var due: UInt64 = 0
         for _ in 0..<times {
             due += 1_000_000 + chance.draw(below: world.options.electionNanoseconds)
-            world.agenda.insert(.start(member: member.index), due: later(due))
+            world.events.insert(.start(member: member.index), due: later(due))
             due += chance.draw(below: 6_000_000 as UInt64)
-            world.agenda.insert(.losePower(member: member.index), due: later(due))
+            world.events.insert(.losePower(member: member.index), due: later(due))
         }
-        world.agenda.insert(.start(member: member.index), due: later(due + world.options.electionNanoseconds))
+        world.events.insert(.start(member: member.index), due: later(due + world.options.electionNanoseconds))
     }
 
     /// Restarts a member that a fault left down.

@@ -14,7 +14,7 @@ final class FaultInjector: EventHandler {
         case oldRequest(fault: Int)
         case missedElection(fault: Int, follower: Int)
         /// The operator requests changes from a new leader.
-        case askForChanges(fault: Int, member: Int, incarnation: UInt32)
+        case requestChanges(fault: Int, member: Int, incarnation: UInt32)
     }
 
     /// An action that ends a fault.
@@ -22,7 +22,7 @@ final class FaultInjector: EventHandler {
         case release(Int)
         case resume(Int)
         case wake(Int)
-        case mendDisk(Int)
+        case restoreDisk(Int)
         case speedUpDisk(Int)
         case speedUp(Int)
         case reachable(Int)
@@ -36,8 +36,8 @@ final class FaultInjector: EventHandler {
 
     private struct Trigger {
         var fault: Int
-        var ambush: TriggerPoint
-        var blow: TriggeredFault
+        var trigger: TriggerPoint
+        var effect: TriggeredFault
     }
 
     unowned(unsafe) let world: World
@@ -72,8 +72,8 @@ final class FaultInjector: EventHandler {
             if !isOver { add(.lift(world.network.add(clog.layer(among: world.nodes))), to: fault) }
         case .oldRequest(let fault): continueOldRequest(fault)
         case .missedElection(let fault, let follower): beginElection(missedBy: follower, fault)
-        case .askForChanges(let fault, let index, let incarnation):
-            if isDue(event, at: index, incarnation) { askForChanges(of: members[index], by: fault) }
+        case .requestChanges(let fault, let index, let incarnation):
+            if isDue(event, at: index, incarnation) { requestChanges(of: members[index], by: fault) }
         }
     }
 
@@ -100,7 +100,7 @@ final class FaultInjector: EventHandler {
         case .damage:
             switch fault.kind {
             case .loneRepair: LoneRepairFault(world).begin(fault, index, &chance)
-            case .rot: beginRot(&chance)
+            case .corruption: beginCorruption(&chance)
             case .snapshotDamage(let target): beginSnapshotDamage(target, index, &chance)
             case .setBack: SetBackFault(world).begin(fault, index, &chance)
             case .startCopy: DirectoryCopyFault(world).begin(index, &chance)
@@ -141,8 +141,8 @@ final class FaultInjector: EventHandler {
         for cleanup in pending { apply(cleanup) }
     }
 
-    private func apply(_ remedy: Cleanup) {
-        switch remedy {
+    private func apply(_ cleanup: Cleanup) {
+        switch cleanup {
         case .release(let member):
             members[member].holds = max(0, members[member].holds - 1)
             members[member].crashPoint = nil
@@ -151,13 +151,13 @@ final class FaultInjector: EventHandler {
         case .wake(let member):
             members[member].clock.resume(at: Instant(nanoseconds: now))
             world.resume(members[member])
-        case .mendDisk(let member): members[member].disk.faults = .init()
+        case .restoreDisk(let member): members[member].disk.faults = .init()
         case .speedUpDisk(let member): world.speedUpDisk(of: members[member])
         case .speedUp(let member): members[member].stepNanoseconds = 0
         case .reachable(let member): cutFromClients(member, by: -1)
         case .depart(let member):
             world.step(members[member], .close)
-            world.agenda.insert(.start(member: member), due: later(2 * world.options.electionNanoseconds))
+            world.events.insert(.start(member: member), due: later(2 * world.options.electionNanoseconds))
         case .rejoin(let member): rejoin(members[member])
         case .lift(let layer): world.network.remove(layer)
         case .reset(let from, let to):
@@ -205,18 +205,18 @@ final class FaultInjector: EventHandler {
     // MARK: Triggered faults
 
     /// Makes a fault wait for a message.
-    func arm(_ blow: TriggeredFault, at ambush: TriggerPoint, by fault: Int) {
-        triggers.append(Trigger(fault: fault, ambush: ambush, blow: blow))
+    func arm(_ effect: TriggeredFault, at trigger: TriggerPoint, by fault: Int) {
+        triggers.append(Trigger(fault: fault, trigger: trigger, effect: effect))
     }
 
     /// Called for each message that a member sends. Starts the fault that waits for such a message.
     func triggerFault(_ envelope: PeerEnvelope, from sender: SimulatedMember) {
         guard !triggers.isEmpty, case .raft(let message) = envelope.message,
-            let place = triggers.firstIndex(where: { isMet($0.ambush, by: message) })
+            let place = triggers.firstIndex(where: { isMet($0.trigger, by: message) })
         else { return }
         let waiting = triggers.remove(at: place)
-        world.log("ambush \(waiting.ambush): m\(sender.index + 1) \(waiting.blow)")
-        switch waiting.blow {
+        world.log("ambush \(waiting.trigger): m\(sender.index + 1) \(waiting.effect)")
+        switch waiting.effect {
         case .losesPower:
             hold(sender, waiting.fault)
             world.losePower(sender)
@@ -233,7 +233,7 @@ final class FaultInjector: EventHandler {
             receiver.crashPoint = .beforeFlush(after: 0)
         case .isAskedForChange:
             schedule(
-                .askForChanges(fault: waiting.fault, member: sender.index, incarnation: sender.incarnation),
+                .requestChanges(fault: waiting.fault, member: sender.index, incarnation: sender.incarnation),
                 due: later(world.random.members.draw(below: Self.hasteNanoseconds)))
         }
     }
@@ -241,8 +241,8 @@ final class FaultInjector: EventHandler {
     /// About the time that a new leader needs to commit its first entry.
     private static let hasteNanoseconds: UInt64 = 2_000_000
 
-    private func isMet(_ ambush: TriggerPoint, by message: Message) -> Bool {
-        switch (ambush, message.body) {
+    private func isMet(_ trigger: TriggerPoint, by message: Message) -> Bool {
+        switch (trigger, message.body) {
         case (.vote, .voteReply(granted: true)), (.vote, .requestVote): true
         case (.firstAppendOfTerm, .append(let append)):
             append.entries.contains { $0.kind == .noOperation && $0.term == message.term }

@@ -76,7 +76,7 @@ enum FaultKind: Hashable {
     case swizzle
     case filter(FilterShape)
     /// All messages are slow, and some are lost or duplicated.
-    case storm
+    case degradedNetwork
     /// Limits the bandwidth of a link.
     case slowLink(bytesPerSecond: UInt64)
     /// Closes all connections of one member.
@@ -88,7 +88,7 @@ enum FaultKind: Hashable {
     /// Clients cannot reach some members.
     case cutClients(Target)
     /// Only in runs whose leaders may read by leases.
-    case leaseTrap(LeaderLeaseScenario)
+    case leaseScenario(LeaderLeaseScenario)
 
     /// A follower misses an election, and learns of the new term from its first entry.
     case missedElection
@@ -107,7 +107,7 @@ enum FaultKind: Hashable {
     case depart(Target)
     /// Restarts with other timeouts and limits.
     case reconfigure(Target)
-    case ambush(TriggerPoint, TriggeredFault)
+    case trigger(TriggerPoint, TriggeredFault)
 
     // Clocks.
     case drift(Target, Drift)
@@ -127,7 +127,7 @@ enum FaultKind: Hashable {
     /// Damages one member while others fall behind. After its restart it reaches only those.
     case loneRepair
     /// Corrupts data of a running member.
-    case rot
+    case corruption
     /// Damages the newest snapshots of some members; each still has the previous one.
     case snapshotDamage(Target)
     /// Sets a disk back to its earlier contents: all of it, or only the last segment.
@@ -159,13 +159,13 @@ enum FaultKind: Hashable {
 
     var `class`: Class {
         switch self {
-        case .cut, .flap, .swizzle, .filter, .storm, .slowLink, .reset, .replay, .fragile, .cutClients,
-            .leaseTrap, .missedElection:
+        case .cut, .flap, .swizzle, .filter, .degradedNetwork, .slowLink, .reset, .replay, .fragile, .cutClients,
+            .leaseScenario, .missedElection:
             .network
-        case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .ambush: .process
+        case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .trigger: .process
         case .drift, .suspend: .clock
         case .flushFails, .writeFails, .full, .slowDisk, .stall: .disk
-        case .damage, .wipe, .loneRepair, .rot, .snapshotDamage, .setBack, .startCopy: .damage
+        case .damage, .wipe, .loneRepair, .corruption, .snapshotDamage, .setBack, .startCopy: .damage
         case .transfer, .addMember, .removeMember, .replaceMember, .hastyChange: .membership
         case .burst: .load
         }

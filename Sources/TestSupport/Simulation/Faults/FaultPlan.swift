@@ -55,7 +55,7 @@ enum FaultPlan {
                 return .flap(random.pick(NetworkPartitionShape.allCases), period: election * random.within(1...15) / 5)
             case 5: return .swizzle
             case 6: return .filter(random.pick(FilterShape.allCases))
-            case 7: return .storm
+            case 7: return .degradedNetwork
             case 8: return .slowLink(bytesPerSecond: random.pick([1_250, 10_000, 200_000]))
             case 9: return .reset(random.pick(many))
             case 10, 11: return .replay(count: random.within(1...40))
@@ -71,7 +71,7 @@ enum FaultPlan {
             case 10, 11: return .pause(random.pick(many))
             case 12: return .slow(random.pick(some), nanoseconds: election / random.pick([1_000, 100, 20]))
             case 13: return random.draw(below: 2) == 0 ? .depart(random.pick(some)) : .reconfigure(random.pick(some))
-            default: return .ambush(random.pick(TriggerPoint.allCases), random.pick(TriggeredFault.ofProcesses))
+            default: return .trigger(random.pick(TriggerPoint.allCases), random.pick(TriggeredFault.ofProcesses))
             }
         case .clock:
             let rate = options.driftMax

@@ -7,7 +7,7 @@ enum LeaderLeaseScenario: UInt8, CaseIterable, Hashable {
     case lateAnswers
     /// The leader transfers leadership, and messages from the new leader reach it late.
     case handOver
-    /// The leader's machine is suspended, and resumes without having heard from other members.
+    /// The leader's machine is suspended, and resumes without messages from other members.
     case sleep
     /// One follower is cut off from the leader for long. Then the other followers restart, and the leader is cut off from them too.
     case restart
@@ -19,13 +19,14 @@ extension LeaderLeaseScenario {
     /// Several of these faults, if the run's leaders read by leases.
     static func plan(for options: RunOptions) -> [PlannedFault] {
         guard options.replica.pledgesVote else { return [] }
-        var random = SplitMix64.stream(.leaseTraps, of: options.seed)
-        func fault(among traps: [LeaderLeaseScenario]) -> PlannedFault {
+        var random = SplitMix64.stream(.leaseScenarios, of: options.seed)
+        func fault(among scenarios: [LeaderLeaseScenario]) -> PlannedFault {
             let begins =
                 beginning + options.faultNanoseconds / 20 + random.draw(below: options.faultNanoseconds * 8 / 10)
             let length = options.electionNanoseconds * random.within(4...8)
             return PlannedFault(
-                kind: .leaseTrap(random.pick(traps)), begins: begins, ends: begins + length, seed: random.next())
+                kind: .leaseScenario(random.pick(scenarios)), begins: begins, ends: begins + length, seed: random.next()
+            )
         }
         let common = allCases.filter { $0 != .oldRequest }
         let faults = (0..<random.within(2...5)).map { _ in fault(among: common) }

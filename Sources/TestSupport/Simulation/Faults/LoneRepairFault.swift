@@ -34,7 +34,7 @@ final class LoneRepairFault: WorldPart {
             return
         }
         var chance = SplitMix64(seed: world.faults.plan[index].seed ^ 1)
-        world.faults.strike(members[member], by: index, &chance)
+        world.faults.stopAndDamage(members[member], by: index, &chance)
         hasStoppedMember = true
     }
 

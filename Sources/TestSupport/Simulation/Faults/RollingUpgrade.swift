@@ -18,7 +18,7 @@ final class RollingUpgrade: WorldPart {
         world.log("m\(member.index + 1) is upgraded")
         member.isOlderRelease = false
         world.stop(member)
-        world.agenda.insert(
+        world.events.insert(
             .start(member: member.index),
             due: later(world.random.members.draw(below: world.options.electionNanoseconds)))
     }

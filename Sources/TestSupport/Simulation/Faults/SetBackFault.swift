@@ -17,7 +17,7 @@ final class SetBackFault: WorldPart {
     private struct EarlierDisk {
         var member: Int
         var disk: SimulatedDisk
-        var ledger: DiskOracle
+        var oracle: DiskOracle
         /// Number of starts of the member before that.
         var starts: Int
     }
@@ -27,7 +27,7 @@ final class SetBackFault: WorldPart {
     init(_ world: World) { self.world = world }
 
     func begin(_ fault: PlannedFault, _ index: Int, _ chance: inout SplitMix64) -> Bool {
-        let candidates = world.faults.dispensableMembers.filter { $0.isUp && !$0.isBeyondRepair && !$0.isDiskSpoilt }
+        let candidates = world.faults.dispensableMembers.filter { $0.isUp && !$0.isBeyondRepair && !$0.wasDiskDamaged }
         guard !candidates.isEmpty else { return false }
         var member = chance.pick(candidates)
         var wait = (fault.ends - min(fault.ends, now)) / 2
@@ -45,7 +45,7 @@ final class SetBackFault: WorldPart {
             world.faults.hold(absent, index)
         }
         let earlier = EarlierDisk(
-            member: member.index, disk: member.disk, ledger: member.ledger,
+            member: member.index, disk: member.disk, oracle: member.oracle,
             starts: world.incarnations[member.index]?.count ?? 0)
         world.schedule(at: later(wait)) { self.advance(index, earlier) }
         return true
@@ -77,7 +77,7 @@ final class SetBackFault: WorldPart {
     }
 
     private func mayGoBack(_ member: SimulatedMember, to earlier: EarlierDisk) -> Bool {
-        let (now, then) = (member.ledger.durable, earlier.ledger.durable)
+        let (now, then) = (member.oracle.durable, earlier.oracle.durable)
         // A disk from before the member's last start is rejected, like a lost disk.
         return world.incarnations[member.index]?.count == earlier.starts && !member.isLost && !member.isBarred
             && configuration.contains(member.id) && then.term > 0
@@ -93,7 +93,7 @@ final class SetBackFault: WorldPart {
             let free = half.count { voter in
                 let place = Int(voter.rawValue) - 1
                 guard voter != member.id, members.indices.contains(place), !members[place].isLost else { return true }
-                let disk = members[place].ledger.durable
+                let disk = members[place].oracle.durable
                 return disk.term < term || (disk.term == term && disk.vote == 0)
             }
             return free <= half.count / 2
@@ -104,18 +104,18 @@ final class SetBackFault: WorldPart {
         let last = world.consensus.commits.lastIndex
         return members.contains { other in
             other.id != member.id && other.isUp && !other.isLost && configuration.voters.contains(other.id)
-                && other.ledger.holds(index: last, term: world.consensus.commits.term(at: last) ?? 0)
+                && other.oracle.holds(index: last, term: world.consensus.commits.term(at: last) ?? 0)
         }
     }
 
     private func othersHaveLog(of member: SimulatedMember) -> Bool {
-        let log = member.ledger.durable
+        let log = member.oracle.durable
         return [configuration.voters, configuration.outgoing].allSatisfy { half in
             guard !half.isEmpty else { return true }
             let holders = half.count { voter in
                 let place = Int(voter.rawValue) - 1
                 return voter != member.id && members.indices.contains(place) && !members[place].isLost
-                    && members[place].ledger.holds(index: log.lastIndex, term: log.lastTerm)
+                    && members[place].oracle.holds(index: log.lastIndex, term: log.lastTerm)
             }
             return holders > half.count / 2
         }
@@ -124,11 +124,11 @@ final class SetBackFault: WorldPart {
     private func goBack(
         _ member: SimulatedMember, to earlier: EarlierDisk, lastSegmentAlone: Bool
     ) {
-        let last = (term: member.ledger.durable.lastTerm, index: member.ledger.durable.lastIndex)
-        var (disk, ledger) = (earlier.disk, earlier.ledger)
+        let last = (term: member.oracle.durable.lastTerm, index: member.oracle.durable.lastIndex)
+        var (disk, oracle) = (earlier.disk, earlier.oracle)
         // Both copies were made while the machine ran, so they contain only what had been flushed.
         _ = disk.crash(.losesAll, using: &world.random.disk)
-        ledger.losePower()
+        oracle.losePower()
         let segments = Self.files("wal-", of: member.disk)
         if lastSegmentAlone, let segment = segments.last, segments == Self.files("wal-", of: disk),
             Self.files("snapshot-", of: member.disk) == Self.files("snapshot-", of: disk),
@@ -138,13 +138,13 @@ final class SetBackFault: WorldPart {
         } else {
             member.disk = disk
         }
-        member.lostLedger = member.ledger
-        member.ledger = ledger
+        member.lostOracle = member.oracle
+        member.oracle = oracle
         member.setBack = last
         member.wasSetBack = true
         world.counters[.damages] += 1
         world.log(
-            "m\(member.index + 1) gets an earlier copy of its disk, with \(ledger.durable.lastIndex)/\(ledger.durable.lastTerm) instead of \(last.index)/\(last.term)"
+            "m\(member.index + 1) gets an earlier copy of its disk, with \(oracle.durable.lastIndex)/\(oracle.durable.lastTerm) instead of \(last.index)/\(last.term)"
         )
     }
 

@@ -6,7 +6,7 @@ struct LeaseHolder {
         /// Will grant or renew the lease at this moment.
         case due(UInt64)
         /// Waits for a response.
-        case asked(since: UInt64)
+        case waiting(since: UInt64)
         /// Has stopped renewing. The lease must exist until `earliest` and must be gone after `latest`, not counting the time without a leader.
         case stopped(earliest: UInt64, latest: UInt64)
     }

@@ -8,22 +8,22 @@ internal import Storage
 extension LivenessPhase {
     /// S19, after the faults have ended: running members scrub their disks and replace what is corrupt.
     func checkRepair(of members: [SimulatedMember]) {
-        let isMended = members.allSatisfy { member in
-            guard !world.consensus.disks.noteSoundness(of: member),
+        let isRepaired = members.allSatisfy { member in
+            guard !world.consensus.disks.confirmRepair(of: member),
                 let verification = member.process?.replica.options.verificationTicks
             else { return true }
             // A scrub may have started just before, and may take a tick for each piece.
             let pieces = UInt64(member.disk.usedBytes / world.options.storage.readBytes + member.disk.fileNames.count)
-            let ticks = Self.roundsUntilMended * (verification + pieces)
-            return world.run(nanoseconds: ticks * member.options.tickNanoseconds) { member.rot == nil }
-                || world.consensus.disks.noteSoundness(of: member)
+            let ticks = Self.roundsUntilRepaired * (verification + pieces)
+            return world.run(nanoseconds: ticks * member.options.tickNanoseconds) { member.corruption == nil }
+                || world.consensus.disks.confirmRepair(of: member)
         }
-        guard world.violations.isEmpty, !isMended else { return }
-        let damaged = members.compactMap { member in member.rot.map { "m\(member.index + 1): \($0)" } }
-        violate(.s19, "what is damaged is not mended (\(damaged.joined(separator: ", "))):\n\(world.situation)")
+        guard world.violations.isEmpty, !isRepaired else { return }
+        let damaged = members.compactMap { member in member.corruption.map { "m\(member.index + 1): \($0)" } }
+        violate(.s19, "what is damaged is not mended (\(damaged.joined(separator: ", "))):\n\(world.memberSummary)")
     }
 
-    private static let roundsUntilMended: UInt64 = 4
+    private static let roundsUntilRepaired: UInt64 = 4
 
     /// E2. Requires that all members have the same state and were upgraded.
     func checkFeatureLevel(of level: [SimulatedMember]) {
@@ -36,7 +36,8 @@ extension LivenessPhase {
         guard world.violations.isEmpty, !isRaised else { return }
         let levels = level.map { "m\($0.index + 1): \($0.process?.replica.state.featureLevel ?? 0)" }
         violate(
-            .e2, "not every member has feature level \(newest) (\(levels.joined(separator: ", "))):\n\(world.situation)"
+            .e2,
+            "not every member has feature level \(newest) (\(levels.joined(separator: ", "))):\n\(world.memberSummary)"
         )
     }
 
@@ -67,7 +68,7 @@ extension LivenessPhase {
         }
         violate(
             .l2,
-            "leases live on in peace, \(bound / 1_000_000) ms after the last renewal:\n\(left.joined())\(world.situation)"
+            "leases live on in peace, \(bound / 1_000_000) ms after the last renewal:\n\(left.joined())\(world.memberSummary)"
         )
     }
 

@@ -12,14 +12,15 @@ extension LivenessPhase {
         let layer = world.network.add(
             NetworkLayer(.blocks(.all), on: .between(others, and: world.nodes.subtracting(others))))
         world.log("m\(leader + 1) is cut off, and all others are alike")
-        let isLed = world.run(nanoseconds: Self.electionsOfAlikeMax * world.options.electionNanoseconds) {
+        let hasLeader = world.run(nanoseconds: Self.electionsOfAlikeMax * world.options.electionNanoseconds) {
             self.leader.map { $0 != leader } ?? false
         }
         guard world.violations.isEmpty else { return }
-        guard isLed else {
+        guard hasLeader else {
             return violate(
                 .v1,
-                "members that are alike elect no leader in \(Self.electionsOfAlikeMax) time-outs:\n\(world.situation)")
+                "members that are alike elect no leader in \(Self.electionsOfAlikeMax) time-outs:\n\(world.memberSummary)"
+            )
         }
         world.network.remove(layer)
         world.run(until: now + 2 * world.options.electionNanoseconds)
@@ -62,7 +63,7 @@ extension LivenessPhase {
         let mute = world.network.add(
             NetworkLayer(.blocks(.all), on: .oneWay(from: NodeSet([world.node(ahead.index)]), to: world.nodes)))
         var chance = SplitMix64(seed: now)
-        _ = world.faults.clusterOperator.ask([.transferLeadership(to: ahead.id)], of: members[leader], &chance)
+        _ = world.faults.clusterOperator.request([.transferLeadership(to: ahead.id)], of: members[leader], &chance)
         let isAhead = world.run(nanoseconds: world.options.electionNanoseconds / 2) { ahead.facts.term > term }
         _ = world.network.add(NetworkLayer(.blocks(.all), on: .isolating(world.node(leader), among: world.nodes)))
         world.network.remove(mute)
@@ -76,7 +77,7 @@ extension LivenessPhase {
         if world.violations.isEmpty, !ahead.facts.isLeader {
             violate(
                 .v1,
-                "m\(ahead.index + 1) campaigns alone, with everything that is committed, and does not lead:\n\(world.situation)"
+                "m\(ahead.index + 1) campaigns alone, with everything that is committed, and does not lead:\n\(world.memberSummary)"
             )
         }
     }

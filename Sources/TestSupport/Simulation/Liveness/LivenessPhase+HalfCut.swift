@@ -1,7 +1,7 @@
 internal import Raft
 
 /// V9: a member that the majority does not need is partly cut off, without any other fault. Clients are idle too: a member whose log falls behind
-/// gets no votes. So a member that reaches others, but not their leader, can do the most harm now.
+/// gets no votes. So a member that reaches others, but not their leader, is most disruptive now.
 extension LivenessPhase {
     /// Requires that all members have the same state.
     func checkPartlyCutMember() {
@@ -10,7 +10,7 @@ extension LivenessPhase {
         // Gives members time to register incarnations that started in this phase, and to complete slow operations.
         world.run(until: now + 2 * world.options.electionNanoseconds)
         guard world.violations.isEmpty, let leader, members[leader].facts.last == world.consensus.commits.lastIndex,
-            let cutOff = someoneUnneeded(beside: leader)
+            let cutOff = unneededFollower(beside: leader)
         else { return }
         let before = (leader: members[leader].id, term: highestTerm)
         let layer = world.network.add(NetworkLayer(.blocks(.all), on: halfCut(of: cutOff, leader)))
@@ -21,7 +21,7 @@ extension LivenessPhase {
         guard let after = self.leader, members[after].id == before.leader, highestTerm == before.term else {
             return violate(
                 .v9,
-                "m\(cutOff + 1) is half cut off, and terms go from \(before.term), led by \(before.leader), to \(highestTerm):\n\(world.situation)"
+                "m\(cutOff + 1) is half cut off, and terms go from \(before.term), led by \(before.leader), to \(highestTerm):\n\(world.memberSummary)"
             )
         }
     }
@@ -30,7 +30,7 @@ extension LivenessPhase {
     private static let calmElections: UInt64 = 5
 
     /// A follower without which the leader still has a running majority.
-    private func someoneUnneeded(beside leader: Int) -> Int? {
+    private func unneededFollower(beside leader: Int) -> Int? {
         guard !configuration.isJoint else { return nil }
         let running = configuration.voters.map { Int($0.rawValue) - 1 }.filter { members[$0].isUp }
         let followers = running.filter { $0 != leader }

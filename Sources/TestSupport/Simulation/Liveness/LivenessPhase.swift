@@ -18,19 +18,19 @@ struct LivenessPhase: WorldPart {
         if isBootstrapStuck { return "a founder was lost before the cluster had begun" }
         guard let core = chooseCore() else { return "no majority of the members has its disk" }
         let rest = members.indices.filter { !core.contains($0) }
-        for index in core { makeWhole(members[index]) }
+        for index in core { restore(members[index]) }
         var flaps: UInt64 = 0
-        for index in rest { flaps += leaveInBadWay(members[index], core) }
+        for index in rest { flaps += leaveImpaired(members[index], core) }
 
         // V1: a leader is elected soon.
-        let isLed = runWhileSomethingMoves(each: 20 * election) { self.isLed }
-        if world.violations.isEmpty, !isLed {
-            violate(.v1, "no leader after 20 election time-outs of peace:\n\(world.situation)")
+        let hasLeader = runWhileProgressing(each: 20 * election) { self.hasLeader }
+        if world.violations.isEmpty, !hasLeader {
+            violate(.v1, "no leader after 20 election time-outs of peace:\n\(world.memberSummary)")
         }
         if world.violations.isEmpty { checkService(of: core) }
         if world.violations.isEmpty { checkLeaderStability(flaps) }
 
-        for index in rest { makeWhole(members[index]) }
+        for index in rest { restore(members[index]) }
         if world.violations.isEmpty { checkConvergence() }
         if world.violations.isEmpty { checkRepair(of: expected) }
         if world.violations.isEmpty { checkFeatureLevel(of: expected) }
@@ -49,7 +49,7 @@ struct LivenessPhase: WorldPart {
     private var isBootstrapStuck: Bool {
         possibleHalves.contains { half in
             let voters = half.map { Int($0.rawValue) - 1 }.filter { $0 < members.count }
-            let takingPart = voters.count { !members[$0].isLost && members[$0].ledger.durable.term > 0 }
+            let takingPart = voters.count { !members[$0].isLost && members[$0].oracle.durable.term > 0 }
             return takingPart <= half.count / 2 && voters.contains { members[$0].isLost }
         }
     }
@@ -64,7 +64,7 @@ struct LivenessPhase: WorldPart {
             let needed = half.count / 2 + 1
             guard usable.count >= needed else { return nil }
             // While a cluster starts, a member that has not taken part yet waits for all initial members, or for a leader that registers it.
-            let takingPart = usable.filter { members[$0].ledger.durable.term > 0 }
+            let takingPart = usable.filter { members[$0].oracle.durable.term > 0 }
             let isBegun = takingPart.count >= needed
             if isBegun { usable = takingPart }
             let count = isBegun ? needed + world.random.members.draw(below: usable.count - needed + 1) : usable.count
@@ -95,7 +95,7 @@ struct LivenessPhase: WorldPart {
         }
     }
 
-    private func makeWhole(_ member: SimulatedMember) {
+    private func restore(_ member: SimulatedMember) {
         guard !member.isBeyondRepair else { return }
         member.holds = 0
         world.resume(member)
@@ -105,17 +105,17 @@ struct LivenessPhase: WorldPart {
     /// Leaves a member that the core does not need down, paused or partly cut off. The others must work without it and despite it (V9).
     ///
     /// Returns how often its links fail in ten election timeouts.
-    private func leaveInBadWay(_ member: SimulatedMember, _ core: [Int]) -> UInt64 {
+    private func leaveImpaired(_ member: SimulatedMember, _ core: [Int]) -> UInt64 {
         var flaps: UInt64 = 0
         let one = NodeSet([world.node(member.index)])
         switch world.random.members.draw(below: 8) {
         case 0: world.stop(member)
         case 1: world.losePower(member)
         case 2: if member.isUp { world.pause(member) }
-        case 3: cutForGood(.isolating(world.node(member.index), among: world.nodes))
-        case 4: cutForGood(.oneWay(from: one, to: world.nodes))
-        case 5: cutForGood(.oneWay(from: world.nodes, to: one))
-        case 6: cutForGood(.between(one, and: NodeSet([world.node(world.random.members.pick(core))])))
+        case 3: block(.isolating(world.node(member.index), among: world.nodes))
+        case 4: block(.oneWay(from: one, to: world.nodes))
+        case 5: block(.oneWay(from: world.nodes, to: one))
+        case 6: block(.between(one, and: NodeSet([world.node(world.random.members.pick(core))])))
         default:
             let period = Int(flappingPeriodMax) * world.random.members.within(1...15) / 15
             let flapping = Flapping(period: period, up: period / 2, start: Instant(nanoseconds: now))
@@ -130,12 +130,12 @@ struct LivenessPhase: WorldPart {
     /// The maximum period of links that fail and return.
     private var flappingPeriodMax: UInt64 { 3 * world.options.electionNanoseconds }
 
-    private func cutForGood(_ links: LinkSet) { _ = world.network.add(NetworkLayer(.blocks(.all), on: links)) }
+    private func block(_ links: LinkSet) { _ = world.network.add(NetworkLayer(.blocks(.all), on: links)) }
 
     // MARK: Checks
 
     /// Whether a leader can serve reads. It need not be a core member: a member that only part of the core cannot reach may lead the rest.
-    private var isLed: Bool {
+    private var hasLeader: Bool {
         members.contains { member in
             guard !member.isPaused, let process = member.process else { return false }
             return process.replica.raft.isLeader && process.replica.raft.mayServeReads
@@ -152,7 +152,7 @@ struct LivenessPhase: WorldPart {
     func checkService(of core: [Int]) {
         world.workloads.deactivate()
         let keyValue = world.workloads.keyValue
-        let bound = world.options.workload.patienceNanoseconds + 10 * world.options.electionNanoseconds
+        let bound = world.options.keyValue.timeoutNanoseconds + 10 * world.options.electionNanoseconds
         let isQuiet = world.run(nanoseconds: bound) { keyValue.isIdle }
         if world.violations.isEmpty, !isQuiet { violate(.v2, "a request does not come to an end") }
         for index in core where world.violations.isEmpty {
@@ -167,7 +167,7 @@ struct LivenessPhase: WorldPart {
                 world.run(until: now + world.random.members.draw(below: flappingPeriodMax))
             }
             if world.violations.isEmpty, !isServed {
-                violate(.v5, "m\(index + 1) serves nobody in peace:\n\(world.situation)")
+                violate(.v5, "m\(index + 1) serves nobody in peace:\n\(world.memberSummary)")
             }
         }
     }
@@ -177,14 +177,14 @@ struct LivenessPhase: WorldPart {
     private func waitForCatchUp() {
         var reached = -1
         // Stamps and checkpoints advance an idle log, so the wait needs a limit.
-        for _ in 0..<Self.roundsOfMoving where distanceCovered != reached && world.violations.isEmpty {
-            reached = distanceCovered
-            world.run(until: now + world.options.workload.patienceNanoseconds / 4)
+        for _ in 0..<Self.progressRoundsMax where progress != reached && world.violations.isEmpty {
+            reached = progress
+            world.run(until: now + world.options.keyValue.timeoutNanoseconds / 4)
         }
     }
 
     /// Maximum number of rounds to wait while members make progress.
-    private static let roundsOfMoving = 40
+    private static let progressRoundsMax = 40
 
     /// V1, V4: without requests and faults, the leader stays and terms do not increase. The exception is a member whose links fail periodically:
     /// it may lead while they work, and cause an election, at worst with a split vote, when they fail.
@@ -193,7 +193,7 @@ struct LivenessPhase: WorldPart {
     /// repeated.
     private func checkLeaderStability(_ flaps: UInt64) {
         var (before, start) = (highestTerm, now)
-        for _ in 0..<Self.roundsOfMoving {
+        for _ in 0..<Self.progressRoundsMax {
             (before, start) = (highestTerm, now)
             world.run(until: now + 10 * world.options.electionNanoseconds)
             guard world.violations.isEmpty else { return }
@@ -201,12 +201,12 @@ struct LivenessPhase: WorldPart {
         }
         let after = highestTerm
         if let leader, members[leader].process?.replica.raft.configuration.isJoint == true {
-            violate(.v8, "a change of the membership does not end:\n\(world.situation)")
+            violate(.v8, "a change of the membership does not end:\n\(world.memberSummary)")
         }
         if after > before + 1 + 2 * flaps {
-            violate(.v4, "terms go from \(before) to \(after) while nothing happens:\n\(world.situation)")
+            violate(.v4, "terms go from \(before) to \(after) while nothing happens:\n\(world.memberSummary)")
         }
-        if flaps == 0, !isLed { violate(.v1, "the leader does not stay:\n\(world.situation)") }
+        if flaps == 0, !hasLeader { violate(.v1, "the leader does not stay:\n\(world.memberSummary)") }
     }
 
     /// The highest term of the running members, including one that only some others receive messages from: pre-vote (§9.6) keeps it from starting a
@@ -216,21 +216,23 @@ struct LivenessPhase: WorldPart {
     /// V3, V6: all expected members reach the same state and stay within their limits.
     private func checkConvergence() {
         world.network.heal()
-        let isLevel = runWhileSomethingMoves(each: 50 * world.options.electionNanoseconds) { self.isLevel }
+        let hasConverged = runWhileProgressing(each: 50 * world.options.electionNanoseconds) { self.hasConverged }
         guard world.violations.isEmpty else { return }
-        guard isLevel else { return violate(.v3, "the members do not come to the same state:\n\(world.situation)") }
+        guard hasConverged else {
+            return violate(.v3, "the members do not come to the same state:\n\(world.memberSummary)")
+        }
         for member in expected { checkLimits(of: member) }
     }
 
     /// Runs until the condition holds. It continues interval by interval while members make progress,
     /// because a snapshot in pieces of a few bytes takes time and may start again.
-    private func runWhileSomethingMoves(each nanoseconds: UInt64, until condition: () -> Bool)
+    private func runWhileProgressing(each nanoseconds: UInt64, until condition: () -> Bool)
         -> Bool
     {
         var reached = 0
-        for _ in 0..<Self.roundsOfMoving {
+        for _ in 0..<Self.progressRoundsMax {
             if world.run(nanoseconds: nanoseconds, until: condition) { return true }
-            let distance = distanceCovered
+            let distance = progress
             guard world.violations.isEmpty, distance != reached else { return false }
             reached = distance
         }
@@ -264,7 +266,7 @@ struct LivenessPhase: WorldPart {
     }
 
     /// The progress of all members, in entries and bytes of snapshots.
-    private var distanceCovered: Int {
+    private var progress: Int {
         members.reduce(0) { sum, member in
             guard let raft = member.process?.replica.raft else { return sum }
             // Disk usage shows the progress of a snapshot that is being written, for which other members may wait.
@@ -275,7 +277,7 @@ struct LivenessPhase: WorldPart {
         }
     }
 
-    private var isLevel: Bool {
+    private var hasConverged: Bool {
         let committed = world.consensus.commits.lastIndex
         return expected.allSatisfy { member in
             member.process.map { $0.replica.state.appliedIndex == committed && $0.replica.requestsPending == 0 }

@@ -23,7 +23,7 @@ public struct MutationTable: WorkScheduler, Sendable {
     public mutating func nextOrder() -> WorkerOrder? { waiting.isEmpty ? nil : waiting.removeFirst() }
 
     public mutating func reported(_ report: WorkerReport, of order: WorkerOrder) -> Bool {
-        guard let place = place(of: order), rows[place].verdict == .open else { return false }
+        guard let place = place(of: order), rows[place].result == .open else { return false }
         rows[place].runs += 1
         rows[place].hits += report.hits
         guard let violation = report.run.violations.first, report.hits > 0 else { return true }
@@ -32,7 +32,7 @@ public struct MutationTable: WorkScheduler, Sendable {
     }
 
     public mutating func ended(_ order: WorkerOrder, lost: RunReport?, rest: WorkerOrder?) {
-        guard let place = place(of: order), rows[place].verdict == .open else { return }
+        guard let place = place(of: order), rows[place].result == .open else { return }
         if let lost, let violation = lost.violations.first {
             decide(place, .ended(seed: lost.seed, violation))
         } else if let rest {
@@ -44,8 +44,8 @@ public struct MutationTable: WorkScheduler, Sendable {
 
     private func place(of order: WorkerOrder) -> Int? { rows.firstIndex { $0.mutation == order.mutation } }
 
-    private mutating func decide(_ place: Int, _ verdict: MutationRow.Verdict) {
-        rows[place].verdict = verdict
+    private mutating func decide(_ place: Int, _ result: MutationRow.Result) {
+        rows[place].result = result
         decided.append(place)
     }
 
@@ -95,7 +95,7 @@ public struct MutationRow: Hashable, Sendable {
     }
 
     /// The result.
-    public enum Verdict: Hashable, Sendable {
+    public enum Result: Hashable, Sendable {
         /// Not decided yet.
         case open
         /// An invariant failed in a run in which the mutated line ran.
@@ -108,23 +108,23 @@ public struct MutationRow: Hashable, Sendable {
         case unreached
     }
 
-    public var isCaught: Bool { if case .caught = verdict { true } else { false } }
+    public var isCaught: Bool { if case .caught = result { true } else { false } }
 
-    public internal(set) var verdict = Verdict.open
+    public internal(set) var result = Result.open
     /// The total of all runs so far.
     var hits: UInt64 = 0
     var runs: UInt64 = 0
 
     /// Number of seeds until the mutation was detected.
     public var seedsNeeded: UInt64? {
-        if case .caught(let seed, _, _) = verdict { seed - seeds.lowerBound + 1 } else { nil }
+        if case .caught(let seed, _, _) = result { seed - seeds.lowerBound + 1 } else { nil }
     }
 
     /// The row's text in the printed table.
     public var line: String {
         let name = mutation.name
         let outcome: String
-        switch verdict {
+        switch result {
         case .open: outcome = "not finished: \(runs) seeds, mutated line executed \(hits) times"
         case .caught(let seed, let violation, let hits):
             outcome =

@@ -1,7 +1,7 @@
 internal import Determinism
 internal import Replica
 
-/// Messages to be sent again later. Each kind has the same number of places, because repeats of rare messages do the most harm.
+/// Messages to be sent again later. Each kind has the same number of places, because replays of rare messages find the most bugs.
 ///
 /// For each kind, one part is a uniform sample of the whole run, so that very old messages return even at the end. The other part are the
 /// newest messages, whose term may still be current.

@@ -43,5 +43,5 @@ public enum Handshake: Hashable, Sendable {
     /// The other machine refuses the connection.
     case rejected
     /// There is no response.
-    case unanswered
+    case timedOut
 }

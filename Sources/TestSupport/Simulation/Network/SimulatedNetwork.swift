@@ -78,7 +78,7 @@ public struct SimulatedNetwork: Sendable {
         return true
     }
 
-    /// Sometimes returns an old message, as often as ``NetworkOptions/replays`` says. Call it once for each message sent.
+    /// Sometimes returns an old message, with the probability ``NetworkOptions/replays``. Call it once for each message sent.
     public mutating func replay(at now: Instant) -> Replay? {
         guard random.happens(options.replays), let record = recorded.draw(&random) else { return nil }
         statistics.replayed += 1
@@ -136,9 +136,9 @@ public struct SimulatedNetwork: Sendable {
             guard isForward || layer.links.contains(from: receiver, to: sender) else { continue }
             switch layer.effect {
             case .rejects: if isForward { return .rejected }
-            case .blocks(let kinds): if kinds == .all { handshake = .unanswered }
-            case .flaps(let flapping): if !flapping.isUp(at: now) { handshake = .unanswered }
-            case .clogs(let until): if now < until { handshake = .unanswered }
+            case .blocks(let kinds): if kinds == .all { handshake = .timedOut }
+            case .flaps(let flapping): if !flapping.isUp(at: now) { handshake = .timedOut }
+            case .clogs(let until): if now < until { handshake = .timedOut }
             case .loses, .delays, .duplicates, .corrupts, .breaks, .limits: break
             }
         }

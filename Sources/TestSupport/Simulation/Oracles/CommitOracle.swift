@@ -7,7 +7,7 @@ struct CommitOracle {
 
     var lastIndex: UInt64 { UInt64(terms.count - 1) }
 
-    enum Verdict: Equatable {
+    enum Result: Equatable {
         case known
         /// The first report of this entry.
         case new
@@ -17,7 +17,7 @@ struct CommitOracle {
     }
 
     /// Records that a member in term `current` reports the entry at `index`, of this term, as committed.
-    mutating func committed(_ index: UInt64, term: UInt64, in current: UInt64) -> Verdict {
+    mutating func committed(_ index: UInt64, term: UInt64, in current: UInt64) -> Result {
         if index <= lastIndex {
             let known = terms[Int(index)]
             return known == term ? .known : .contradicts(term: known)

@@ -24,12 +24,14 @@ extension ConsensusChecker {
             let configuration = member.process?.replica.raft.configuration
         else { return }
         let since = member.ticks - span
-        let isHeard = { (voter: MemberID) in voter == member.id || member.heard[Int(voter.rawValue) - 1] >= since }
-        guard !configuration.isMajority(where: isHeard) else { return }
-        let heard = (configuration.voters + configuration.outgoing).filter(isHeard)
+        let isReachable = { (voter: MemberID) in
+            voter == member.id || member.lastContact[Int(voter.rawValue) - 1] >= since
+        }
+        guard !configuration.isMajority(where: isReachable) else { return }
+        let reachable = (configuration.voters + configuration.outgoing).filter(isReachable)
         violate(
             .v2,
-            "m\(member.index + 1) leads term \(member.facts.term) although of \(configuration.voters) \(configuration.outgoing) only \(heard) were heard in \(Self.silentElections) election time-outs"
+            "m\(member.index + 1) leads term \(member.facts.term) although of \(configuration.voters) \(configuration.outgoing) only \(reachable) were heard in \(Self.silentElections) election time-outs"
         )
     }
 

@@ -85,7 +85,7 @@ final class ConsensusChecker: WorldPart {
         for index in before.commit + 1...after.commit {
             // Applied entries may leave memory in the same step. Entries covered by a received snapshot were never in memory:
             // other members committed them.
-            let term = member.process?.term(at: index) ?? member.ledger.durable.term(at: index)
+            let term = member.process?.term(at: index) ?? member.oracle.durable.term(at: index)
             if let term { checkCommit(index, term: term, by: member) }
         }
     }
@@ -128,7 +128,7 @@ final class ConsensusChecker: WorldPart {
         guard !isDurable(index, term, in: configuration), !isDurable(index, term, in: before) else { return }
         let voters = Set(configuration.voters + configuration.outgoing).sorted().map { Int($0.rawValue) - 1 }
         let lacking = voters.filter { members.indices.contains($0) && !members[$0].holds(index: index, term: term) }
-        let disks = lacking.map { "m\($0 + 1) has \(members[$0].ledger.durable.lastIndex)" }
+        let disks = lacking.map { "m\($0 + 1) has \(members[$0].oracle.durable.lastIndex)" }
         violate(
             .s9,
             "m\(member.index + 1) commits entry \(index)/\(term), which too many of \(configuration.voters) \(configuration.outgoing) do not have on disk: \(disks.joined(separator: ", "))"
@@ -223,11 +223,11 @@ final class ConsensusChecker: WorldPart {
         switch event {
         case .removed where configuration.contains(member.id):
             violate(.s17, "m\(member.index + 1) believes that it was removed")
-        case .damageFound(let damage) where !member.isDiskSpoilt && damage.file != member.damagedSnapshot:
+        case .damageFound(let damage) where !member.wasDiskDamaged && damage.file != member.damagedSnapshot:
             violate(
                 .s19, "m\(member.index + 1) finds damage in \(damage.file) at \(damage.offset), and none was done")
         // Two damages on one disk can look like a torn tail. Then only other members can detect that entries are missing.
-        case .diskSetBack where !member.wasSetBack && !member.isDiskSpoilt:
+        case .diskSetBack where !member.wasSetBack && !member.wasDiskDamaged:
             violate(.s19, "m\(member.index + 1) takes its disk for an earlier copy, and it is none")
         case .statesDiffer(let result):
             violate(.s12, "members' states differ at entry \(result.index): \(result.corrupt)")

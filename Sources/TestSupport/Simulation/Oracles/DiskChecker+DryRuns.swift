@@ -5,7 +5,9 @@ internal import Storage
 /// Starts from copies of disks: they show what a member would find if it started now.
 extension DiskChecker {
     /// What a start from this disk finds, or the error that stops it; nil if recovery does not finish.
-    private func trialStart(on disk: SimulatedDisk, of member: SimulatedMember) -> Result<RecoveredLog, StorageError>? {
+    private func dryRunRecovery(on disk: SimulatedDisk, of member: SimulatedMember) -> Result<
+        RecoveredLog, StorageError
+    >? {
         var disk = disk
         disk.faults = DiskFaults()
         var log = DurableLog(
@@ -36,25 +38,25 @@ extension DiskChecker {
     ///
     /// Called before each flush of the log that makes a new term or vote durable.
     func checkTornWrites(of member: SimulatedMember) {
-        guard member.ledger.isTearable, !member.isLost, !member.isDiskSpoilt else { return }
+        guard member.oracle.isTearable, !member.isLost, !member.wasDiskDamaged else { return }
         var chance = SplitMix64(seed: now ^ UInt64(member.index))
-        var ledger = member.ledger
-        ledger.losePower()
+        var oracle = member.oracle
+        oracle.losePower()
         for _ in 0..<Self.tearsTried {
             var disk = member.disk
             disk.crash(.tears, using: &chance)
-            switch trialStart(on: disk, of: member) {
+            switch dryRunRecovery(on: disk, of: member) {
             case .success(let found):
                 let last = found.entries.last.map { LogEnd($0.term, $0.index) }
                 let end = last ?? found.snapshot.map { LogEnd($0.term, $0.index) } ?? LogEnd(.zero, .zero)
-                var copy = ledger
+                var copy = oracle
                 let isPossible = copy.recovered(
                     lastIndex: end.index.position, lastTerm: end.term.number, term: found.hardState.term.number,
                     vote: found.hardState.vote?.rawValue ?? 0)
                 guard !isPossible || end.term > found.hardState.term else { continue }
                 return violate(
                     .s15,
-                    "m\(member.index + 1) would start with last \(end.index.position)/\(end.term.number) term \(found.hardState.term.number) after a power cut; possible: \(ledger.possibilities)"
+                    "m\(member.index + 1) would start with last \(end.index.position)/\(end.term.number) term \(found.hardState.term.number) after a power cut; possible: \(oracle.possibilities)"
                 )
             case .failure(let failure):
                 return violate(.s15, "m\(member.index + 1) would not start after a power cut: \(failure)")
@@ -67,17 +69,17 @@ extension DiskChecker {
 
     /// Checks whether a restart would find the corrupt disk of a member intact again, because the file was repaired or is no longer needed.
     @discardableResult
-    func noteSoundness(of member: SimulatedMember) -> Bool {
-        guard member.rot != nil else { return true }
-        guard isSound(member.disk, of: member) else { return false }
+    func confirmRepair(of member: SimulatedMember) -> Bool {
+        guard member.corruption != nil else { return true }
+        guard isIntact(member.disk, of: member) else { return false }
         world.log("m\(member.index + 1) has a sound disk again")
-        member.rot = nil
+        member.corruption = nil
         return true
     }
 
     /// Whether a restart from this disk would find all data intact.
-    func isSound(_ disk: SimulatedDisk, of member: SimulatedMember) -> Bool {
-        guard case .success(let found)? = trialStart(on: disk, of: member) else { return false }
+    func isIntact(_ disk: SimulatedDisk, of member: SimulatedMember) -> Bool {
+        guard case .success(let found)? = dryRunRecovery(on: disk, of: member) else { return false }
         return found.damage.isEmpty && found.damagedSnapshots.isEmpty && found.hardState.promisedEnd == nil
     }
 }

@@ -11,10 +11,10 @@ final class DiskChecker: WorldPart {
     init(_ world: World) { self.world = world }
 
     /// Records an operation that a disk has executed, and checks S3 and S9.
-    func noteWritten(_ operation: DiskOperation, by member: SimulatedMember) {
+    func recordOperation(_ operation: DiskOperation, by member: SimulatedMember) {
         var doubled: (index: UInt64, term: UInt64)?
         var configured: (index: UInt64, term: UInt64)?
-        let fault = member.ledger.done(operation) { index, term, kind, stamp, payload in
+        let fault = member.oracle.done(operation) { index, term, kind, stamp, payload in
             if !entries.wrote(index: index, term: term, kind: kind, stamp: stamp, payload: payload) {
                 doubled = (index, term)
             }
@@ -26,7 +26,7 @@ final class DiskChecker: WorldPart {
                 "m\(member.index + 1) writes another entry \(doubled.index)/\(doubled.term) than was written before")
         }
         if let configured { checkConfiguration(of: member, configured.index, term: configured.term) }
-        if let finding = member.ledger.forgottenPromise { violate(.s16, "m\(member.index + 1) \(finding)") }
+        if let finding = member.oracle.forgottenPromise { violate(.s16, "m\(member.index + 1) \(finding)") }
         // A member with a damaged disk may delete entries that are no longer usable.
         if let fault, member.damage == nil { violate(.s9, "m\(member.index + 1): \(fault)") }
     }
@@ -49,20 +49,20 @@ final class DiskChecker: WorldPart {
         let last = recovered.entries.last
         let lastIndex = last?.index.position ?? recovered.snapshot?.index.position ?? 0
         let lastTerm = last?.term.number ?? recovered.snapshot?.term.number ?? 0
-        let isPossible = member.ledger.recovered(
+        let isPossible = member.oracle.recovered(
             lastIndex: lastIndex, lastTerm: lastTerm, term: recovered.hardState.term.number,
             vote: recovered.hardState.vote?.rawValue ?? 0)
         if !isPossible {
             violate(
                 .s15,
-                "m\(member.index + 1) starts with last \(lastIndex)/\(lastTerm) term \(recovered.hardState.term.number) vote \(recovered.hardState.vote?.rawValue ?? 0); possible: \(member.ledger.possibilities)"
+                "m\(member.index + 1) starts with last \(lastIndex)/\(lastTerm) term \(recovered.hardState.term.number) vote \(recovered.hardState.vote?.rawValue ?? 0); possible: \(member.oracle.possibilities)"
             )
         }
-        let spoken = world.consensus.messages.promises.highestTerm(of: member.id)
-        if recovered.hardState.term < spoken, !member.isWiped, member.setBack == nil {
+        let highestSent = world.consensus.messages.promises.highestTerm(of: member.id)
+        if recovered.hardState.term < highestSent, !member.isWiped, member.setBack == nil {
             violate(
                 .s7,
-                "m\(member.index + 1) starts in term \(recovered.hardState.term.number) and had spoken in \(spoken.number)"
+                "m\(member.index + 1) starts in term \(recovered.hardState.term.number) and had spoken in \(highestSent.number)"
             )
         }
         checkRecoveredEntries(of: recovered, of: member)
@@ -83,9 +83,9 @@ final class DiskChecker: WorldPart {
     private func checkDamagedRecovery(_ recovered: RecoveredLog, of member: SimulatedMember) {
         checkRecoveredEntries(of: recovered, of: member)
         let name = "m\(member.index + 1)"
-        let durable = member.ledger.durable
+        let durable = member.oracle.durable
         let state = recovered.hardState
-        defer { member.ledger.adopt(LogImage(recovered)) }
+        defer { member.oracle.adopt(LogImage(recovered)) }
         if state.term.number < durable.term
             || (state.term.number == durable.term && (state.vote?.rawValue ?? 0) != durable.vote)
         {
@@ -98,7 +98,7 @@ final class DiskChecker: WorldPart {
             if (lastTerm, lastIndex) < (durable.lastTerm, durable.lastIndex) {
                 violate(
                     .s16,
-                    "\(name) starts with last \(lastIndex)/\(lastTerm) of \(member.ledger.possibilities), and says nothing"
+                    "\(name) starts with last \(lastIndex)/\(lastTerm) of \(member.oracle.possibilities), and says nothing"
                 )
             }
             member.damage = nil

@@ -33,7 +33,7 @@ struct DiskOracle {
     private var lastWriteBytes = 0
     /// The start of the last flushed batch. A later batch confirms it only if that later batch has survived.
     private(set) var flushedBatch: (segment: UInt64, offset: Int) = (0, 0)
-    /// The start of the last batch in the previous segment, which says that the log continues in the next one.
+    /// The start of the last batch in the previous segment, which records that the log continues in the next one.
     private(set) var closingBatch: (segment: UInt64, offset: Int) = (0, 0)
     /// Damage to the disk since the last start.
     var damages: [DiskDamage] = []
@@ -91,7 +91,7 @@ struct DiskOracle {
                 } else {
                     closingBatch = (segment, at)
                 }
-                bytes.withUnsafeBytes { note($0, in: segment, at: at, written) }
+                bytes.withUnsafeBytes { record($0, in: segment, at: at, written) }
             } else {
                 flushedTemporaries.remove(file)
             }
@@ -141,7 +141,7 @@ struct DiskOracle {
         for place in pending.indices where pending[place].segment == segment { pending[place].isDropped = true }
     }
 
-    private mutating func note(
+    private mutating func record(
         _ bytes: UnsafeRawBufferPointer, in segment: UInt64, at offset: Int,
         _ written: (UInt64, UInt64, UInt8, UInt64, UnsafeRawBufferPointer) -> Void
     ) {
@@ -165,7 +165,7 @@ struct DiskOracle {
             let place = (pending[count].segment, pending[count].offset)
             // A start writes the last batch again. Its records are not new, and the batch's next record may replace them.
             if place > newestRecord {
-                noteForgottenPromise(pending[count].record)
+                recordForgottenPromise(pending[count].record)
                 newestRecord = place
             }
             Self.apply(pending[count], to: &durable)
@@ -176,7 +176,7 @@ struct DiskOracle {
 
     /// A new hard state ends a promise. The disk must then have the promised entries, or the log must be committed that far,
     /// or it must contradict the promised one, which only a leader can cause.
-    private mutating func noteForgottenPromise(_ record: WrittenRecord.Content) {
+    private mutating func recordForgottenPromise(_ record: WrittenRecord.Content) {
         guard case .hardState(_, _, let commit, let next) = record, next < durable.promised,
             (durable.lastTerm, durable.lastIndex) < durable.promised
         else { return }

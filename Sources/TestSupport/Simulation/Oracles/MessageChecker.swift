@@ -14,10 +14,10 @@ final class MessageChecker: WorldPart {
 
     /// S7, S8, S16: what a message promises is durable on the sender's disk.
     func checkPromises(of message: Message, from member: SimulatedMember, to receiver: MemberID) {
-        let durable = member.ledger.durable
+        let durable = member.oracle.durable
         switch message.body {
         case .preVoteReply(granted: false, _):
-            notePromiseKept(by: member, towards: receiver)
+            recordPromiseKept(by: member, towards: receiver)
             return
         case .preVote, .preVoteReply: return
         case .voteReply(let granted) where granted:
@@ -36,11 +36,11 @@ final class MessageChecker: WorldPart {
             violate(
                 .s8, "m\(member.index + 1) speaks in term \(message.term.number) while its disk knows \(durable.term)")
         }
-        promises.speaks(member.id, in: message.term)
+        promises.recordMessage(member.id, in: message.term)
     }
 
     private func checkVote(_ member: SimulatedMember, for candidate: MemberID, in term: Term) {
-        let durable = member.ledger.durable
+        let durable = member.oracle.durable
         // A vote of an older term may be sent late. With a later term on its disk, the member no longer votes in the older one.
         if durable.term < term.number || (durable.term == term.number && durable.vote != candidate.rawValue) {
             violate(
@@ -52,7 +52,7 @@ final class MessageChecker: WorldPart {
         // A member that lost its disk may have voted for itself before. That vote ended with its candidacy,
         // and no other candidate can have counted it.
         if let other = promises.votes(member.id, for: candidate, in: term),
-            other != member.id || member.lostLedger?.hasVote(for: other, in: term) != true
+            other != member.id || member.lostOracle?.hasVote(for: other, in: term) != true
         {
             violate(.s7, "m\(member.index + 1) votes for \(candidate) in term \(term.number) after voting for \(other)")
         }
@@ -75,8 +75,8 @@ final class MessageChecker: WorldPart {
         )
     }
 
-    private func notePromiseKept(by member: SimulatedMember, towards candidate: MemberID) {
-        let promised = member.ledger.durable.promised
+    private func recordPromiseKept(by member: SimulatedMember, towards candidate: MemberID) {
+        let promised = member.oracle.durable.promised
         let place = Int(candidate.rawValue) - 1
         guard promised.index > 0, members.indices.contains(place) else { return }
         let (own, other) = (member.facts, members[place].facts)
@@ -104,14 +104,14 @@ final class MessageChecker: WorldPart {
 
     private func checkAcknowledgement(of match: LogIndex, in term: Term, from member: SimulatedMember) {
         let index = match.position
-        guard index > member.ledger.durable.baseIndex, index > member.ledger.snapshotIndex else { return }
+        guard index > member.oracle.durable.baseIndex, index > member.oracle.snapshotIndex else { return }
         let known = member.process?.term(at: index)
-        guard let stored = member.ledger.durable.term(at: index) else {
+        guard let stored = member.oracle.durable.term(at: index) else {
             // The same batch may have removed the entry again, for the leader of a newer term.
             guard term.number == member.facts.term else { return }
             violate(
                 .s8,
-                "m\(member.index + 1) acknowledges entry \(index) while its disk has \(member.ledger.durable.lastIndex)"
+                "m\(member.index + 1) acknowledges entry \(index) while its disk has \(member.oracle.durable.lastIndex)"
             )
             return
         }

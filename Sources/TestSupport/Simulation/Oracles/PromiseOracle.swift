@@ -28,7 +28,7 @@ struct PromiseOracle {
     }
 
     /// Records that a member sent a message in a term.
-    mutating func speaks(_ member: MemberID, in term: Term) {
+    mutating func recordMessage(_ member: MemberID, in term: Term) {
         let place = Int(member.rawValue)
         if terms[place] < term { terms[place] = term }
     }

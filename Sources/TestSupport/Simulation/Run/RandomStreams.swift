@@ -25,20 +25,20 @@ extension SplitMix64 {
         case members
         case bounds
         case watches = 21
-        case watchLoad = 22
+        case watchOptions = 22
         case leases = 23
-        case leaseLoad = 24
+        case leaseOptions = 24
         case checks = 25
         case upgrade = 26
-        case rights = 27
-        case rightsLoad = 28
-        case rot = 29
-        case repeats = 33
-        case repeatLoad = 34
+        case permissions = 27
+        case permissionOptions = 28
+        case corruption = 29
+        case retries = 33
+        case retryOptions = 34
         case leaderLeases = 31
         case registries = 35
-        case registryLoad = 36
-        case leaseTraps = 37
+        case registryOptions = 36
+        case leaseScenarios = 37
         case sessions = 38
         case earlierDisks = 39
         case snapshotDamage = 40

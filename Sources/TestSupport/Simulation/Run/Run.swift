@@ -11,10 +11,11 @@ public enum Run {
         let start = world.now
         world.begin()
         world.run(until: start + options.faultNanoseconds)
-        let excuse = world.violations.isEmpty ? LivenessPhase(world).run() : nil
+        let livenessSkipReason = world.violations.isEmpty ? LivenessPhase(world).run() : nil
         if world.violations.isEmpty { FinalChecker(world: world).check() }
         return RunReport(
             seed: options.seed, profile: options.profile, violations: world.violations, counters: world.counters,
-            marks: world.marks, traceHash: world.trace.hash, nanoseconds: world.now - start, excuse: excuse)
+            marks: world.marks, traceHash: world.trace.hash, nanoseconds: world.now - start,
+            livenessSkipReason: livenessSkipReason)
     }
 }

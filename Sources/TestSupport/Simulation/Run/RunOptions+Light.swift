@@ -7,15 +7,15 @@ extension RunOptions {
     /// Changes options that cause many small events: pieces of a few bytes, snapshots after a few entries, and ticks much shorter than the timeouts.
     mutating func lighten() {
         clients = 3
-        workload.puts = 200
-        workload.deletes = 40
-        workload.swaps = 100
-        workload.pairs = 30
-        workload.localReads = 250
-        workload.valueBytesMax = min(workload.valueBytesMax, 400)
+        keyValue.puts = 200
+        keyValue.deletes = 40
+        keyValue.swaps = 100
+        keyValue.pairs = 30
+        keyValue.localReads = 250
+        keyValue.valueBytesMax = min(keyValue.valueBytesMax, 400)
         // Clients continue to send requests without responses, so that each sends about 20 requests a second in every run.
-        workload.pendingMax = 16
-        workload.patienceNanoseconds = min(workload.patienceNanoseconds, 4 * electionNanoseconds)
+        keyValue.pendingMax = 16
+        keyValue.timeoutNanoseconds = min(keyValue.timeoutNanoseconds, 4 * electionNanoseconds)
 
         replica.electionTicks = 8
         replica.heartbeatTicks = 3

@@ -17,13 +17,13 @@ public struct RunOptions: Sendable {
     public var replica: Replica.Options
     public var storage: StorageOptions
     var clients: Int
-    var workload: KeyValueWorkloadOptions
+    var keyValue: KeyValueWorkloadOptions
     var watch: WatchWorkloadOptions
     var lease: LeaseWorkloadOptions
-    var rights: PermissionWorkloadOptions
+    var permissions: PermissionWorkloadOptions
     var registries: RegistryWorkloadOptions
     /// Whether clients retry writes with request IDs until they have a result.
-    var repeatsWrites: Bool
+    var retriesWrites: Bool
     /// Whether clients send the newest revision that they have seen with each local read, so that these reads never go back in time.
     var carriesRevisions: Bool
     /// When members restart with a newer release; nil if all run the same release all the time.
@@ -34,7 +34,7 @@ public struct RunOptions: Sendable {
     /// Whether every step of every core is compared with the reference implementation of Raft (S18). Only some light runs do this.
     var isRefined: Bool
     /// Whether a disk reports a write together with the flush that waits behind it, as if both completions had become ready at once.
-    var tellsWritesWithFlush: Bool { profile == .light }
+    var reportsWritesWithFlush: Bool { profile == .light }
     /// The planned faults.
     var plan: [PlannedFault]
 
@@ -49,17 +49,17 @@ public struct RunOptions: Sendable {
         replica = Self.replica(electionNanoseconds, &random)
         storage = Self.storage(&random)
         clients = random.within(3...5)
-        workload = Self.workload(profile, electionNanoseconds, &random)
+        keyValue = Self.keyValue(profile, electionNanoseconds, &random)
         watch = WatchWorkloadOptions(profile: profile, seed: seed)
         upgrade = UpgradePlan(members: members, faultNanoseconds: faultNanoseconds, seed: seed)
         // The clients have to use the commands that only the newer release has.
         lease = LeaseWorkloadOptions(profile: profile, seed: seed, isWanted: upgrade != nil)
-        rights = PermissionWorkloadOptions(profile: profile, seed: seed, leases: lease)
+        permissions = PermissionWorkloadOptions(profile: profile, seed: seed, leases: lease)
         registries = RegistryWorkloadOptions(
-            profile: profile, seed: seed, rights: rights, electionNanoseconds: electionNanoseconds)
-        var repeats = SplitMix64.stream(.repeatLoad, of: seed)
-        repeatsWrites = profile != .light && repeats.draw(below: 5) == 0
-        replica.answersKept = repeats.pick([2, 2, 8, ClientRequestLimits.sequencesMax])
+            profile: profile, seed: seed, permissions: permissions, electionNanoseconds: electionNanoseconds)
+        var retries = SplitMix64.stream(.retryOptions, of: seed)
+        retriesWrites = profile != .light && retries.draw(below: 5) == 0
+        replica.answersKept = retries.pick([2, 2, 8, ClientRequestLimits.sequencesMax])
         var sessions = SplitMix64.stream(.sessions, of: seed)
         carriesRevisions = sessions.draw(below: profile == .light ? 16 : 4) == 0
         baseline = profile == .light ? .fair : BaselineConditions(drawnFrom: &random)
@@ -74,9 +74,9 @@ public struct RunOptions: Sendable {
         plan = []
         if profile == .light { lighten() }
         plan = FaultPlan.draw(for: self, &random)
-        if profile != .light, let rot = BitRotPlan(faultNanoseconds: faultNanoseconds, seed: seed) {
-            replica.verificationTicks = rot.verificationTicks
-            plan += rot.faults
+        if profile != .light, let corruption = BitRotPlan(faultNanoseconds: faultNanoseconds, seed: seed) {
+            replica.verificationTicks = corruption.verificationTicks
+            plan += corruption.faults
         }
         if profile != .light {
             let damage = OccasionalFaults.snapshotDamage(in: self)
@@ -115,8 +115,8 @@ public struct RunOptions: Sendable {
 
     /// How often old messages are repeated without a fault that does so. If never, none are recorded.
     var replays: Odds {
-        let isAsked = plan.contains { if case .replay = $0.kind { true } else { false } }
-        return isAsked || profile == .long ? Odds(perMillion: 20) : .never
+        let isPlanned = plan.contains { if case .replay = $0.kind { true } else { false } }
+        return isPlanned || profile == .long ? Odds(perMillion: 20) : .never
     }
 
     func makeClock(member: Int) -> MemberClock {
@@ -191,22 +191,22 @@ public struct RunOptions: Sendable {
         return options
     }
 
-    private static func workload(_ profile: Profile, _ election: UInt64, _ random: inout SplitMix64)
+    private static func keyValue(_ profile: Profile, _ election: UInt64, _ random: inout SplitMix64)
         -> KeyValueWorkloadOptions
     {
-        var workload = KeyValueWorkloadOptions()
-        workload.paceNanoseconds = profile == .light ? 48_000_000 : random.pick([10_000_000, 25_000_000, 45_000_000])
-        workload.pendingMax = random.within(1...4)
-        workload.keys = random.pick([1, 3, 5, 12])
-        workload.valueBytesMax = random.pick([8, 64, 64, 400, 1_500])
-        workload.patienceNanoseconds = election * random.within(2...20)
+        var keyValue = KeyValueWorkloadOptions()
+        keyValue.paceNanoseconds = profile == .light ? 48_000_000 : random.pick([10_000_000, 25_000_000, 45_000_000])
+        keyValue.pendingMax = random.within(1...4)
+        keyValue.keys = random.pick([1, 3, 5, 12])
+        keyValue.valueBytesMax = random.pick([8, 64, 64, 400, 1_500])
+        keyValue.timeoutNanoseconds = election * random.within(2...20)
         if profile != .light {
-            workload.puts = random.within(50...400)
-            workload.swaps = random.within(0...300)
-            workload.deletes = random.pick([0, 30, 120])
-            workload.compactions = random.pick([0, 4, 20])
+            keyValue.puts = random.within(50...400)
+            keyValue.swaps = random.within(0...300)
+            keyValue.deletes = random.pick([0, 30, 120])
+            keyValue.compactions = random.pick([0, 4, 20])
         }
-        return workload
+        return keyValue
     }
 }
 

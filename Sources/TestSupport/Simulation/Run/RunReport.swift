@@ -11,7 +11,7 @@ public struct RunReport: Hashable, Sendable {
     /// Duration in nanoseconds of simulated time.
     public var nanoseconds: UInt64
     /// Why the cluster was not expected to recover; nil if it was.
-    public var excuse: String?
+    public var livenessSkipReason: String?
 }
 
 extension RunReport {
@@ -20,6 +20,6 @@ extension RunReport {
         self.init(
             seed: seed, profile: profile, violations: [Violation(.own, at: 0, finding)], counters: Counters(),
             marks: Marks(),
-            traceHash: 0, nanoseconds: 0, excuse: nil)
+            traceHash: 0, nanoseconds: 0, livenessSkipReason: nil)
     }
 }

@@ -60,19 +60,19 @@ struct Trace {
         }
     }
 
-    mutating func asked(_ time: UInt64, _ client: Int, _ number: Int, _ member: Int) {
+    mutating func requested(_ time: UInt64, _ client: Int, _ number: Int, _ member: Int) {
         fold(time, 0x30000 | UInt64(client))
         if let listener { listener("\(Self.stamp(time)) c\(client + 1) asks m\(member + 1) #\(number + 1)") }
     }
 
-    mutating func answered(_ time: UInt64, _ member: Int, _ number: Int) {
+    mutating func responded(_ time: UInt64, _ member: Int, _ number: Int) {
         fold(time, 0x40000 | UInt64(member))
         if let listener { listener("\(Self.stamp(time)) m\(member + 1) answers #\(number + 1)") }
     }
 
-    mutating func settled(_ time: UInt64, _ client: Int, _ number: Int, _ fate: ClientCall.Fate) {
+    mutating func settled(_ time: UInt64, _ client: Int, _ number: Int, _ status: ClientCall.Status) {
         fold(time, 0x50000 | UInt64(client))
-        if let listener { listener("\(Self.stamp(time)) c\(client + 1) #\(number + 1) \(fate.text)") }
+        if let listener { listener("\(Self.stamp(time)) c\(client + 1) #\(number + 1) \(status.text)") }
     }
 
     /// A response to a watch client; `revision` is the one in its header.
@@ -100,13 +100,13 @@ struct Trace {
     }
 }
 
-extension ClientCall.Fate {
+extension ClientCall.Status {
     /// A short form for traces.
     var text: String {
         switch self {
         case .pending: "is pending"
-        case .answered(let answer):
-            answer.error.map { "is answered: \($0)" } ?? "is answered at revision \(answer.revision)"
+        case .responded(let response):
+            response.error.map { "is answered: \($0)" } ?? "is answered at revision \(response.revision)"
         case .rejected: "is refused"
         case .unknown: "is unknown"
         }

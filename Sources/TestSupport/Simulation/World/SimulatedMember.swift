@@ -17,7 +17,7 @@ final class SimulatedMember {
     var latency: DiskLatency
     /// When the last disk operation ends or ended that takes longer than an election timeout.
     var stallEnds: UInt64 = 0
-    // Unchecked for speed: every event reads the clock, and most use the lanes or the ledger. Accesses never overlap.
+    // Unchecked for speed: every event reads the clock, and most use the lanes or the oracle. Accesses never overlap.
     @exclusivity(unchecked) var clock: MemberClock
     /// Operations that the disk has not executed yet, by lane.
     @exclusivity(unchecked) var lanes = [DiskQueue(), DiskQueue()]
@@ -28,7 +28,7 @@ final class SimulatedMember {
     var incarnationRejectedByDisk: UInt32?
     /// The error with which the process stopped.
     var failure: ReplicaError?
-    /// Whether it was asked to stop and has done so.
+    /// Whether it has completed a graceful stop.
     var isClosed = false
 
     // MARK: Faults
@@ -56,9 +56,9 @@ final class SimulatedMember {
     /// Damage to its disk that is not repaired yet. Acknowledged entries may be missing.
     var damage: DiskDamage?
     /// Damage to the disk of the running process, which still has everything in memory.
-    var rot: DiskDamage?
+    var corruption: DiskDamage?
     /// Whether the disk was ever damaged since it was new. Damage that no start has found may still be there.
-    var isDiskSpoilt = false
+    var wasDiskDamaged = false
 
     /// Whether its disk was ever full. Then it may have deleted the log before its newest snapshot.
     var hadFullDisk = false
@@ -85,20 +85,20 @@ final class SimulatedMember {
     /// Number of ticks in this incarnation.
     var ticks: UInt64 = 0
     /// The tick at which each other member's last message of the current term arrived, by index; 0 if there was none in this incarnation.
-    var heard = [UInt64](repeating: 0, count: RunOptions.membersMax)
+    var lastContact = [UInt64](repeating: 0, count: RunOptions.membersMax)
     /// The tick at which it became leader.
     var ledSince: UInt64 = 0
     /// The configuration that it uses.
     var configuration: Configuration?
     /// The tick at which the configuration changed.
     var configuredAt: UInt64 = 0
-    @exclusivity(unchecked) var ledger = DiskOracle()
+    @exclusivity(unchecked) var oracle = DiskOracle()
     /// The expected contents of the directory that it lost. It had acknowledged them, and other members may rely on them until they know of the loss.
-    var lostLedger: DiskOracle?
+    var lostOracle: DiskOracle?
 
     /// Whether the entry is on its disk, or was on the disk that it lost.
     func holds(index: UInt64, term: UInt64) -> Bool {
-        ledger.holds(index: index, term: term) || lostLedger?.holds(index: index, term: term) == true
+        oracle.holds(index: index, term: term) || lostOracle?.holds(index: index, term: term) == true
     }
 
     /// The last index at which its state was compared with that of other members.
@@ -119,8 +119,8 @@ final class SimulatedMember {
     struct DiskQueue {
         var operations: [DiskOperation] = []
         var taken = 0
-        /// Completed, but not reported yet: see ``RunOptions/tellsWritesWithFlush``.
-        var untold: [DiskCompletion] = []
+        /// Completed, but not reported yet: see ``RunOptions/reportsWritesWithFlush``.
+        var unreported: [DiskCompletion] = []
         /// Identifies the event that completes the current operation.
         var ticket: UInt32 = 0
 
@@ -147,7 +147,7 @@ final class SimulatedMember {
     var isBeyondRepair = false
 
     /// Whether its disk may lack entries that it had acknowledged.
-    var isLost: Bool { damage != nil || rot != nil || isWiped || setBack != nil }
+    var isLost: Bool { damage != nil || corruption != nil || isWiped || setBack != nil }
 
     var isUp: Bool { process != nil }
     var isDown: Bool { process == nil && recovery == nil }

@@ -19,7 +19,7 @@ extension World {
         let nanoseconds = member.latency.draw(for: operation, at: Instant(nanoseconds: now), using: &random.disk)
         if nanoseconds > Int(options.electionNanoseconds) { member.stallEnds = now + UInt64(nanoseconds) }
         member.lanes[lane].ticket &+= 1
-        agenda.insert(
+        events.insert(
             .disk(member: member.index, lane: lane, incarnation: member.incarnation, ticket: member.lanes[lane].ticket),
             due: later(UInt64(nanoseconds)))
     }
@@ -35,10 +35,10 @@ extension World {
     /// Executes the next operation of a lane and reports its completion.
     func operate(_ member: SimulatedMember, _ lane: Int) {
         guard let operation = member.lanes[lane].first else { return }
-        if operation.isFlushOfLog, member.ledger.isPromiseUnderWay, options.profile != .light {
+        if operation.isFlushOfLog, member.oracle.isPromiseUnderWay, options.profile != .light {
             consensus.disks.checkTornWrites(of: member)
         }
-        if member.crashPoint?.isReached(before: operation, promises: member.ledger.isPromiseUnderWay) == true {
+        if member.crashPoint?.isReached(before: operation, promises: member.oracle.isPromiseUnderWay) == true {
             return losePower(member, isBetweenOperations: true)
         }
         member.lanes[lane].removeFirst()
@@ -46,10 +46,10 @@ extension World {
         let next = member.lanes[lane].first
         if let next { awaitDisk(member, lane, next) }
         trace.happened(now, .disk, member.index)
-        member.lanes[lane].untold.append(completion)
-        if options.tellsWritesWithFlush, case .write = operation, case .flush = next { return }
-        let completions = member.lanes[lane].untold
-        member.lanes[lane].untold = []
+        member.lanes[lane].unreported.append(completion)
+        if options.reportsWritesWithFlush, case .write = operation, case .flush = next { return }
+        let completions = member.lanes[lane].unreported
+        member.lanes[lane].unreported = []
         if let progress = member.recovery?.completed(completions, now: member.reading(at: now)) {
             go(on: progress, member)
         } else {
@@ -67,10 +67,10 @@ extension World {
             counters[.diskFailures] += 1
             member.incarnationRejectedByDisk = member.incarnation
             if case .flush = operation { marks.hit(.flushFailed) }
-            member.ledger.failed(operation)
+            member.oracle.failed(operation)
             return completion
         }
-        consensus.disks.noteWritten(operation, by: member)
+        consensus.disks.recordOperation(operation, by: member)
         return completion
     }
 }

@@ -17,12 +17,12 @@ extension World {
 
     func connectToPeers(_ member: SimulatedMember) {
         for peer in members where peer.index != member.index {
-            agenda.insert(
+            events.insert(
                 .dial(from: member.index, to: peer.index, incarnation: member.incarnation),
                 due: later(random.links.draw(below: options.electionNanoseconds / 8)))
             // Peers retry their connections, so they reach the member soon.
             if peer.isUp, !isLinked(peer.index, member.index) {
-                agenda.insert(
+                events.insert(
                     .dial(from: peer.index, to: member.index, incarnation: peer.incarnation),
                     due: later(random.links.draw(below: options.electionNanoseconds / 4)))
             }
@@ -36,7 +36,7 @@ extension World {
             setLink(from.index, to.index, true)
             step(from, .connected(to.id))
         } else if !to.isBarred {
-            agenda.insert(
+            events.insert(
                 .dial(from: from.index, to: to.index, incarnation: from.incarnation),
                 due: later(options.electionNanoseconds / 2 + random.links.draw(below: options.electionNanoseconds)))
         }
@@ -47,7 +47,7 @@ extension World {
         setLink(from.index, to.index, false)
         network.reset(from: node(from.index), to: node(to.index))
         step(from, isRefused && !to.isUp ? .connectionRefused(to.id) : .disconnected(to.id))
-        agenda.insert(
+        events.insert(
             .dial(from: from.index, to: to.index, incarnation: from.incarnation),
             due: later(random.links.draw(below: options.electionNanoseconds / 2)))
     }
@@ -55,8 +55,8 @@ extension World {
     /// A connection is lost. The member that opened it detects this after a while.
     func loseConnection(from: SimulatedMember, to: SimulatedMember, isRefused: Bool, after nanoseconds: UInt64) {
         guard isLinked(from.index, to.index) else { return }
-        agenda.insert(
-            .hangUp(from: from.index, to: to.index, incarnation: from.incarnation, isRefused: isRefused),
+        events.insert(
+            .disconnect(from: from.index, to: to.index, incarnation: from.incarnation, isRefused: isRefused),
             due: later(nanoseconds))
     }
 
@@ -65,25 +65,25 @@ extension World {
         for peer in members where peer.index != member.index {
             setLink(member.index, peer.index, false)
             network.reset(from: node(member.index), to: node(peer.index))
-            let isHeard =
+            let isReachable =
                 machineIsUp
                 && network.connects(from: node(member.index), to: node(peer.index), at: later(0)) == .established
             loseConnection(
-                from: peer, to: member, isRefused: isHeard,
-                after: isHeard
+                from: peer, to: member, isRefused: isReachable,
+                after: isReachable
                     ? random.links.draw(below: 2_000_000)
                     : options.electionNanoseconds * (2 + random.links.draw(below: 8 as UInt64)))
         }
     }
 
     /// A member rejects a peer and closes the connection.
-    func turnAway(_ turned: PeerRejection, by member: SimulatedMember) {
+    func reject(_ turned: PeerRejection, by member: SimulatedMember) {
         let index = Int(turned.sender.member.rawValue) - 1
         guard index >= 0, index < members.count, index != member.index else { return }
         loseConnection(from: members[index], to: member, isRefused: false, after: 1_000_000)
         guard network.connects(from: node(member.index), to: node(index), at: later(0)) == .established else { return }
         rejections.append((turned, member.id))
-        agenda.insert(
+        events.insert(
             .turnedAway(rejection: rejections.count - 1, member: index, incarnation: members[index].incarnation),
             due: later(500_000 + random.links.draw(below: 1_000_000 as UInt64)))
     }
@@ -150,7 +150,7 @@ extension World {
         let slot = underway.insert(
             MessageInFlight(
                 message, kind, by: sender, to: to, toIncarnation: members[to].incarnation, arrival, sent: now))
-        agenda.insert(.arrival(slot: slot), due: arrival.due)
+        events.insert(.arrival(slot: slot), due: arrival.due)
     }
 
     func arrive(_ slot: Int, _ event: WorldEvent) {
@@ -189,7 +189,7 @@ extension World {
         step(receiver, .received([item.message], from: item.sender))
         consensus.checkElectionTimer(of: receiver, before: timer, item.message, from: item.sender.member)
         if case .raft(let message) = item.message, message.term.number == receiver.facts.term {
-            receiver.heard[from] = receiver.ticks
+            receiver.lastContact[from] = receiver.ticks
         }
     }
 

@@ -18,7 +18,7 @@ extension World {
         member.facts = MemberFacts()
         member.comparedIndex = 0
         member.ticks = 0
-        member.heard = [UInt64](repeating: 0, count: RunOptions.membersMax)
+        member.lastContact = [UInt64](repeating: 0, count: RunOptions.membersMax)
         member.configuredAt = 0
         trace.happened(now, .started, member.index)
         let identity = Identity(
@@ -46,7 +46,7 @@ extension World {
 
     private func scheduleRetry(_ member: SimulatedMember) {
         guard member.recovery != nil else { return }
-        agenda.insert(
+        events.insert(
             .retryRecovery(member: member.index, incarnation: member.incarnation),
             due: later(2 * options.electionNanoseconds))
     }
@@ -77,7 +77,7 @@ extension World {
                 marks.hit(.tornTailCut)
             }
             submit(operations, of: member)
-            agenda.insert(
+            events.insert(
                 .tick(member: member.index, incarnation: member.incarnation),
                 due: later(random.members.draw(below: member.options.tickNanoseconds)))
             connectToPeers(member)
@@ -87,7 +87,7 @@ extension World {
     // MARK: Steps
 
     func tick(_ member: SimulatedMember) {
-        agenda.insert(
+        events.insert(
             .tick(member: member.index, incarnation: member.incarnation),
             due: nextTick(of: member))
         member.ticks += 1
@@ -122,12 +122,12 @@ extension World {
         let incarnation = member.incarnation
         for operation in effects.disk where goesOn(member, incarnation) { submit(operation, of: member) }
         for envelope in effects.send where goesOn(member, incarnation) { send(envelope, from: member) }
-        for turned in effects.turnedAway where goesOn(member, incarnation) { turnAway(turned, by: member) }
-        for answer in effects.answers where goesOn(member, incarnation) { deliver(answer, from: member) }
+        for turned in effects.turnedAway where goesOn(member, incarnation) { reject(turned, by: member) }
+        for response in effects.answers where goesOn(member, incarnation) { deliver(response, from: member) }
         for event in effects.events where member.incarnation == incarnation { happened(event, at: member) }
         guard effects.hasMoreWork, !member.isProceeding, member.incarnation == incarnation else { return }
         member.isProceeding = true
-        agenda.insert(.proceed(member: member.index, incarnation: incarnation), due: later(Self.turnNanoseconds))
+        events.insert(.proceed(member: member.index, incarnation: incarnation), due: later(Self.turnNanoseconds))
     }
 
     /// Whether the process still runs for the next effect. It may lose power here.
@@ -153,11 +153,11 @@ extension World {
             stop(member)
             // A full disk may have delayed the end until after the scheduled restart.
             if faults.isOver {
-                agenda.insert(.start(member: member.index), due: later(2 * options.electionNanoseconds))
+                events.insert(.start(member: member.index), due: later(2 * options.electionNanoseconds))
             }
         case .snapshotTaken:
             counters[.snapshotsTaken] += 1
-            consensus.disks.noteSoundness(of: member)
+            consensus.disks.confirmRepair(of: member)
         case .restoredFromLeader:
             counters[.snapshotsInstalled] += 1
             for observer in observers { observer.didInstallSnapshot(member) }
@@ -172,7 +172,7 @@ extension World {
         case .damageFound: marks.hit(.rotFound)
         case .damageRepaired:
             marks.hit(.rotMended)
-            consensus.disks.noteSoundness(of: member)
+            consensus.disks.confirmRepair(of: member)
         case .diskSetBack(let end, let before, _):
             log("m\(member.index + 1) learns that its disk was set back from \(before) to \(end)")
             marks.hit(.setBackNoticed)
@@ -201,7 +201,7 @@ extension World {
         stop(member)
         // A supervisor restarts the process after a while, unless that is useless.
         guard !member.isBeyondRepair else { return }
-        agenda.insert(
+        events.insert(
             .start(member: member.index),
             due: later(options.electionNanoseconds * (1 + random.members.draw(below: 5 as UInt64))))
     }
@@ -211,7 +211,7 @@ extension World {
     /// Ends the process. Its machine and the page cache remain.
     func stop(_ member: SimulatedMember) {
         guard !member.isDown else { return }
-        finishFirstOperationPerhaps(member)
+        maybeFinishFirstOperation(member)
         end(member)
         loseConnections(of: member, machineIsUp: true)
     }
@@ -223,21 +223,21 @@ extension World {
         if member.isUp, member.facts.isLeader, member.facts.last > member.facts.commit {
             marks.hit(.leaderLostUncommitted)
         }
-        if !isBetweenOperations { finishFirstOperationPerhaps(member) }
+        if !isBetweenOperations { maybeFinishFirstOperation(member) }
         end(member)
         let crash = random.disk.pick([DiskCrash.losesAll, .keepsAll, .tears, .tears, .tears, .tears])
         if member.disk.crash(crash, using: &random.disk).isTorn {
             counters[.tornWrites] += 1
             marks.hit(.tornDisk)
         }
-        member.ledger.losePower()
+        member.oracle.losePower()
         counters[.powerLosses] += 1
         loseConnections(of: member, machineIsUp: false)
     }
 
     private func end(_ member: SimulatedMember) {
         trace.happened(now, .ended, member.index)
-        if let rot = member.rot.take() { member.damage = rot }
+        if let corruption = member.corruption.take() { member.damage = corruption }
         member.process = nil
         member.recovery = nil
         member.incarnation &+= 1
@@ -250,7 +250,7 @@ extension World {
     }
 
     /// An operation in progress may have been executed, although the process was not notified.
-    private func finishFirstOperationPerhaps(_ member: SimulatedMember) {
+    private func maybeFinishFirstOperation(_ member: SimulatedMember) {
         for lane in member.lanes {
             guard let operation = lane.first, random.disk.draw(below: 2 as UInt64) == 0 else { continue }
             perform(operation, of: member)
@@ -279,7 +279,7 @@ extension World {
         for isTurnOfTicks in [ticksFirst, !ticksFirst] {
             for event in backlog {
                 let isTick = if case .tick = event { true } else { false }
-                if isTick == isTurnOfTicks { agenda.insert(event, due: later(0)) }
+                if isTick == isTurnOfTicks { events.insert(event, due: later(0)) }
             }
         }
     }

@@ -25,7 +25,7 @@ final class World {
     @exclusivity(unchecked) var random: RandomStreams
     /// Simulated time in nanoseconds.
     @exclusivity(unchecked) private(set) var now: UInt64 = 1_000_000_000
-    @exclusivity(unchecked) var agenda = EventQueue<WorldEvent>()
+    @exclusivity(unchecked) var events = EventQueue<WorldEvent>()
     @exclusivity(unchecked) private var actions = SlotTable<Action>()
 
     @exclusivity(unchecked) private(set) var members: [SimulatedMember] = []
@@ -146,12 +146,12 @@ final class World {
         .action(slot: actions.insert(Action(perform: action)))
     }
 
-    func schedule(at due: Instant, _ action: @escaping () -> Void) { agenda.insert(event(calling: action), due: due) }
+    func schedule(at due: Instant, _ action: @escaping () -> Void) { events.insert(event(calling: action), due: due) }
 
     /// Processes all events until the given moment, or until an invariant is violated.
     func run(until end: UInt64) {
         let end = Instant(nanoseconds: end)
-        while violations.isEmpty, let (due, event) = agenda.popFirst(dueBy: end) {
+        while violations.isEmpty, let (due, event) = events.popFirst(dueBy: end) {
             now = max(now, due.nanoseconds)
             happen(event)
             if counters[.events] > options.eventsMax {
@@ -192,7 +192,7 @@ final class World {
         case .dial(let from, let to, let incarnation):
             guard isDue(event, at: from, incarnation) else { return }
             dial(members[from], members[to])
-        case .hangUp(let from, let to, let incarnation, let isRefused):
+        case .disconnect(let from, let to, let incarnation, let isRefused):
             guard isDue(event, at: from, incarnation) else { return }
             disconnect(members[from], members[to], isRefused: isRefused)
         case .turnedAway(let rejection, let index, let incarnation):
@@ -217,7 +217,7 @@ final class World {
             return false
         }
         if member.busyUntil > now {
-            agenda.insert(event(), due: Instant(nanoseconds: member.busyUntil))
+            events.insert(event(), due: Instant(nanoseconds: member.busyUntil))
             return false
         }
         return true
@@ -229,7 +229,7 @@ final class World {
     func log(_ text: @autoclosure () -> String) { trace.log(now, text()) }
 
     /// The state of all members, for the analysis of a failure.
-    var situation: String {
+    var memberSummary: String {
         let lines = members.map { member -> String in
             let name = "m\(member.index + 1)"
             guard let node = member.process?.replica else {

@@ -13,7 +13,7 @@ enum WorldEvent {
     /// A member tries to connect to another.
     case dial(from: Int, to: Int, incarnation: UInt32)
     /// A member detects that its connection is closed. `isRefused`: an immediate reconnect was refused.
-    case hangUp(from: Int, to: Int, incarnation: UInt32, isRefused: Bool)
+    case disconnect(from: Int, to: Int, incarnation: UInt32, isRefused: Bool)
     /// A member learns that a peer rejects it.
     case turnedAway(rejection: Int, member: Int, incarnation: UInt32)
     case start(member: Int)

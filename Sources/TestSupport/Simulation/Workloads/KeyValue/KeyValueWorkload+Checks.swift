@@ -5,29 +5,29 @@ internal import MVCC
 
 /// Checks the responses that clients received, without using code under test.
 extension KeyValueWorkload {
-    func check(against truth: ReferenceState) {
-        checkExecutions(truth)
-        checkResponses(truth)
+    func check(against reference: ReferenceState) {
+        checkExecutions(reference)
+        checkResponses(reference)
     }
 
     /// K2, K4, K5: compares the executed writes with the responses.
-    private func checkExecutions(_ truth: ReferenceState) {
+    private func checkExecutions(_ reference: ReferenceState) {
         for (slot, operation) in operations.enumerated() {
             guard operation.request.isIdentified else { continue }
             let number = UInt64(slot) + 1
-            let executed = truth.executions[number] ?? []
+            let executed = reference.executions[number] ?? []
             if executed.count > 1 {
                 violate(.k5, "request \(number) was executed \(executed.count) times, at revisions \(executed)")
             }
-            switch operation.fate {
-            case .answered(let answer) where answer.succeeded:
-                if executed != [answer.revision] {
+            switch operation.status {
+            case .responded(let response) where response.succeeded:
+                if executed != [response.revision] {
                     violate(
                         .k4,
-                        "request \(number) was acknowledged at revision \(answer.revision) and is executed at \(executed)"
+                        "request \(number) was acknowledged at revision \(response.revision) and is executed at \(executed)"
                     )
                 }
-            case .answered, .rejected:
+            case .responded, .rejected:
                 if !executed.isEmpty {
                     violate(.k5, "request \(number) was refused and is executed at \(executed)")
                 }
@@ -37,10 +37,10 @@ extension KeyValueWorkload {
     }
 
     /// Checks K1 to K5 and K7.
-    private func checkResponses(_ truth: ReferenceState) {
+    private func checkResponses(_ reference: ReferenceState) {
         let history = StoreHistory(
             operations: operations.indices.filter { !operations[$0].request.isOpening }.map(storeOperation)
-                + foreignOperations(truth), log: truth.log,
+                + foreignOperations(reference), log: reference.log,
             initialRevision: 1)
         switch StoreChecker(violationsMax: 3).check(history) {
         case .consistent: break
@@ -49,7 +49,7 @@ extension KeyValueWorkload {
                 let requests = violation.operations.map { number -> String in
                     guard operations.indices.contains(Int(number) - 1) else { return "a write of leases" }
                     return
-                        "#\(number) \(operations[Int(number) - 1].request.text) \(operations[Int(number) - 1].fate.text)"
+                        "#\(number) \(operations[Int(number) - 1].request.text) \(operations[Int(number) - 1].status.text)"
                 }
                 violate(
                     Invariant(rawValue: violation.rule.rawValue) ?? .k1,
@@ -63,36 +63,36 @@ extension KeyValueWorkload {
     private func storeOperation(_ slot: Int) -> StoreOperation {
         let call = operations[slot]
         return StoreOperation(
-            id: UInt64(slot) + 1, client: UInt64(call.client), call: call.asked, request: call.storeRequest,
+            id: UInt64(slot) + 1, client: UInt64(call.client), call: call.sentAt, request: call.storeRequest,
             outcome: call.storeOutcome)
     }
 
     /// Changes of keys that other workloads reserve, for the checker of responses. It knows these operations, but not
     /// their clients.
-    private func foreignOperations(_ truth: ReferenceState) -> [StoreOperation] {
+    private func foreignOperations(_ reference: ReferenceState) -> [StoreOperation] {
         guard world.workloads.all.count > 1 else { return [] }
         var operations: [StoreOperation] = []
-        for revision in truth.changes.keys.sorted() {
-            guard let changes = truth.changes[revision], let key = changes.first?.current.key,
+        for revision in reference.changes.keys.sorted() {
+            guard let changes = reference.changes[revision], let key = changes.first?.current.key,
                 world.workloads.all.contains(where: { $0.reserves(key) })
             else { continue }
             var commands: [StoreCommand] = []
-            var answers: [StoreAnswer] = []
+            var responses: [StoreAnswer] = []
             for change in changes {
                 switch change.kind {
                 case .put:
                     commands.append(.put(change.current.key, change.current.value))
-                    answers.append(.put())
+                    responses.append(.put())
                 case .delete:
                     commands.append(.delete(.one(change.current.key)))
-                    answers.append(.delete(count: 1))
+                    responses.append(.delete(count: 1))
                 }
             }
             let id = Self.firstForeignOperation + UInt64(operations.count)
             operations.append(
                 StoreOperation(
                     id: id, client: id, call: 0, request: .command(.transaction(StoreTransaction([], then: commands))),
-                    outcome: .answered(.transaction(held: true, answers), revision: revision, at: .max)))
+                    outcome: .answered(.transaction(held: true, responses), revision: revision, at: .max)))
         }
         return operations
     }
@@ -142,9 +142,9 @@ extension ClientCall {
                         ])))
         case .get(let key): return .command(.range(StoreRange(.one(key))))
         case .list(let prefix): return .command(.range(StoreRange(.prefix(prefix))))
-        case .localGet(let key): return .read(StoreRange(.one(key)), at: nil, .serializable(session: lifeOfSession))
+        case .localGet(let key): return .read(StoreRange(.one(key)), at: nil, .serializable(session: sessionID))
         case .localList(let prefix):
-            return .read(StoreRange(.prefix(prefix)), at: nil, .serializable(session: lifeOfSession))
+            return .read(StoreRange(.prefix(prefix)), at: nil, .serializable(session: sessionID))
         case .getAt(let key, let revision): return .read(StoreRange(.one(key)), at: revision, .linearizable)
         case .compact(let revision): return .compact(through: revision)
         case .open: unreachable("the store hears nothing of a client's id")
@@ -152,37 +152,37 @@ extension ClientCall {
     }
 
     /// A session ends with the member's process, unless its client sends the newest revision that it has seen with each local read.
-    private var lifeOfSession: UInt64 {
+    private var sessionID: UInt64 {
         revisionMin > 0 ? UInt64.max - UInt64(client) : session << 32 | UInt64(incarnation)
     }
 
     var storeOutcome: StoreOutcome {
-        switch fate {
+        switch status {
         case .pending, .unknown: .unknown
         case .rejected: .rejected(.notApplied, at: ended)
-        case .answered(let answer):
-            switch answer.error {
+        case .responded(let response):
+            switch response.error {
             case .compacted: .rejected(.compacted, at: ended)
             case .futureRevision: .rejected(.futureRevision, at: ended)
             case .some: .rejected(.notApplied, at: ended)
-            case nil: .answered(storeAnswer(answer), revision: answer.revision, at: ended)
+            case nil: .answered(storeResult(response), revision: response.revision, at: ended)
             }
         }
     }
 
-    private func storeAnswer(_ answer: ClientAnswer) -> StoreAnswer {
-        let range = StoreAnswer.range(answer.keyValues.map(StoreKeyValue.init), count: Int(answer.count))
+    private func storeResult(_ response: ClientResponse) -> StoreAnswer {
+        let range = StoreAnswer.range(response.keyValues.map(StoreKeyValue.init), count: Int(response.count))
         switch request {
-        case .put: return .put(previous: answer.previous.map(StoreKeyValue.init))
+        case .put: return .put(previous: response.previous.map(StoreKeyValue.init))
         case .delete:
-            return .delete(count: Int(answer.count), previous: answer.previous.map { [StoreKeyValue($0)] } ?? [])
-        case .deletePrefix: return .delete(count: Int(answer.count))
-        case .swap: return .transaction(held: answer.succeeded, answer.succeeded ? [.put()] : [range])
+            return .delete(count: Int(response.count), previous: response.previous.map { [StoreKeyValue($0)] } ?? [])
+        case .deletePrefix: return .delete(count: Int(response.count))
+        case .swap: return .transaction(held: response.succeeded, response.succeeded ? [.put()] : [range])
         case .putBoth:
-            let answers = answer.readings.flatMap { reading in
+            let responses = response.readings.flatMap { reading in
                 [.put(), StoreAnswer.range(reading.map(StoreKeyValue.init), count: reading.count)]
             }
-            return .transaction(held: answer.succeeded, answers)
+            return .transaction(held: response.succeeded, responses)
         case .get, .list, .localGet, .localList, .getAt: return range
         case .compact: return .compacted
         case .open: unreachable("the store hears nothing of a client's id")

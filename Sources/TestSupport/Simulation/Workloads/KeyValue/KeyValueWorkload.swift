@@ -11,7 +11,7 @@ final class KeyValueWorkload: Workload {
         /// A request arrives at its member.
         case request(operation: Int)
         /// A response arrives at its client.
-        case answer(operation: Int)
+        case response(operation: Int)
         /// A client's timeout expires.
         case timeout(operation: Int)
     }
@@ -28,13 +28,13 @@ final class KeyValueWorkload: Workload {
 
     init(_ world: World) {
         self.world = world
-        options = world.options.workload
+        options = world.options.keyValue
         random = .stream(.clients, of: world.options.seed)
-        retryRandom = .stream(.repeats, of: world.options.seed)
+        retryRandom = .stream(.retries, of: world.options.seed)
         clients = (0..<world.options.clients).map { index in
             SimulatedClient(
                 index: index, member: index % world.options.members, session: UInt64(index),
-                seen: [Int64](repeating: 0, count: world.options.workload.keys))
+                seen: [Int64](repeating: 0, count: world.options.keyValue.keys))
         }
     }
 
@@ -49,7 +49,7 @@ final class KeyValueWorkload: Workload {
         switch event {
         case .act(let client): act(client)
         case .request(let operation): takeRequest(operation, event)
-        case .answer(let operation): takeAnswer(operation)
+        case .response(let operation): takeResponse(operation)
         case .timeout(let operation): giveUp(operation)
         }
     }
@@ -76,10 +76,10 @@ final class KeyValueWorkload: Workload {
         let write = operations.count
         submit(.put(key: Self.key(0), value: Self.value(of: write, bytes: 8)), of: 0)
         submit(.get(key: Self.key(0)), of: 0)
-        _ = world.run(nanoseconds: options.patienceNanoseconds + 2 * world.options.electionNanoseconds) {
+        _ = world.run(nanoseconds: options.timeoutNanoseconds + 2 * world.options.electionNanoseconds) {
             !operations[write].isPending && !operations[write + 1].isPending
         }
-        return operations[write].isAnswered && operations[write + 1].isAnswered
+        return operations[write].hasResponse && operations[write + 1].hasResponse
     }
 
     // MARK: Requests
@@ -89,13 +89,13 @@ final class KeyValueWorkload: Workload {
         let pace = options.paceNanoseconds
         schedule(.act(client: index), due: later(pace / 2 + random.draw(below: pace)))
         guard world.workloads.areActive, clients[index].pending < options.pendingMax else { return }
-        turnToAnotherMemberPerhaps(index)
+        maybeSwitchMember(index)
         let request = options.request(of: clients[index], number: operations.count, &random)
         submit(request, of: index)
         if numbersWrites, clients[index].sequences.client == nil { submit(.open, of: index) }
     }
 
-    private func turnToAnotherMemberPerhaps(_ index: Int) {
+    private func maybeSwitchMember(_ index: Int) {
         guard clients[index].wantsAnotherMember || random.draw(below: 200 as UInt64) == 0 else { return }
         clients[index].wantsAnotherMember = false
         clients[index].member = random.pick(world.currentMembers)
@@ -108,12 +108,12 @@ final class KeyValueWorkload: Workload {
             ClientCall(
                 client: index, session: clients[index].session, member: clients[index].member, request: request,
                 revisionMin: world.options.carriesRevisions && request.isLocal ? clients[index].revision : 0,
-                asked: now,
-                deadline: now + options.patienceNanoseconds))
-        operations[number].repetition = repetition(of: request, number: number, by: index)
+                sentAt: now,
+                deadline: now + options.timeoutNanoseconds))
+        operations[number].retry = makeRetry(of: request, number: number, by: index)
         clients[index].pending += 1
         world.counters[.asked] += 1
-        world.trace.asked(now, index, number, clients[index].member)
+        world.trace.requested(now, index, number, clients[index].member)
         schedule(.request(operation: number), due: later(clientNanoseconds()))
         schedule(.timeout(operation: number), due: Instant(nanoseconds: operations[number].deadline))
     }
@@ -133,11 +133,11 @@ final class KeyValueWorkload: Workload {
         if member.isUp, !isDue(event, at: member.index, member.incarnation) { return }
         guard member.isUp else {
             // No process listens there, so the request was certainly not applied.
-            reply(number, .rejected)
+            respond(number, .rejected)
             return
         }
-        if operation.repetition?.hasArrived == true { return }
-        operations[number].repetition?.hasArrived = true
+        if operation.retry?.hasArrived == true { return }
+        operations[number].retry?.hasArrived = true
         if let revision = member.process?.replica.state.revision.number, revision < operation.revisionMin {
             // The request waits at the member, as on a real server.
             world.marks.hit(.readWaited)
@@ -147,7 +147,7 @@ final class KeyValueWorkload: Workload {
         let principal = permissions?.principal(of: operation, number: number, at: member)
         operations[number].principal = principal
         if operation.request.isLocal, let query = operation.request.query {
-            if let fate = read(number, query, at: member) { reply(number, fate) }
+            if let status = read(number, query, at: member) { respond(number, status) }
             return
         }
         let deadline = Instant(
@@ -180,63 +180,64 @@ final class KeyValueWorkload: Workload {
             violate(.k5, "m\(member.index + 1) answers request \(number + 1) twice")
             return
         }
-        world.trace.answered(now, member.index, number)
+        world.trace.responded(now, member.index, number)
         switch response {
         case .applied(let outcome):
             checkRetry(number, outcome)
             if case .success(.denied(let rejection)) = outcome.answer {
-                permissions?.noteRejection(rejection)
-                reply(number, .rejected)
+                permissions?.recordRejection(rejection)
+                respond(number, .rejected)
             } else {
-                reply(number, .answered(ClientAnswer(outcome)))
+                respond(number, .responded(ClientResponse(outcome)))
             }
         case .readable:
-            guard let query = operations[number].request.query, let fate = read(number, query, at: member) else {
+            guard let query = operations[number].request.query, let status = read(number, query, at: member) else {
                 return
             }
             if operations[number].term > 0, member.facts.term > operations[number].term {
                 world.marks.hit(.readAcrossTerms)
             }
-            reply(number, fate)
+            respond(number, status)
         case .configuration, .leader: violate(.k5, "m\(member.index + 1) answers request \(number + 1) as another kind")
-        case .rejected(let rejection): reply(number, rejection.isDefinite ? .rejected : .unknown)
+        case .rejected(let rejection): respond(number, rejection.isDefinite ? .rejected : .unknown)
         }
     }
 
     /// Reads from the member's own state.
-    private func read(_ number: Int, _ query: RangeQuery, at member: SimulatedMember) -> ClientCall.Fate? {
+    private func read(_ number: Int, _ query: RangeQuery, at member: SimulatedMember) -> ClientCall.Status? {
         guard let state = member.process?.replica.state else { return nil }
         if let permissions, !permissions.authorizeRead(of: query.range, by: operations[number].principal, in: state) {
             return .rejected
         }
-        return .answered(ClientAnswer(query, of: state))
+        return .responded(ClientResponse(query, of: state))
     }
 
-    private func reply(_ number: Int, _ fate: ClientCall.Fate) {
-        operations[number].underway = fate
+    private func respond(_ number: Int, _ status: ClientCall.Status) {
+        operations[number].underway = status
         operations[number].incarnation = members[operations[number].member].incarnation
         guard !world.faults.isCutFromClients(operations[number].member) else { return }
-        schedule(.answer(operation: number), due: later(clientNanoseconds()))
+        schedule(.response(operation: number), due: later(clientNanoseconds()))
     }
 
     // MARK: At the client
 
-    private func takeAnswer(_ number: Int) {
-        guard operations[number].isPending, let fate = operations[number].underway else { return }
+    private func takeResponse(_ number: Int) {
+        guard operations[number].isPending, let status = operations[number].underway else { return }
         let client = operations[number].client
-        if !fate.isAnswered, sendAgain(number, after: fate) { return }
-        settle(number, fate)
-        switch fate {
-        case .answered(let answer):
+        if !status.hasResponse, retryWrite(number, after: status) { return }
+        settle(number, status)
+        switch status {
+        case .responded(let response):
             world.counters[.answered] += 1
-            if answer.revision < operations[number].revisionMin {
+            if response.revision < operations[number].revisionMin {
                 violate(
                     .k3,
-                    "request \(number + 1) is answered at revision \(answer.revision), older than its client had seen")
+                    "request \(number + 1) is answered at revision \(response.revision), older than its client had seen"
+                )
             }
-            clients[client].revision = max(clients[client].revision, answer.revision)
-            if let id = answer.opened { clients[client].sequences.client = id }
-            remember(answer, to: operations[number].request, by: client)
+            clients[client].revision = max(clients[client].revision, response.revision)
+            if let id = response.opened { clients[client].sequences.client = id }
+            remember(response, to: operations[number].request, by: client)
         case .rejected, .unknown, .pending: clients[client].wantsAnotherMember = true
         }
     }
@@ -244,7 +245,7 @@ final class KeyValueWorkload: Workload {
     /// The client's timeout expires. For every second request, the client also cancels it at the member.
     private func giveUp(_ number: Int) {
         guard operations[number].isPending, now >= operations[number].deadline else { return }
-        if sendAgain(number, after: .unknown) { return }
+        if retryWrite(number, after: .unknown) { return }
         settle(number, .unknown)
         world.counters[.timedOut] += 1
         clients[operations[number].client].wantsAnotherMember = true
@@ -254,35 +255,35 @@ final class KeyValueWorkload: Workload {
         }
     }
 
-    private func settle(_ number: Int, _ fate: ClientCall.Fate) {
-        var fate = fate
-        if let repetition = operations[number].repetition {
-            clients[operations[number].client].sequences.ended(repetition.operation)
-            if case .rejected = fate, repetition.mayHaveBeenApplied { fate = .unknown }
+    private func settle(_ number: Int, _ status: ClientCall.Status) {
+        var status = status
+        if let retry = operations[number].retry {
+            clients[operations[number].client].sequences.ended(retry.operation)
+            if case .rejected = status, retry.mayHaveBeenApplied { status = .unknown }
         }
-        operations[number].fate = fate
+        operations[number].status = status
         operations[number].ended = now
         clients[operations[number].client].pending -= 1
-        world.trace.settled(now, operations[number].client, number, fate)
+        world.trace.settled(now, operations[number].client, number, status)
     }
 
-    private func remember(_ answer: ClientAnswer, to request: ClientRequest, by client: Int) {
+    private func remember(_ response: ClientResponse, to request: ClientRequest, by client: Int) {
         func slot(_ key: [UInt8]) -> Int? {
             Int(String(decoding: key.dropFirst(KeyValueWorkload.prefix.count), as: UTF8.self)).flatMap {
                 clients[client].seen.indices.contains($0) ? $0 : nil
             }
         }
-        for keyValue in answer.keyValues {
+        for keyValue in response.keyValues {
             if let slot = slot(keyValue.key) { clients[client].seen[slot] = keyValue.modified.number }
         }
-        guard answer.succeeded else { return }
+        guard response.succeeded else { return }
         switch request {
         case .put(let key, _), .swap(let key, _, _), .putBoth(let key, _, _, _):
-            if let slot = slot(key) { clients[client].seen[slot] = answer.revision }
+            if let slot = slot(key) { clients[client].seen[slot] = response.revision }
         case .delete(let key):
             if let slot = slot(key) { clients[client].seen[slot] = 0 }
         case .get(let key):
-            if answer.count == 0, let slot = slot(key) { clients[client].seen[slot] = 0 }
+            if response.count == 0, let slot = slot(key) { clients[client].seen[slot] = 0 }
         case .deletePrefix, .list, .localGet, .localList, .getAt, .compact, .open: break
         }
     }
@@ -293,11 +294,11 @@ final class KeyValueWorkload: Workload {
     private static let attemptShift: UInt64 = 40
 
     /// Whether clients use client IDs issued by the log. Such an ID belongs to one user, and with permissions a client acts as several users.
-    private var numbersWrites: Bool { world.options.repeatsWrites && permissions == nil }
+    private var numbersWrites: Bool { world.options.retriesWrites && permissions == nil }
 
     /// The request ID for a new write; nil for reads and in runs without retries.
-    private func repetition(of request: ClientRequest, number: Int, by client: Int) -> RetriedWrite? {
-        guard world.options.repeatsWrites, world.workloads.areActive, request.command != nil, !request.isOpening else {
+    private func makeRetry(of request: ClientRequest, number: Int, by client: Int) -> RetriedWrite? {
+        guard world.options.retriesWrites, world.workloads.areActive, request.command != nil, !request.isOpening else {
             return nil
         }
         // Half of the writes use a name chosen by the client, which is valid for longer than the run.
@@ -309,27 +310,27 @@ final class KeyValueWorkload: Workload {
     }
 
     private func requestID(of number: Int) -> RequestID {
-        RequestID(UInt64(number) + 1 + (operations[number].repetition?.attempt ?? 0) << Self.attemptShift)
+        RequestID(UInt64(number) + 1 + (operations[number].retry?.attempt ?? 0) << Self.attemptShift)
     }
 
     /// The operation that a response belongs to, and whether it is for the latest attempt.
     private func attempt(_ id: RequestID) -> (number: Int, isLatest: Bool) {
         let number = Int(id.number & (1 << Self.attemptShift - 1)) - 1
         guard operations.indices.contains(number) else { return (number, true) }
-        return (number, operations[number].repetition.map { $0.attempt == id.number >> Self.attemptShift } ?? true)
+        return (number, operations[number].retry.map { $0.attempt == id.number >> Self.attemptShift } ?? true)
     }
 
     /// Retries a write that failed or has an unknown outcome. False if the client gives up.
-    private func sendAgain(_ number: Int, after fate: ClientCall.Fate) -> Bool {
-        guard var repetition = operations[number].repetition else { return false }
-        if case .rejected = fate {} else { repetition.mayHaveBeenApplied = true }
-        repetition.attempt += 1
-        repetition.hasArrived = false
-        operations[number].repetition = repetition
-        guard world.workloads.areActive, repetition.attempt < RetriedWrite.attemptsMax else { return false }
+    private func retryWrite(_ number: Int, after status: ClientCall.Status) -> Bool {
+        guard var retry = operations[number].retry else { return false }
+        if case .rejected = status {} else { retry.mayHaveBeenApplied = true }
+        retry.attempt += 1
+        retry.hasArrived = false
+        operations[number].retry = retry
+        guard world.workloads.areActive, retry.attempt < RetriedWrite.attemptsMax else { return false }
         operations[number].member = retryRandom.pick(world.currentMembers)
         operations[number].underway = nil
-        operations[number].deadline = now + options.patienceNanoseconds
+        operations[number].deadline = now + options.timeoutNanoseconds
         world.counters[.repeated] += 1
         let pause = 1_000_000 + retryRandom.draw(below: world.options.electionNanoseconds)
         schedule(.request(operation: number), due: later(pause))
@@ -339,7 +340,7 @@ final class KeyValueWorkload: Workload {
 
     /// K6: all results of an operation equal the first one.
     private func checkRetry(_ number: Int, _ outcome: Outcome) {
-        guard let repetition = operations[number].repetition else { return }
+        guard let retry = operations[number].retry else { return }
         switch outcome.answer {
         case .success(.denied), .failure(.noSpace), .failure(.corrupt): return
         case .success(.rejected(let rejection)):
@@ -349,8 +350,8 @@ final class KeyValueWorkload: Workload {
                 .k6, "request \(number + 1) is refused under its id: \(rejection.code.name), \(rejection.reason)")
         case .success, .failure: break
         }
-        guard let first = repetition.first else {
-            operations[number].repetition?.first = outcome
+        guard let first = retry.first else {
+            operations[number].retry?.first = outcome
             return
         }
         if outcome.replay != .none { world.marks.hit(.answeredAgain) }

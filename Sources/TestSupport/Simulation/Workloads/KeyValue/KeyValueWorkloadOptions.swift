@@ -4,13 +4,13 @@ internal import Determinism
 struct KeyValueWorkloadOptions {
     /// Average time between two requests of a client, in nanoseconds.
     var paceNanoseconds: UInt64 = 40_000_000
-    /// Maximum number of unanswered requests of a client.
+    /// Maximum number of pending requests of a client.
     var pendingMax = 2
     var keys = 5
     /// Maximum size of a value in bytes.
     var valueBytesMax = 64
     /// Request timeout of a client, in nanoseconds.
-    var patienceNanoseconds: UInt64 = 1_000_000_000
+    var timeoutNanoseconds: UInt64 = 1_000_000_000
     /// Number of requests of each kind in a thousand; the rest are reads of one key.
     var puts: UInt64 = 300
     var deletes: UInt64 = 60

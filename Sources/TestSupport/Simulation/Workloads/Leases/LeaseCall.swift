@@ -16,7 +16,7 @@ struct LeaseCall {
         case batch([Int])
     }
 
-    enum Fate {
+    enum Status {
         case pending
         case done
         /// The lease does not exist, or exists when it should not.
@@ -39,16 +39,16 @@ struct LeaseCall {
     let client: Int?
     let member: Int
     /// Simulated time, in nanoseconds.
-    let asked: UInt64
+    let sentAt: UInt64
     var arrival: Arrival?
     /// The response on its way from the member.
-    var underway: Fate?
+    var underway: Status?
     /// The outcome that the client knows.
-    var fate = Fate.pending
+    var status = Status.pending
     var hasGivenUp = false
 
     var isPending: Bool {
-        if case .pending = fate { !hasGivenUp } else { false }
+        if case .pending = status { !hasGivenUp } else { false }
     }
 }
 

@@ -63,7 +63,7 @@ struct LeaseModel {
         if term > self.term { (self.term, leadingSince) = (term, time) }
     }
 
-    mutating func note(_ command: Command, index: UInt64, term: UInt64, stamp: UInt64, _ outcome: Outcome) {
+    mutating func record(_ command: Command, index: UInt64, term: UInt64, stamp: UInt64, _ outcome: Outcome) {
         passed(stamp: stamp, term: term)
         switch command {
         case .grantLease(let id, let timeToLive): granted(id, timeToLive, at: index, outcome)
@@ -116,9 +116,9 @@ struct LeaseModel {
                 )
                 continue
             }
-            guard let life = held[id]?.milliseconds, let deadline = held[id]?.deadline else { continue }
+            guard let ttl = held[id]?.milliseconds, let deadline = held[id]?.deadline else { continue }
             if deadline < time { marks.hit(.leaseRenewedLate) }
-            held[id]?.deadline = time + life * 1_000_000
+            held[id]?.deadline = time + ttl * 1_000_000
             held[id]?.isDeferred = false
             held[id]?.renewedAt = time
             if let batch { held[id]?.batches.append(batch) }

@@ -4,7 +4,7 @@ internal import Raft
 
 /// Checks L1 to L3 after a run: compares the log with the responses to holders and their times.
 extension LeaseWorkload {
-    func check(against truth: ReferenceState) {
+    func check(against reference: ReferenceState) {
         world.counters[.leasesExpired] += model.ends.count
         world.counters[.leasesRevoked] += model.revocations
         for mark in model.marks.all { world.marks.hit(mark) }
@@ -19,7 +19,7 @@ extension LeaseWorkload {
         for (number, call) in calls.enumerated() {
             guard case .batch(let batched) = call.kind, !model.batches.contains(number) else { continue }
             for call in batched {
-                guard case .done = calls[call].fate else { continue }
+                guard case .done = calls[call].status else { continue }
                 let client = calls[call].client ?? 0
                 return violate(.l1, "client \(client + 1) was told of a renewal that was never committed")
             }
@@ -29,20 +29,20 @@ extension LeaseWorkload {
     /// L1: no lease ends before its TTL has passed since the last acknowledged renewal was sent. This uses simulated time and allows for the drift
     /// of the run's clocks.
     private func checkEarlyExpiry(of end: LeaseModel.End) {
-        let life = end.held.milliseconds * 1_000_000
-        let fast = life * UInt64(world.options.driftMax) / 1_000_000
+        let ttl = end.held.milliseconds * 1_000_000
+        let fast = ttl * UInt64(world.options.driftMax) / 1_000_000
         let ended = world.consensus.commitMoments[Int(end.index)]
         for batch in end.held.batches {
             guard case .batch(let batched) = calls[batch].kind else { continue }
             for number in batched {
                 let call = calls[number]
-                guard let client = call.client, clients[client].id == end.lease, case .done = call.fate else {
+                guard let client = call.client, clients[client].id == end.lease, case .done = call.status else {
                     continue
                 }
-                guard ended + fast < call.asked + life else { continue }
+                guard ended + fast < call.sentAt + ttl else { continue }
                 return violate(
                     .l1,
-                    "lease \(end.lease.rawValue) ends by entry \(end.index), \((call.asked + life - ended) / 1_000_000) ms before \(end.held.milliseconds) ms have passed since an acknowledged renewal was sent"
+                    "lease \(end.lease.rawValue) ends by entry \(end.index), \((call.sentAt + ttl - ended) / 1_000_000) ms before \(end.held.milliseconds) ms have passed since an acknowledged renewal was sent"
                 )
             }
         }
@@ -56,19 +56,19 @@ extension LeaseWorkload {
     private var clocksKeepTheBound: Bool { world.options.driftMax <= Self.driftMax }
 
     private func checkGrant(of end: LeaseModel.End, _ ended: UInt64, _ fast: UInt64) {
-        let life = end.held.milliseconds
+        let ttl = end.held.milliseconds
         let granted = world.consensus.commitMoments[Int(end.held.grantedAt)]
         // The latest such request before the grant is the one that was acknowledged.
-        let asked = calls.last { call in
-            guard let client = call.client, clients[client].id == end.lease, case .done = call.fate,
+        let grant = calls.last { call in
+            guard let client = call.client, clients[client].id == end.lease, case .done = call.status,
                 case .grant(let milliseconds) = call.kind
             else { return false }
-            return milliseconds == life && call.asked <= granted
+            return milliseconds == ttl && call.sentAt <= granted
         }
-        guard let asked, ended + fast < asked.asked + life * 1_000_000 else { return }
+        guard let grant, ended + fast < grant.sentAt + ttl * 1_000_000 else { return }
         violate(
             .l1,
-            "lease \(end.lease.rawValue) ends by entry \(end.index), before \(life) ms have passed since its grant was sent"
+            "lease \(end.lease.rawValue) ends by entry \(end.index), before \(ttl) ms have passed since its grant was sent"
         )
     }
 

@@ -10,7 +10,7 @@ final class LeaseWorkload: Workload {
         case act(client: Int)
         /// A request arrives at its member, its response at the client, or the client's timeout expires.
         case request(call: Int)
-        case answer(call: Int)
+        case response(call: Int)
         case timeout(call: Int)
         /// A member renews the leases of the collected keepalives.
         case batch(member: Int, incarnation: UInt32)
@@ -63,7 +63,7 @@ final class LeaseWorkload: Workload {
         switch event {
         case .act(let client): act(client)
         case .request(let call): takeRequest(call, event)
-        case .answer(let call): takeAnswer(call)
+        case .response(let call): takeResponse(call)
         case .timeout(let call): giveUp(call)
         case .batch(let index, let incarnation):
             if isDue(event, at: index, incarnation) { renewGathered(at: members[index]) }
@@ -75,7 +75,7 @@ final class LeaseWorkload: Workload {
     func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {
         guard let outcome = entry.outcome else { return model.passed(stamp: entry.stamp, term: entry.term) }
         guard let command = entry.decodeCommand() else { return }
-        model.note(command, index: entry.index, term: entry.term, stamp: entry.stamp, outcome)
+        model.record(command, index: entry.index, term: entry.term, stamp: entry.stamp, outcome)
     }
 
     // MARK: Actions
@@ -87,13 +87,13 @@ final class LeaseWorkload: Workload {
         defer { actSoon(index) }
         guard world.workloads.areActive, clients[index].pending < LeasingClient.pendingMax else { return }
         maybeSwitchMember(index)
-        guard clients[index].holds else { return askForLease(index) }
+        guard clients[index].holds else { return requestLease(index) }
         switch intention {
         case .usual: break
         case .renewsLate: return submit(.renew, of: index)
         case .replaces:
             submit(.revoke, of: index)
-            return askForLease(index)
+            return requestLease(index)
         }
         switch random.draw(below: 100 as UInt64) {
         case 0..<options.neglect: neglect(index)
@@ -109,11 +109,11 @@ final class LeaseWorkload: Workload {
         let client = clients[index]
         let pace = options.paceNanoseconds
         var due = now + pace / 2 + random.draw(below: pace)
-        let life = client.milliseconds * 1_000_000
+        let ttl = client.milliseconds * 1_000_000
         switch client.intention {
         case .usual: break
-        case .renewsLate: due = max(due, client.renewed + life * (80 + random.draw(below: 60)) / 100)
-        case .replaces: due = max(due, client.renewed + life + random.draw(below: 120_000_000))
+        case .renewsLate: due = max(due, client.renewed + ttl * (80 + random.draw(below: 60)) / 100)
+        case .replaces: due = max(due, client.renewed + ttl + random.draw(below: 120_000_000))
         }
         schedule(.act(client: index), due: Instant(nanoseconds: due))
     }
@@ -123,7 +123,7 @@ final class LeaseWorkload: Workload {
         clients[index].intention = random.draw(below: 2) == 0 ? .renewsLate : .replaces
     }
 
-    private func askForLease(_ index: Int) {
+    private func requestLease(_ index: Int) {
         clients[index].grants += 1
         // Successive grants of the same lease have different TTLs, so that the log distinguishes them.
         let milliseconds = random.within(options.milliseconds)
@@ -146,11 +146,11 @@ final class LeaseWorkload: Workload {
     private func submit(_ kind: LeaseCall.Kind, of index: Int) {
         let number = calls.count
         let member = clients[index].member
-        calls.append(LeaseCall(kind: kind, client: index, member: member, asked: now))
+        calls.append(LeaseCall(kind: kind, client: index, member: member, sentAt: now))
         clients[index].pending += 1
         world.counters[.leaseRequests] += 1
         schedule(.request(call: number), due: later(networkDelay()))
-        schedule(.timeout(call: number), due: later(world.options.workload.patienceNanoseconds))
+        schedule(.timeout(call: number), due: later(world.options.keyValue.timeoutNanoseconds))
     }
 
     /// The network delay of a holder's message.
@@ -161,24 +161,24 @@ final class LeaseWorkload: Workload {
 
     // MARK: Responses
 
-    private func takeAnswer(_ number: Int) {
-        guard calls[number].isPending, let fate = calls[number].underway,
+    private func takeResponse(_ number: Int) {
+        guard calls[number].isPending, let status = calls[number].underway,
             let index = calls[number].client
         else { return }
-        calls[number].fate = fate
+        calls[number].status = status
         clients[index].pending -= 1
-        switch (calls[number].kind, fate) {
+        switch (calls[number].kind, status) {
         case (_, .failed): clients[index].wantsAnotherMember = true
         case (.grant(let milliseconds), .done):
             clients[index].holds = true
             clients[index].milliseconds = milliseconds
-            clients[index].renewed = calls[number].asked
+            clients[index].renewed = calls[number].sentAt
         case (.grant, .denied):
             // An earlier grant without a response took effect, or the last lease has not ended yet.
             clients[index].holds = true
         case (.renew, .done):
             world.counters[.leasesRenewed] += 1
-            clients[index].renewed = max(clients[index].renewed, calls[number].asked)
+            clients[index].renewed = max(clients[index].renewed, calls[number].sentAt)
         case (.renew, .denied), (.revoke, .done), (.revoke, .denied), (.attach, .denied):
             clients[index].holds = false
         case (.attach, _), (.detach, _), (.batch, _), (_, .pending): break
@@ -199,7 +199,7 @@ final class LeaseWorkload: Workload {
         let call = calls[number]
         let member = members[call.member]
         guard call.isPending, !world.faults.isCutFromClients(member.index) else { return }
-        guard member.isUp else { return reply(to: number, .failed) }
+        guard member.isUp else { return respond(to: number, .failed) }
         if call.arrival == nil { calls[number].arrival = arrival(at: member) }
         guard isDue(event, at: member.index, member.incarnation) else { return }
         switch call.kind {
@@ -226,7 +226,7 @@ final class LeaseWorkload: Workload {
     }
 
     private func put(_ number: Int, _ command: Command, to member: SimulatedMember) {
-        let left = calls[number].asked + world.options.workload.patienceNanoseconds
+        let left = calls[number].sentAt + world.options.keyValue.timeoutNanoseconds
         let deadline = member.reading(at: now).nanoseconds + (left > now ? left - now : 0)
         let request = Request(
             id: RequestID(Self.firstRequestID + UInt64(number)), operation: .write(command: command.encode()),
@@ -254,7 +254,7 @@ final class LeaseWorkload: Workload {
         guard let batch = batches.removeValue(forKey: member.index), batch.incarnation == member.incarnation
         else { return }
         let number = calls.count
-        calls.append(LeaseCall(kind: .batch(batch.calls), client: nil, member: member.index, asked: now))
+        calls.append(LeaseCall(kind: .batch(batch.calls), client: nil, member: member.index, sentAt: now))
         let ids = batch.calls.map { leaseID(of: calls[$0]) }
         put(number, .renewLeases(ids + [Self.marker(of: number)]), to: member)
     }
@@ -262,22 +262,22 @@ final class LeaseWorkload: Workload {
     // MARK: Results
 
     /// Processes a member's response to a lease request.
-    private func receive(_ number: Int, _ answer: Reply) {
+    private func receive(_ number: Int, _ response: Reply) {
         guard calls.indices.contains(number) else {
             return violate(.k5, "somebody answers lease request \(number), which nobody asked")
         }
         guard case .batch(let batched) = calls[number].kind else {
-            return reply(to: number, Self.fate(of: answer))
+            return respond(to: number, Self.status(of: response))
         }
-        guard case .applied(let outcome) = answer, case .success(.renewLeases(let results)) = outcome.answer else {
-            for call in batched { reply(to: call, .failed) }
+        guard case .applied(let outcome) = response, case .success(.renewLeases(let results)) = outcome.answer else {
+            for call in batched { respond(to: call, .failed) }
             return
         }
-        for (call, result) in zip(batched, results) { reply(to: call, result == nil ? .denied : .done) }
+        for (call, result) in zip(batched, results) { respond(to: call, result == nil ? .denied : .done) }
     }
 
-    private static func fate(of answer: Reply) -> LeaseCall.Fate {
-        guard case .applied(let outcome) = answer else { return .failed }
+    private static func status(of response: Reply) -> LeaseCall.Status {
+        guard case .applied(let outcome) = response else { return .failed }
         return switch outcome.answer {
         case .success: .done
         case .failure(.leaseExists), .failure(.leaseNotFound): .denied
@@ -285,10 +285,10 @@ final class LeaseWorkload: Workload {
         }
     }
 
-    private func reply(to number: Int, _ fate: LeaseCall.Fate) {
-        calls[number].underway = fate
+    private func respond(to number: Int, _ status: LeaseCall.Status) {
+        calls[number].underway = status
         guard !world.faults.isCutFromClients(calls[number].member) else { return }
-        schedule(.answer(call: number), due: later(networkDelay()))
+        schedule(.response(call: number), due: later(networkDelay()))
     }
 
     // MARK: Leader stalls

@@ -19,7 +19,7 @@ struct LeaseWorkloadOptions: Sendable {
     var stallsLeaders = false
 
     init(profile: Profile, seed: UInt64, isWanted: Bool = false) {
-        var random = SplitMix64.stream(.leaseLoad, of: seed)
+        var random = SplitMix64.stream(.leaseOptions, of: seed)
         let oneIn: UInt64 = profile == .light ? 20 : 2
         guard random.draw(below: oneIn) == 0 || isWanted else { return }
         holders = random.within(1...8)

@@ -8,9 +8,9 @@ struct Administration {
     private let roles: [RoleName]
     private let keys: Int
 
-    init(_ load: PermissionWorkloadOptions, keys: Int) {
-        users = (0..<load.users).map { UserName("user\($0)") }
-        roles = (0..<load.roles).map { RoleName("role\($0)") }
+    init(_ options: PermissionWorkloadOptions, keys: Int) {
+        users = (0..<options.users).map { UserName("user\($0)") }
+        roles = (0..<options.roles).map { RoleName("role\($0)") }
         self.keys = keys
     }
 

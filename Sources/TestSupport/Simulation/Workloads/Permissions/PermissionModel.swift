@@ -26,7 +26,7 @@ struct PermissionModel {
 
     // MARK: The log
 
-    mutating func note(_ command: Command, index: UInt64, _ outcome: Outcome) {
+    mutating func record(_ command: Command, index: UInt64, _ outcome: Outcome) {
         switch command {
         case .authorised(let principal, .auth(let change)):
             if isEnabled, !isRoot(principal.user), case .success(.auth) = outcome.answer {
@@ -79,11 +79,11 @@ struct PermissionModel {
 
     private mutating func check(_ command: Command, of principal: Principal, _ index: UInt64, _ outcome: Outcome) {
         let user = principal.user
-        if isEnabled, Self.demands(of: command) != nil, principal.revision.number < revision {
+        if isEnabled, Self.requirements(of: command) != nil, principal.revision.number < revision {
             if case .success(.denied(.oldRevision)) = outcome.answer { return }
             return find("entry \(index) is judged by what \(user.text) might do before users or roles changed")
         }
-        let isPermitted = !isEnabled || isRoot(user) || Self.demands(of: command).map { may(user, $0) } ?? false
+        let isPermitted = !isEnabled || isRoot(user) || Self.requirements(of: command).map { may(user, $0) } ?? false
         switch outcome.answer {
         case .success(.denied(.permissionDenied)):
             if isPermitted { find("entry \(index) refuses \(user.text) what it may do") }
@@ -103,7 +103,7 @@ struct PermissionModel {
                 continue
             }
             let isPermitted =
-                !isEnabled || user.map { isRoot($0) || may($0, [Demand(read.range, .read)]) } ?? false
+                !isEnabled || user.map { isRoot($0) || may($0, [RequiredAccess(read.range, .read)]) } ?? false
             switch read.rejection {
             case nil: if !isPermitted { find("\(user?.text ?? "nobody") reads after entry \(index) what it may not") }
             case .permissionDenied:
@@ -113,7 +113,7 @@ struct PermissionModel {
         }
     }
 
-    private struct Demand {
+    private struct RequiredAccess {
         var range: KeyRange
         var access: KeyPermission.Access
 
@@ -121,36 +121,37 @@ struct PermissionModel {
     }
 
     /// The permissions that a command needs; nil if only root may execute it.
-    private static func demands(of command: Command) -> [Demand]? {
+    private static func requirements(of command: Command) -> [RequiredAccess]? {
         switch command {
-        case .conditional(let conditions, let command) where conditions.fences.isEmpty: demands(of: command)
+        case .conditional(let conditions, let command) where conditions.fences.isEmpty: requirements(of: command)
         // Every user may request a client ID.
         case .operation: []
-        case .put(let put): demands(ofOperation: .put(put))
-        case .deleteRange(let deletion): demands(ofOperation: .deleteRange(deletion))
-        case .transaction(let transaction): demands(ofOperation: .transaction(transaction))
+        case .put(let put): requirements(ofOperation: .put(put))
+        case .deleteRange(let deletion): requirements(ofOperation: .deleteRange(deletion))
+        case .transaction(let transaction): requirements(ofOperation: .transaction(transaction))
         default: nil
         }
     }
 
-    private static func demands(ofOperation operation: MVCC.Operation) -> [Demand] {
+    private static func requirements(ofOperation operation: MVCC.Operation) -> [RequiredAccess] {
         switch operation {
-        case .range(let query): [Demand(query.range, .read)]
-        case .put(let put): [Demand(KeyRange(key: put.key), put.returnsPrevious ? .readWrite : .write)]
-        case .deleteRange(let deletion): [Demand(deletion.range, deletion.returnsPrevious ? .readWrite : .write)]
+        case .range(let query): [RequiredAccess(query.range, .read)]
+        case .put(let put): [RequiredAccess(KeyRange(key: put.key), put.returnsPrevious ? .readWrite : .write)]
+        case .deleteRange(let deletion):
+            [RequiredAccess(deletion.range, deletion.returnsPrevious ? .readWrite : .write)]
         case .transaction(let nested):
-            nested.comparisons.map { Demand($0.range, .read) }
-                + (nested.success + nested.failure).flatMap { demands(ofOperation: $0) }
+            nested.comparisons.map { RequiredAccess($0.range, .read) }
+                + (nested.success + nested.failure).flatMap { requirements(ofOperation: $0) }
         }
     }
 
     private func isRoot(_ user: UserName) -> Bool { users[user]?.contains(.root) == true }
 
-    private func may(_ user: UserName, _ demands: [Demand]) -> Bool {
+    private func may(_ user: UserName, _ requirements: [RequiredAccess]) -> Bool {
         let permissions = (users[user] ?? []).flatMap { roles[$0] ?? [] }
-        return demands.allSatisfy { demand in
-            (demand.access == .write || covers(permissions, demand.range, .read))
-                && (demand.access == .read || covers(permissions, demand.range, .write))
+        return requirements.allSatisfy { requirement in
+            (requirement.access == .write || covers(permissions, requirement.range, .read))
+                && (requirement.access == .read || covers(permissions, requirement.range, .write))
         }
     }
 

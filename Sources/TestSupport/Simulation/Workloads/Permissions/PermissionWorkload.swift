@@ -22,11 +22,11 @@ final class PermissionWorkload: Workload {
     private var model: PermissionModel?
 
     init?(_ world: World) {
-        guard world.options.rights.users > 0 else { return nil }
+        guard world.options.permissions.users > 0 else { return nil }
         self.world = world
-        options = world.options.rights
-        administration = Administration(options, keys: world.options.workload.keys)
-        random = .stream(.rights, of: world.options.seed)
+        options = world.options.permissions
+        administration = Administration(options, keys: world.options.keyValue.keys)
+        random = .stream(.permissions, of: world.options.seed)
     }
 
     func begin() {
@@ -62,7 +62,7 @@ final class PermissionWorkload: Workload {
             id: RequestID(Self.firstRequestID + UInt64(world.counters[.events])),
             operation: .write(command: command.encode()),
             deadline: Instant(
-                nanoseconds: member.reading(at: now).nanoseconds + world.options.workload.patienceNanoseconds))
+                nanoseconds: member.reading(at: now).nanoseconds + world.options.keyValue.timeoutNanoseconds))
         world.step(member, .requests([request]))
     }
 
@@ -82,11 +82,11 @@ final class PermissionWorkload: Workload {
         let rejection = state.auth.readError(range, principal)
         reads[state.appliedIndex, default: []].append(
             PermissionModel.Read(principal: principal, range: range, rejection: rejection))
-        noteRejection(rejection)
+        recordRejection(rejection)
         return rejection == nil
     }
 
-    func noteRejection(_ rejection: AuthError?) {
+    func recordRejection(_ rejection: AuthError?) {
         switch rejection {
         case .permissionDenied: world.marks.hit(.accessDenied)
         case .oldRevision: world.marks.hit(.principalOutdated)
@@ -99,7 +99,7 @@ final class PermissionWorkload: Workload {
     func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {
         if model == nil { model = PermissionModel(reads: reads) }
         if let outcome = entry.outcome, let command = entry.decodeCommand() {
-            model?.note(command, index: entry.index, outcome)
+            model?.record(command, index: entry.index, outcome)
         }
         model?.checkReads(at: entry.index)
     }

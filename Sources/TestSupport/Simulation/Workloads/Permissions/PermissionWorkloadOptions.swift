@@ -11,7 +11,7 @@ struct PermissionWorkloadOptions: Sendable {
     var paceNanoseconds: UInt64 = 100_000_000
 
     init(profile: Profile, seed: UInt64, leases: LeaseWorkloadOptions) {
-        var random = SplitMix64.stream(.rightsLoad, of: seed)
+        var random = SplitMix64.stream(.permissionOptions, of: seed)
         guard profile != .light, leases.holders == 0, random.draw(below: 2) == 0 else { return }
         users = random.within(1...4)
         roles = random.within(1...3)

@@ -3,10 +3,10 @@ internal import MVCC
 
 /// A client's request to a registry, or about the lease of its resources.
 struct RegistryCall {
-    enum Fate {
+    enum Status {
         case pending
         /// A member returned the result.
-        case answered(Outcome)
+        case responded(Outcome)
         /// The client does not know the outcome and does not retry.
         case unknown
     }
@@ -16,7 +16,7 @@ struct RegistryCall {
     let command: Command
     let isAboutLease: Bool
     /// When the first attempt was sent, in nanoseconds of simulated time.
-    let asked: UInt64
+    let sentAt: UInt64
     var member: Int
     /// The number of the current attempt, from 0. Responses to earlier ones are ignored.
     var attempt = 0
@@ -24,9 +24,9 @@ struct RegistryCall {
     var underway: Outcome?
     /// The first result of the state machine, whether or not the client received it.
     var first: Outcome?
-    var fate = Fate.pending
+    var status = Status.pending
 
-    var isPending: Bool { if case .pending = fate { true } else { false } }
+    var isPending: Bool { if case .pending = status { true } else { false } }
 
     // MARK: Request IDs
 

@@ -30,7 +30,7 @@ struct RegistryModel {
     mutating func passed(stamp: UInt64) { time = max(time, stamp) }
 
     /// `view` is the store after the entry.
-    mutating func note(_ command: Command, index: UInt64, _ outcome: Outcome, _ view: StoreView) {
+    mutating func record(_ command: Command, index: UInt64, _ outcome: Outcome, _ view: StoreView) {
         guard finding == nil else { return }
         if let found = check(command, outcome, view) { finding = (found.invariant, "entry \(index) \(found.text)") }
     }
@@ -46,9 +46,9 @@ struct RegistryModel {
                 }
             }
             return check(conditions.fences, outcome) ?? check(command, outcome, view)
-        case .registry(.hold(let command), _): return locks.note(command, outcome, leases: leases, at: time)
-        case .registry(.fence(let advance), _): return locks.note(advance, outcome)
-        case .registry(.unique(let command), _): return claims.note(command, outcome, leases: leases, at: time, view)
+        case .registry(.hold(let command), _): return locks.record(command, outcome, leases: leases, at: time)
+        case .registry(.fence(let advance), _): return locks.record(advance, outcome)
+        case .registry(.unique(let command), _): return claims.record(command, outcome, leases: leases, at: time, view)
         case .registry(.partitions(let command), _): return partitions.look(command.action, view)
         case .grantLease(let lease, _):
             if case .success(.grantLease) = outcome.answer { leases.insert(lease) }
@@ -73,9 +73,9 @@ struct RegistryModel {
         for fence in fences {
             writes[isRejected ? .fencedOff : .writtenUnderFences] += 1
             guard isGranted(fence) == isRejected else { continue }
-            let verdict = isRejected ? "refuses a write under" : "lets somebody write under"
+            let decision = isRejected ? "refuses a write under" : "lets somebody write under"
             let fact = isRejected ? "exists" : "does not exist"
-            return (.l5, "\(verdict) token \(fence.token) of \(fence.resource), which \(fact)")
+            return (.l5, "\(decision) token \(fence.token) of \(fence.resource), which \(fact)")
         }
         return nil
     }

@@ -5,7 +5,7 @@ internal import MVCC
 /// The part of a client that knows one kind of registry. It chooses actions and remembers results, but sends nothing itself.
 protocol RegistryUser: Sendable {
     /// The next action; nil for none at the moment.
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction?
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction?
 
     /// Receives the result of its last request; nil if it stays unknown.
     mutating func learn(_ outcome: Outcome?)
@@ -17,7 +17,7 @@ protocol RegistryUser: Sendable {
     var needsLease: Bool { get }
 
     /// The resources that it considers its own while it relies on its lease.
-    var possessions: [HeldResource] { get }
+    var heldResources: [HeldResource] { get }
 }
 
 /// What a client knows when it acts.
@@ -33,7 +33,7 @@ struct RegistryClientView {
 /// An action of a client.
 enum RegistryClientAction {
     /// Execute the command exactly once, with retries, and only if all fencing tokens are valid.
-    case ask(Command, fences: [Fence] = [])
+    case request(Command, fences: [Fence] = [])
     /// Write to a store outside the cluster that checks fencing tokens.
     case writeOutside(token: Int64)
     /// Do nothing for longer than the TTL of the lease.
@@ -41,7 +41,7 @@ enum RegistryClientAction {
     /// Revoke the lease.
     case endLease
     /// Switch to another member.
-    case turnElsewhere
+    case switchMember
 }
 
 /// A resource that one client holds, or several that may hold it together.

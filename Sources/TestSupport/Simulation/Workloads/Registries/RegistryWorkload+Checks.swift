@@ -3,7 +3,7 @@ internal import MVCC
 
 /// Compares the results that clients of registries received with the log.
 extension RegistryWorkload {
-    func check(against truth: ReferenceState) {
+    func check(against reference: ReferenceState) {
         world.counters += model.counters
         if model.counters[.fencedOff] > 0 { world.marks.hit(.fencedOff) }
         if let finding = model.finding { return violate(finding.invariant, finding.text) }
@@ -11,14 +11,14 @@ extension RegistryWorkload {
         if let finding = model.locks.check(outside.writes, under: LockUser.Lock.exclusive.queue) {
             return violate(finding.invariant, finding.text)
         }
-        checkSubscribers(truth)
-        checkTransfers(truth)
+        checkSubscribers(reference)
+        checkTransfers(reference)
     }
 
     /// Checks K6, and that the sum of all accounts stays the same.
-    private func checkTransfers(_ truth: ReferenceState) {
+    private func checkTransfers(_ reference: ReferenceState) {
         guard clients.contains(where: { $0.user is TransferUser }), world.violations.isEmpty else { return }
-        let checker = TransferChecker(truth.changes)
+        let checker = TransferChecker(reference.changes)
         world.counters[.transfersDone] += checker.count
         if let finding = checker.finding { return violate(finding.invariant, finding.text) }
         let expected = Transfers.opening * Int64(Transfers.accounts) * 2
@@ -26,12 +26,12 @@ extension RegistryWorkload {
     }
 
     /// Checks B1 to B4.
-    private func checkSubscribers(_ truth: ReferenceState) {
+    private func checkSubscribers(_ reference: ReferenceState) {
         let subscribers = clients.compactMap { client in
             (client.user as? TopicSubscriber).map { (client.index, $0.events) }
         }
         guard !subscribers.isEmpty else { return }
-        let checker = TopicChecker(truth.changes)
+        let checker = TopicChecker(reference.changes)
         if let finding = checker.checkSenders() { return violate(finding.invariant, finding.text) }
         world.counters[.messagesPublished] += checker.count
         for (client, events) in subscribers {
@@ -44,7 +44,7 @@ extension RegistryWorkload {
     /// K4: each result that a client received equals the one in the log.
     private func checkResults() {
         for (number, call) in calls.enumerated() where !call.isAboutLease {
-            guard case .answered(let outcome) = call.fate else { continue }
+            guard case .responded(let outcome) = call.status else { continue }
             guard let done = model.outcomes[number] else {
                 return violate(.k4, "registry request \(number) was answered and is not in the log")
             }
@@ -59,18 +59,18 @@ extension RegistryWorkload {
     /// L6, U1, A3, during the run: no two clients consider themselves holders of a resource that they may not hold together.
     func checkHeldResources(of index: Int) {
         guard world.violations.isEmpty, clients[index].isSure(at: now) else { return }
-        for possession in clients[index].user.possessions {
+        for resource in clients[index].user.heldResources {
             var holders: [RegistryClient] = []
             var modes: [FencedLockEntry.Mode] = []
             for client in clients where client.isSure(at: now) {
-                for other in client.user.possessions where other.name == possession.name {
+                for other in client.user.heldResources where other.name == resource.name {
                     holders.append(client)
                     modes.append(other.mode)
                 }
             }
             guard !HeldResource.fit(modes) else { continue }
             let names = holders.map { "client \($0.index + 1)" }.joined(separator: ", ")
-            return violate(possession.invariant, "\(names) all believe to have \(possession.name)")
+            return violate(resource.invariant, "\(names) all believe to have \(resource.name)")
         }
     }
 }

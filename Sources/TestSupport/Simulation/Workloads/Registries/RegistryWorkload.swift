@@ -11,7 +11,7 @@ final class RegistryWorkload: Workload {
         case act(client: Int)
         /// An attempt of a request arrives at its member, its response at the client, or the client's timeout expires.
         case request(call: Int, attempt: Int)
-        case answer(call: Int, attempt: Int)
+        case response(call: Int, attempt: Int)
         case timeout(call: Int, attempt: Int)
         /// A write arrives at the store outside the cluster.
         case outsideWrite(client: Int, token: Int64)
@@ -62,7 +62,7 @@ final class RegistryWorkload: Workload {
         switch event {
         case .act(let client): act(client)
         case .request(let call, let attempt): takeRequest(call, attempt, event)
-        case .answer(let call, let attempt): takeAnswer(call, attempt)
+        case .response(let call, let attempt): takeResponse(call, attempt)
         case .timeout(let call, let attempt): giveUp(call, attempt)
         case .outsideWrite(let client, let token): outside.write(token, by: client)
         }
@@ -71,7 +71,7 @@ final class RegistryWorkload: Workload {
     func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {
         model.passed(stamp: entry.stamp)
         guard let outcome = entry.outcome, let command = entry.decodeCommand() else { return }
-        model.note(command, index: entry.index, outcome, reference.state.view)
+        model.record(command, index: entry.index, outcome, reference.state.view)
     }
 
     // MARK: Actions
@@ -85,10 +85,10 @@ final class RegistryWorkload: Workload {
         clients[index].sleepsUntil = 0
         if !hasOverslept { keepLease(index) }
         if client.call == nil {
-            let sight = RegistryClientView(
+            let clientView = RegistryClientView(
                 lease: client.isSure(at: now) ? client.lease?.id : nil, state: look(at: client.member),
                 hasOverslept: hasOverslept)
-            if let wish = clients[index].user.act(sight, &random) { follow(wish, of: index) }
+            if let action = clients[index].user.act(clientView, &random) { follow(action, of: index) }
             checkHeldResources(of: index)
         }
         let soon = now + pace / 2 + random.draw(below: pace)
@@ -104,9 +104,9 @@ final class RegistryWorkload: Workload {
         return member.process?.replica.state
     }
 
-    private func follow(_ wish: RegistryClientAction, of index: Int) {
-        switch wish {
-        case .ask(let command, let fences):
+    private func follow(_ action: RegistryClientAction, of index: Int) {
+        switch action {
+        case .request(let command, let fences):
             let id = RegistryCall.operation(of: calls.count)
             clients[index].call = calls.count
             submit(.conditional(Conditions(operation: id, fences: fences), command), of: index)
@@ -126,7 +126,7 @@ final class RegistryWorkload: Workload {
             }
             loseLease(of: index)
             submitAboutLease(.revokeLease(lease.id), of: index)
-        case .turnElsewhere:
+        case .switchMember:
             clients[index].member = random.pick(world.currentMembers)
         }
     }
@@ -138,8 +138,8 @@ final class RegistryWorkload: Workload {
         guard clients[index].leaseCall == nil, clients[index].user.needsLease else { return }
         guard let lease = clients[index].lease else {
             clients[index].leases += 1
-            let life = TimeToLive(milliseconds: random.within(options.milliseconds))
-            return submitAboutLease(.grantLease(clients[index].nextLease, life), of: index)
+            let ttl = TimeToLive(milliseconds: random.within(options.milliseconds))
+            return submitAboutLease(.grantLease(clients[index].nextLease, ttl), of: index)
         }
         if now >= lease.renewed + lease.nanoseconds / 3 { submitAboutLease(.renewLeases([lease.id]), of: index) }
     }
@@ -155,14 +155,14 @@ final class RegistryWorkload: Workload {
     }
 
     /// Passes the outcome of a call to the client.
-    private func settle(_ number: Int, _ fate: RegistryCall.Fate) {
+    private func settle(_ number: Int, _ status: RegistryCall.Status) {
         let call = calls[number]
-        calls[number].fate = fate
+        calls[number].status = status
         var outcome: Outcome?
-        if case .answered(let answer) = fate { outcome = answer }
+        if case .responded(let response) = status { outcome = response }
         if call.isAboutLease {
             clients[call.client].leaseCall = nil
-            if let outcome { heardOfLease(call, outcome) }
+            if let outcome { updateLease(call, outcome) }
         } else {
             clients[call.client].call = nil
             clients[call.client].user.learn(outcome)
@@ -170,17 +170,17 @@ final class RegistryWorkload: Workload {
         checkHeldResources(of: call.client)
     }
 
-    private func heardOfLease(_ call: RegistryCall, _ outcome: Outcome) {
+    private func updateLease(_ call: RegistryCall, _ outcome: Outcome) {
         let client = clients[call.client]
         switch (call.command, outcome.answer) {
         // If the lease exists, an earlier attempt has granted it, but not before the first one was sent.
-        case (.grantLease(let id, let life), .success(.grantLease)),
-            (.grantLease(let id, let life), .failure(.leaseExists)):
+        case (.grantLease(let id, let ttl), .success(.grantLease)),
+            (.grantLease(let id, let ttl), .failure(.leaseExists)):
             clients[call.client].lease = HeldLease(
-                id: id, nanoseconds: life.nanoseconds, renewed: call.asked)
-        case (.renewLeases, .success(.renewLeases(let lives))) where client.lease != nil:
-            guard lives.first != .some(nil) else { return loseLease(of: call.client) }
-            clients[call.client].lease?.renewed = call.asked
+                id: id, nanoseconds: ttl.nanoseconds, renewed: call.sentAt)
+        case (.renewLeases, .success(.renewLeases(let ttls))) where client.lease != nil:
+            guard ttls.first != .some(nil) else { return loseLease(of: call.client) }
+            clients[call.client].lease?.renewed = call.sentAt
         default: break
         }
     }
@@ -194,7 +194,7 @@ final class RegistryWorkload: Workload {
         let number = calls.count
         calls.append(
             RegistryCall(
-                client: index, command: command, isAboutLease: isAboutLease, asked: now,
+                client: index, command: command, isAboutLease: isAboutLease, sentAt: now,
                 member: clients[index].member))
         world.counters[.registryRequests] += 1
         send(number, after: 0)
@@ -206,7 +206,7 @@ final class RegistryWorkload: Workload {
         schedule(.request(call: number, attempt: attempt), due: later(arrival))
         schedule(
             .timeout(call: number, attempt: attempt),
-            due: later(pause + options.patienceNanoseconds))
+            due: later(pause + options.timeoutNanoseconds))
     }
 
     /// The network delay of a message between a client and a member.
@@ -222,25 +222,25 @@ final class RegistryWorkload: Workload {
         // A request that was sent still arrives after its client has switched to another member.
         let member = members[call.member]
         guard call.attempt == attempt, !world.faults.isCutFromClients(member.index) else { return }
-        guard member.isUp else { return reply(to: number, attempt, nil) }
+        guard member.isUp else { return respond(to: number, attempt, nil) }
         guard isDue(event, at: member.index, member.incarnation) else { return }
         let request = Request(
             id: RequestID(Self.firstRequestID + UInt64(number) << Self.callShift + UInt64(attempt)),
             operation: .write(command: call.command.encode()),
             deadline: Instant(
-                nanoseconds: member.reading(at: now).nanoseconds + options.patienceNanoseconds))
+                nanoseconds: member.reading(at: now).nanoseconds + options.timeoutNanoseconds))
         world.step(member, .requests([request]))
     }
 
-    private func receive(_ id: UInt64, _ answer: Reply) {
+    private func receive(_ id: UInt64, _ response: Reply) {
         let number = Int(id >> Self.callShift & (1 << 32 - 1))
         guard calls.indices.contains(number) else {
             return violate(.k5, "somebody answers registry request \(number), which nobody asked")
         }
         var outcome: Outcome?
-        if case .applied(let applied) = answer { outcome = applied }
+        if case .applied(let applied) = response { outcome = applied }
         if let outcome, outcome.isFinal, !calls[number].isAboutLease { checkRetry(of: number, outcome) }
-        reply(to: number, Int(id & (1 << Self.callShift - 1)), outcome)
+        respond(to: number, Int(id & (1 << Self.callShift - 1)), outcome)
     }
 
     /// K6: all results of a call equal the first one.
@@ -256,20 +256,20 @@ final class RegistryWorkload: Workload {
         )
     }
 
-    private func reply(to number: Int, _ attempt: Int, _ outcome: Outcome?) {
+    private func respond(to number: Int, _ attempt: Int, _ outcome: Outcome?) {
         guard calls[number].attempt == attempt, !world.faults.isCutFromClients(calls[number].member)
         else { return }
         calls[number].underway = outcome
-        schedule(.answer(call: number, attempt: attempt), due: later(networkDelay()))
+        schedule(.response(call: number, attempt: attempt), due: later(networkDelay()))
     }
 
     // MARK: At the client
 
-    private func takeAnswer(_ number: Int, _ attempt: Int) {
+    private func takeResponse(_ number: Int, _ attempt: Int) {
         let call = calls[number]
         guard call.isPending, call.attempt == attempt else { return }
         guard let outcome = call.underway, outcome.isFinal else { return retry(number) }
-        settle(number, .answered(outcome))
+        settle(number, .responded(outcome))
     }
 
     private func giveUp(_ number: Int, _ attempt: Int) {

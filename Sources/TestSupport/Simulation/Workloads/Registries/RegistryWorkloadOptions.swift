@@ -25,18 +25,18 @@ struct RegistryWorkloadOptions: Sendable {
     /// The range of TTLs of the clients' leases.
     var milliseconds: ClosedRange<UInt64> = 300...1_500
     /// How long a client waits for a response before it retries.
-    var patienceNanoseconds: UInt64 = 500_000_000
+    var timeoutNanoseconds: UInt64 = 500_000_000
 
-    init(profile: Profile, seed: UInt64, rights: PermissionWorkloadOptions, electionNanoseconds: UInt64) {
-        var random = SplitMix64.stream(.registryLoad, of: seed)
-        guard rights.users == 0, random.draw(below: profile == .light ? 16 : 3) == 0 else { return }
+    init(profile: Profile, seed: UInt64, permissions: PermissionWorkloadOptions, electionNanoseconds: UInt64) {
+        var random = SplitMix64.stream(.registryOptions, of: seed)
+        guard permissions.users == 0, random.draw(below: profile == .light ? 16 : 3) == 0 else { return }
         for _ in 0..<random.within(1...2) {
             let kind = random.pick([.locks, .claims, .topics, .partitions] as [Kind])
             users += [Kind](repeating: kind, count: random.within(2...4))
         }
         paceNanoseconds = random.pick([60_000_000, 120_000_000, 250_000_000])
         milliseconds = random.pick([300...800, 500...1_500, 1_000...4_000])
-        patienceNanoseconds = electionNanoseconds * random.within(2...6)
+        timeoutNanoseconds = electionNanoseconds * random.within(2...6)
         if random.draw(below: 4) == 0 { users += [Kind](repeating: .transfers, count: random.within(2...4)) }
     }
 }

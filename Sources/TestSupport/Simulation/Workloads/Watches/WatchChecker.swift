@@ -16,21 +16,21 @@ struct WatchChecker {
     /// The first violation of a watch; nil if there is none.
     func check(_ session: WatchSession) -> Finding? {
         guard let created = session.created else {
-            return session.told.isEmpty ? nil : (.w7, "is told something before it has begun")
+            return session.received.isEmpty ? nil : (.w7, "is told something before it has begun")
         }
         var next = session.start == 0 ? created.revision + 1 : session.start
         let isBelowFloor = session.start > 0 && session.start < max(1, created.compacted)
-        for answer in session.told {
+        for response in session.received {
             let finding: Finding?
-            switch answer.body {
-            case .changes(_, let told):
+            switch response.body {
+            case .changes(_, let received):
                 if isBelowFloor { return silentlyBelowFloor(created) }
-                finding = check(told, by: answer, of: session, &next)
+                finding = check(received, by: response, of: session, &next)
             case .progress:
                 if isBelowFloor { return silentlyBelowFloor(created) }
-                finding = checkProgress(answer, of: session, &next)
+                finding = checkProgress(response, of: session, &next)
             case .compacted(_, let floor):
-                finding = checkCompaction(floor, answer, of: session, created, next)
+                finding = checkCompaction(floor, response, of: session, created, next)
             case .created, .canceled, .rejected: finding = nil
             }
             if let finding { return finding }
@@ -38,7 +38,7 @@ struct WatchChecker {
         return nil
     }
 
-    private func silentlyBelowFloor(_ created: WatchAnswer) -> Finding {
+    private func silentlyBelowFloor(_ created: WatchResponse) -> Finding {
         (.w8, "begins below revision \(created.compacted), which is compacted, and goes on without a word of it")
     }
 
@@ -46,13 +46,13 @@ struct WatchChecker {
 
     /// Checks W1 to W4, W7 and W9.
     private func check(
-        _ told: [Change], by answer: WatchAnswer, of session: WatchSession, _ next: inout Int64
+        _ received: [Change], by response: WatchResponse, of session: WatchSession, _ next: inout Int64
     ) -> Finding? {
         var place = 0
-        while place < told.count {
-            let revision = told[place].current.modified.number
-            let end = told[place...].firstIndex { $0.current.modified.number != revision } ?? told.count
-            let group = Array(told[place..<end])
+        while place < received.count {
+            let revision = received[place].current.modified.number
+            let end = received[place...].firstIndex { $0.current.modified.number != revision } ?? received.count
+            let group = Array(received[place..<end])
             place = end
             if revision > lastRevision { return (.w9, "is told of revision \(revision), which never was") }
             if revision == next - 1 { return (.w2, "is told of revision \(revision) again") }
@@ -60,14 +60,14 @@ struct WatchChecker {
             if let lost = firstWanted(by: session, next..<revision) {
                 return (.w3, "is told of revision \(revision) and not of \(lost), which it wants")
             }
-            if let finding = check(group, at: revision, by: answer, of: session) { return finding }
+            if let finding = check(group, at: revision, by: response, of: session) { return finding }
             next = revision + 1
         }
         return nil
     }
 
     private func check(
-        _ group: [Change], at revision: Int64, by answer: WatchAnswer, of session: WatchSession
+        _ group: [Change], at revision: Int64, by response: WatchResponse, of session: WatchSession
     ) -> Finding? {
         let wanted = wanted(by: session, at: revision)
         if group.count < wanted.count {
@@ -82,7 +82,7 @@ struct WatchChecker {
             }
             let previous = session.interest.wantsPrevious ? made.previous : nil
             // The previous version may be gone when the revision itself is compacted.
-            let mayLack = seen.previous == nil && revision <= answer.compacted
+            let mayLack = seen.previous == nil && revision <= response.compacted
             guard seen.previous == previous || mayLack else {
                 return (.w7, "is told of another version before revision \(revision) than there was")
             }
@@ -93,27 +93,27 @@ struct WatchChecker {
     // MARK: Progress and cancellation
 
     /// Checks W6.
-    private func checkProgress(_ answer: WatchAnswer, of session: WatchSession, _ next: inout Int64) -> Finding? {
-        if answer.revision > lastRevision { return (.w9, "hears of revision \(answer.revision), which never was") }
-        guard answer.revision >= next else { return nil }
-        if let lost = firstWanted(by: session, next..<answer.revision + 1) {
-            return (.w6, "hears that it was told everything through \(answer.revision), and was not told of \(lost)")
+    private func checkProgress(_ response: WatchResponse, of session: WatchSession, _ next: inout Int64) -> Finding? {
+        if response.revision > lastRevision { return (.w9, "hears of revision \(response.revision), which never was") }
+        guard response.revision >= next else { return nil }
+        if let lost = firstWanted(by: session, next..<response.revision + 1) {
+            return (.w6, "hears that it was told everything through \(response.revision), and was not told of \(lost)")
         }
-        next = answer.revision + 1
+        next = response.revision + 1
         return nil
     }
 
     /// W8, W10: compaction cancels a watch only if it needs compacted revisions and had a reason to be behind.
     /// The response names the compacted revision.
     private func checkCompaction(
-        _ floor: Int64, _ answer: WatchAnswer, of session: WatchSession, _ created: WatchAnswer, _ next: Int64
+        _ floor: Int64, _ response: WatchResponse, of session: WatchSession, _ created: WatchResponse, _ next: Int64
     ) -> Finding? {
-        if floor < 1 || floor != answer.compacted {
-            return (.w8, "ends with floor \(floor), where \(answer.compacted) is compacted")
+        if floor < 1 || floor != response.compacted {
+            return (.w8, "ends with floor \(floor), where \(response.compacted) is compacted")
         }
         if next >= floor { return (.w8, "ends at floor \(floor), and lacks nothing before revision \(next)") }
         let beganInThePast = session.start > 0 && session.start <= created.revision
-        if !beganInThePast, answer.excuses <= created.excuses {
+        if !beganInThePast, response.lagReasons <= created.lagReasons {
             return (.w10, "ends at floor \(floor), although it had been told everything all along")
         }
         return nil

@@ -19,12 +19,12 @@ struct WatchConnection {
 
     private var requests: [Request] = []
     private var requestsTaken = 0
-    private var answers: [WatchAnswer] = []
-    private var answersArrived = 0
-    private var answersTaken = 0
+    private var responses: [WatchResponse] = []
+    private var responsesArrived = 0
+    private var responsesTaken = 0
     /// When the last message of each direction arrives.
     private var requestDue: UInt64 = 0
-    private var answerDue: UInt64 = 0
+    private var responseDue: UInt64 = 0
     /// The numbers that the member gave to the watches, as far as the client knows.
     private var sessions: [(number: Int64, session: Int)] = []
 
@@ -35,7 +35,7 @@ struct WatchConnection {
     }
 
     /// Returns the time of arrival.
-    mutating func ask(_ request: Request, due: UInt64) -> UInt64 {
+    mutating func send(_ request: Request, due: UInt64) -> UInt64 {
         requests.append(request)
         requestDue = max(requestDue, due)
         return requestDue
@@ -48,18 +48,18 @@ struct WatchConnection {
     }
 
     /// Returns the time of arrival.
-    mutating func tell(_ answer: WatchAnswer, due: UInt64) -> UInt64 {
-        answers.append(answer)
-        answerDue = max(answerDue, due)
-        return answerDue
+    mutating func respond(_ response: WatchResponse, due: UInt64) -> UInt64 {
+        responses.append(response)
+        responseDue = max(responseDue, due)
+        return responseDue
     }
 
-    mutating func answerArrived() { answersArrived += 1 }
+    mutating func responseArrived() { responsesArrived += 1 }
 
-    mutating func takeAnswer() -> WatchAnswer? {
-        guard answersTaken < answersArrived else { return nil }
-        answersTaken += 1
-        return answers[answersTaken - 1]
+    mutating func takeResponse() -> WatchResponse? {
+        guard responsesTaken < responsesArrived else { return nil }
+        responsesTaken += 1
+        return responses[responsesTaken - 1]
     }
 
     mutating func name(_ session: Int, _ number: Int64) { sessions.append((number, session)) }

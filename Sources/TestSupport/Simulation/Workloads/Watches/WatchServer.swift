@@ -38,7 +38,7 @@ final class WatchServer: EventHandler, MemberObserver {
         case .turn(let index, let incarnation):
             if isDue(event, at: index, incarnation) { turnWatches(of: members[index]) }
         case .progress(let index, let incarnation):
-            if isDue(event, at: index, incarnation) { tellProgress(of: members[index]) }
+            if isDue(event, at: index, incarnation) { sendProgress(of: members[index]) }
         }
     }
 
@@ -63,22 +63,22 @@ final class WatchServer: EventHandler, MemberObserver {
         else { return }
         let view = process.replica.state.view
         let serving = makeWatches(member, view)
-        serving.outlet.begin(view)
+        serving.sink.begin(view)
         let stream: WatchStreamID
         if let known = workload.connections[number].stream {
             stream = known
         } else {
-            stream = serving.board.open()
+            stream = serving.streams.open()
             workload.connections[number].stream = stream
-            serving.outlet.open(stream, number)
+            serving.sink.open(stream, number)
         }
         if process.replica.raft.configuration.learners.contains(member.id) {
-            serving.outlet.answer(.rejected, on: stream)
+            serving.sink.respond(.rejected, on: stream)
         } else {
             serve(request, on: stream, serving, view)
         }
-        workload.deliver(serving.outlet.takeOutbox())
-        noteWatched(process, serving)
+        workload.deliver(serving.sink.takeOutbox())
+        protectWatchedVersions(process, serving)
         scheduleTurn(of: member)
     }
 
@@ -86,23 +86,23 @@ final class WatchServer: EventHandler, MemberObserver {
         _ request: WatchConnection.Request, on stream: WatchStreamID, _ serving: MemberWatches, _ view: StoreView
     ) {
         switch request {
-        case .create(let session, let wantsProgress, let asked):
-            guard let number = serving.board.number(for: asked, of: stream) else { return }
+        case .create(let session, let wantsProgress, let requested):
+            guard let number = serving.streams.number(for: requested, of: stream) else { return }
             let (interest, start) = (workload.sessions[session].interest, workload.sessions[session].start)
-            serving.outlet.answer(.created(session: session, number: number), on: stream)
-            serving.board.add(
+            serving.sink.respond(.created(session: session, number: number), on: stream)
+            serving.streams.add(
                 interest, from: start == 0 ? nil : Revision(start), as: number, to: stream,
                 wantsProgress: wantsProgress, wantsFragments: false, on: view)
         case .cancel(let session, let number):
-            guard serving.board.remove(number, of: stream) else { return }
-            serving.outlet.answer(.canceled(session: session), on: stream)
+            guard serving.streams.remove(number, of: stream) else { return }
+            serving.sink.respond(.canceled(session: session), on: stream)
         case .progress:
-            switch serving.board.progress(of: stream) {
+            switch serving.streams.progress(of: stream) {
             case .ofAll(let through):
-                serving.outlet.answer(.progress(number: -1), at: through.number, on: stream)
+                serving.sink.respond(.progress(number: -1), at: through.number, on: stream)
             case .ofEach(let watchers):
                 for watcher in watchers {
-                    serving.outlet.answer(.progress(number: watcher.number), at: watcher.through.number, on: stream)
+                    serving.sink.respond(.progress(number: watcher.number), at: watcher.through.number, on: stream)
                 }
             }
         }
@@ -113,12 +113,12 @@ final class WatchServer: EventHandler, MemberObserver {
         _ member: SimulatedMember, _ view: StoreView
     ) -> MemberWatches {
         if let serving = watches(of: member) {
-            if serving.board.watcherCount == 0 { _ = serving.board.advance(on: view, to: serving.outlet) }
+            if serving.streams.watcherCount == 0 { _ = serving.streams.advance(on: view, to: serving.sink) }
             return serving
         }
-        let outlet = SimulatedWatchOutlet(windowAnswers: options.windowAnswers)
+        let sink = SimulatedWatchSink(windowResponses: options.windowResponses)
         let serving = MemberWatches(
-            WatchStreams(after: view, limits: options.limits), outlet, incarnation: member.incarnation)
+            WatchStreams(after: view, limits: options.limits), sink, incarnation: member.incarnation)
         byMember[member.index] = serving
         schedule(
             .progress(member: member.index, incarnation: member.incarnation),
@@ -130,15 +130,15 @@ final class WatchServer: EventHandler, MemberObserver {
 
     func didInstallSnapshot(_ member: SimulatedMember) {
         guard let serving = watches(of: member) else { return }
-        serving.outlet.storeCameWhole()
-        if serving.board.watcherCount > 0 { world.marks.hit(.snapshotWhileWatched) }
+        serving.sink.didInstallSnapshot()
+        if serving.streams.watcherCount > 0 { world.marks.hit(.snapshotWhileWatched) }
     }
 
     func didStep(_ member: SimulatedMember) {
         guard let process = member.process, let serving = watches(of: member), !serving.isTurnDue else { return }
         let view = process.replica.state.view
         if let from = process.replica.watchedFrom, from <= view.compacted { world.marks.hit(.sweepWaited) }
-        guard serving.board.isDue(on: view) else { return }
+        guard serving.streams.isDue(on: view) else { return }
         scheduleTurn(of: member)
     }
 
@@ -159,11 +159,11 @@ final class WatchServer: EventHandler, MemberObserver {
         guard let process = member.process, let serving = watches(of: member) else { return }
         serving.isTurnDue = false
         let view = process.replica.state.view
-        serving.outlet.begin(view)
-        let turn = serving.board.advance(on: view, to: serving.outlet)
-        workload.deliver(serving.outlet.takeOutbox())
-        noteWatched(process, serving)
-        checkDelay(of: serving, at: member, isOwing: serving.board.isDue(on: view))
+        serving.sink.begin(view)
+        let turn = serving.streams.advance(on: view, to: serving.sink)
+        workload.deliver(serving.sink.takeOutbox())
+        protectWatchedVersions(process, serving)
+        checkDelay(of: serving, at: member, isOwing: serving.streams.isDue(on: view))
         if turn.wantsAnother { scheduleTurn(of: member) }
     }
 
@@ -173,7 +173,7 @@ final class WatchServer: EventHandler, MemberObserver {
         let since = serving.owesSince ?? now
         serving.owesSince = since
         guard member.pausedAt < since, member.stepNanoseconds == 0 else { return serving.owesSince = nil }
-        if now - since > Self.watchPatience + 64 * options.turnNanosecondsMax {
+        if now - since > Self.delayNanosecondsMax + 64 * options.turnNanosecondsMax {
             violate(
                 .w10,
                 "m\(member.index + 1) has not told its synced watchers of something for \((now - since) / 1_000_000) ms"
@@ -182,21 +182,21 @@ final class WatchServer: EventHandler, MemberObserver {
     }
 
     /// Enough for thousands of changes with a limit of one change per turn.
-    private static let watchPatience: UInt64 = 500_000_000
+    private static let delayNanosecondsMax: UInt64 = 500_000_000
 
-    private func tellProgress(of member: SimulatedMember) {
+    private func sendProgress(of member: SimulatedMember) {
         guard let process = member.process, let serving = watches(of: member) else { return }
         schedule(
             .progress(member: member.index, incarnation: member.incarnation),
             due: later(options.progressNanoseconds))
-        serving.outlet.begin(process.replica.state.view)
-        serving.board.tellProgressOfIdle(to: serving.outlet)
-        workload.deliver(serving.outlet.takeOutbox())
+        serving.sink.begin(process.replica.state.view)
+        serving.streams.tellProgressOfIdle(to: serving.sink)
+        workload.deliver(serving.sink.takeOutbox())
     }
 
     /// Keeps versions that watches still need from being swept.
-    private func noteWatched(_ process: SimulatedMember.Process, _ serving: MemberWatches) {
-        process.replica.watchedFrom = serving.board.watchedFrom
+    private func protectWatchedVersions(_ process: SimulatedMember.Process, _ serving: MemberWatches) {
+        process.replica.watchedFrom = serving.streams.watchedFrom
     }
 
     // MARK: Room and closed streams
@@ -207,14 +207,14 @@ final class WatchServer: EventHandler, MemberObserver {
         guard let stream = workload.connections[number].stream,
             member.incarnation == workload.connections[number].incarnation
         else { return false }
-        return watches(of: member)?.outlet.taken(count, of: stream) ?? false
+        return watches(of: member)?.sink.taken(count, of: stream) ?? false
     }
 
     /// The member learns that the client has read some responses.
     private func makeRoom(_ number: Int, _ event: Event) {
         guard let (member, serving, stream) = served(number, event) else { return }
-        serving.outlet.resume(stream)
-        serving.board.resume(stream)
+        serving.sink.resume(stream)
+        serving.streams.resume(stream)
         scheduleTurn(of: member)
     }
 
@@ -222,9 +222,9 @@ final class WatchServer: EventHandler, MemberObserver {
     private func endStream(_ number: Int, _ event: Event) {
         guard let (member, serving, stream) = served(number, event) else { return }
         workload.connections[number].stream = nil
-        serving.board.close(stream)
-        serving.outlet.close(stream)
-        if let process = member.process { noteWatched(process, serving) }
+        serving.streams.close(stream)
+        serving.sink.close(stream)
+        if let process = member.process { protectWatchedVersions(process, serving) }
     }
 
     private func served(
@@ -239,19 +239,19 @@ final class WatchServer: EventHandler, MemberObserver {
     }
 }
 
-/// The watches at a member's process: the server's own ``WatchStreams``, and an outlet that replaces the connections.
+/// The watches at a member's process: the server's own ``WatchStreams``, and a sink that replaces the connections.
 private final class MemberWatches {
     let incarnation: UInt32
-    var board: WatchStreams
-    let outlet: SimulatedWatchOutlet
+    var streams: WatchStreams
+    let sink: SimulatedWatchSink
     /// Whether a turn is scheduled.
     var isTurnDue = false
     /// Since when synced watches have waited for an event; nil if none do.
     var owesSince: UInt64?
 
-    init(_ board: WatchStreams, _ outlet: SimulatedWatchOutlet, incarnation: UInt32) {
+    init(_ streams: WatchStreams, _ sink: SimulatedWatchSink, incarnation: UInt32) {
         self.incarnation = incarnation
-        self.board = board
-        self.outlet = outlet
+        self.streams = streams
+        self.sink = sink
     }
 }

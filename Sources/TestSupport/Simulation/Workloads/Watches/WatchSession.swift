@@ -8,9 +8,9 @@ struct WatchSession: Sendable {
     /// The requested start revision; 0 for the next one.
     let start: Int64
     /// The response that confirmed its creation.
-    var created: WatchAnswer?
+    var created: WatchResponse?
     /// The responses since then, in order.
-    var told: [WatchAnswer] = []
+    var received: [WatchResponse] = []
     /// Whether the client has received its cancellation.
     var hasEnded = false
 

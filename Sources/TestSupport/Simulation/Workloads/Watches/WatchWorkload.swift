@@ -9,7 +9,7 @@ final class WatchWorkload: Workload {
     enum Event {
         case act(client: Int)
         /// A response arrives at the client, or the client reads responses again after a pause.
-        case answer(connection: Int, isArrival: Bool)
+        case response(connection: Int, isArrival: Bool)
     }
 
     unowned let world: World
@@ -45,7 +45,7 @@ final class WatchWorkload: Workload {
     func handle(_ event: Event) {
         switch event {
         case .act(let client): act(client)
-        case .answer(let connection, let isArrival): takeAnswers(connection, isArrival: isArrival)
+        case .response(let connection, let isArrival): takeResponses(connection, isArrival: isArrival)
         }
     }
 
@@ -56,7 +56,7 @@ final class WatchWorkload: Workload {
         let pace = options.paceNanoseconds
         schedule(.act(client: index), due: later(pace / 2 + random.draw(below: pace)))
         guard isActive else { return }
-        compactPerhaps()
+        maybeCompact()
         noticeLoss(index)
         guard let connection = clients[index].connection else { return connectWatcher(index) }
         // In the final check, clients keep their watches and only request progress.
@@ -65,19 +65,19 @@ final class WatchWorkload: Workload {
         case 0..<4: leaveConnection(index)
         case 4..<12: rest(index, connection)
         case 12..<22: send(.progress, on: connection)
-        case 22..<27: giveWatchUp(index, connection)
-        case 27..<40: watchSomething(index, connection)
-        case 40..<47: watchAnew(index, connection)
+        case 22..<27: removeWatch(index, connection)
+        case 27..<40: addWatch(index, connection)
+        case 40..<47: restartWatch(index, connection)
         default: break
         }
     }
 
     /// Most bugs in stores of this kind involved compaction during watches.
-    private func compactPerhaps() {
+    private func maybeCompact() {
         guard random.draw(below: 1_000) < options.compactions, world.workloads.areActive else { return }
         let keyValue = world.workloads.keyValue
         let client = random.draw(below: keyValue.clients.count)
-        guard keyValue.clients[client].pending < world.options.workload.pendingMax else { return }
+        guard keyValue.clients[client].pending < world.options.keyValue.pendingMax else { return }
         let revision = keyValue.clients[client].revision - Int64(random.draw(below: options.compactionLag))
         keyValue.submit(.compact(revision: max(1, revision)), of: client)
     }
@@ -130,19 +130,19 @@ final class WatchWorkload: Workload {
         }
         clients[index].lastMember = member.index
         for watch in clients[index].watches.indices { beginWatch(watch, of: index, on: number) }
-        if clients[index].watches.isEmpty { watchSomething(index, number) }
+        if clients[index].watches.isEmpty { addWatch(index, number) }
     }
 
     private func send(_ request: WatchConnection.Request, on number: Int) {
-        let due = connections[number].ask(request, due: now + networkDelay())
+        let due = connections[number].send(request, due: now + networkDelay())
         server.schedule(.request(connection: number), due: Instant(nanoseconds: due))
     }
 
     /// Sends responses of a member to their clients.
-    func deliver(_ answers: [(connection: Int, answer: WatchAnswer)]) {
-        for (number, answer) in answers {
-            let due = connections[number].tell(answer, due: now + networkDelay())
-            schedule(.answer(connection: number, isArrival: true), due: Instant(nanoseconds: due))
+    func deliver(_ responses: [(connection: Int, response: WatchResponse)]) {
+        for (number, response) in responses {
+            let due = connections[number].respond(response, due: now + networkDelay())
+            schedule(.response(connection: number, isArrival: true), due: Instant(nanoseconds: due))
         }
     }
 
@@ -152,9 +152,9 @@ final class WatchWorkload: Workload {
     // MARK: Watches
 
     /// Creates another watch: of a key, of a prefix, from a key on, or of all keys; from now on, or from a past or future revision.
-    private func watchSomething(_ index: Int, _ connection: Int) {
+    private func addWatch(_ index: Int, _ connection: Int) {
         guard clients[index].watches.count < options.watchesMax else { return }
-        let key = KeyValueWorkload.key(random.draw(below: world.options.workload.keys))
+        let key = KeyValueWorkload.key(random.draw(below: world.options.keyValue.keys))
         let range: KeyRange =
             switch random.draw(below: 4) {
             case 0: KeyRange(key: key)
@@ -195,17 +195,17 @@ final class WatchWorkload: Workload {
     }
 
     /// Cancels a watch and removes it.
-    private func giveWatchUp(_ index: Int, _ connection: Int) {
+    private func removeWatch(_ index: Int, _ connection: Int) {
         guard let watch = cancelSomeWatch(index, connection) else { return }
         clients[index].watches.remove(at: watch)
     }
 
     /// Cancels a watch and creates it again, where it was or after an event that it received before.
-    private func watchAnew(_ index: Int, _ connection: Int) {
+    private func restartWatch(_ index: Int, _ connection: Int) {
         guard let watch = cancelSomeWatch(index, connection) else { return }
-        let told = clients[index].watches[watch].told
-        if !told.isEmpty, random.draw(below: 3) > 0 {
-            clients[index].watches[watch].next = random.pick(told) + 1
+        let received = clients[index].watches[watch].received
+        if !received.isEmpty, random.draw(below: 3) > 0 {
+            clients[index].watches[watch].next = random.pick(received) + 1
         }
         beginWatch(watch, of: index, on: connection)
     }
@@ -225,14 +225,14 @@ final class WatchWorkload: Workload {
     private func rest(_ index: Int, _ connection: Int) {
         let length = options.paceNanoseconds * random.within(1...40)
         clients[index].restsUntil = now + length
-        schedule(.answer(connection: connection, isArrival: false), due: later(length))
+        schedule(.response(connection: connection, isArrival: false), due: later(length))
     }
 
     // MARK: Responses
 
     /// Called when a response arrives, or when the client reads responses again after a pause.
-    private func takeAnswers(_ number: Int, isArrival: Bool) {
-        if isArrival { connections[number].answerArrived() }
+    private func takeResponses(_ number: Int, isArrival: Bool) {
+        if isArrival { connections[number].responseArrived() }
         guard !connections[number].isLost else { return }
         if isArrival, world.faults.isCutFromClients(connections[number].member) {
             return breakConnection(number)
@@ -240,44 +240,44 @@ final class WatchWorkload: Workload {
         let client = connections[number].client
         guard clients[client].restsUntil <= now else { return }
         var count = 0
-        while let answer = connections[number].takeAnswer() {
+        while let response = connections[number].takeResponse() {
             count += 1
-            take(answer, on: number, client)
+            take(response, on: number, client)
         }
         guard count > 0, server.acknowledge(count, on: number) else { return }
         server.schedule(.room(connection: number), due: later(networkDelay()))
     }
 
-    private func take(_ answer: WatchAnswer, on number: Int, _ client: Int) {
-        world.trace.watched(now, client, answer.revision)
-        if answer.excuses > 0 { world.marks.hit(.watcherFellBehind) }
-        switch answer.body {
+    private func take(_ response: WatchResponse, on number: Int, _ client: Int) {
+        world.trace.watched(now, client, response.revision)
+        if response.lagReasons > 0 { world.marks.hit(.watcherFellBehind) }
+        switch response.body {
         case .created(let session, let name):
             connections[number].name(session, name)
-            sessions[session].created = answer
-            if sessions[session].start == 0 { moveOn(session, client, to: answer.revision + 1) }
+            sessions[session].created = response
+            if sessions[session].start == 0 { moveOn(session, client, to: response.revision + 1) }
         case .canceled(let session): sessions[session].hasEnded = true
         case .rejected: connections[number].isLost = true
         case .progress(let name):
-            let told = name < 0 ? connections[number].allSessions : sessions(called: name, on: number)
-            for session in told where !sessions[session].hasEnded {
-                sessions[session].told.append(answer)
-                moveOn(session, client, to: answer.revision + 1)
+            let received = name < 0 ? connections[number].allSessions : sessions(called: name, on: number)
+            for session in received where !sessions[session].hasEnded {
+                sessions[session].received.append(response)
+                moveOn(session, client, to: response.revision + 1)
             }
         case .changes(let name, let changes):
             for session in sessions(called: name, on: number) {
                 if sessions[session].hasEnded {
                     violate(.w2, "\(sessions[session].name) is told something after its end")
                 }
-                sessions[session].told.append(answer)
+                sessions[session].received.append(response)
                 world.counters[.watchEvents] += changes.count
                 if let last = changes.last {
-                    moveOn(session, client, to: last.current.modified.number + 1, isTold: true)
+                    moveOn(session, client, to: last.current.modified.number + 1, isDelivered: true)
                 }
             }
         case .compacted(let name, let floor):
             for session in sessions(called: name, on: number) {
-                sessions[session].told.append(answer)
+                sessions[session].received.append(response)
                 sessions[session].hasEnded = true
                 beginAgain(session, client, from: floor, on: number)
             }
@@ -292,11 +292,11 @@ final class WatchWorkload: Workload {
         return []
     }
 
-    private func moveOn(_ session: Int, _ client: Int, to next: Int64, isTold: Bool = false) {
+    private func moveOn(_ session: Int, _ client: Int, to next: Int64, isDelivered: Bool = false) {
         guard let watch = clients[client].watches.firstIndex(where: { $0.session == session }) else { return }
         let before = clients[client].watches[watch].next
         clients[client].watches[watch].next = max(before, next)
-        if isTold { clients[client].watches[watch].told.append(next - 1) }
+        if isDelivered { clients[client].watches[watch].received.append(next - 1) }
     }
 
     /// The watch needs compacted revisions: the client restarts it at the compacted revision.
@@ -320,14 +320,14 @@ final class WatchWorkload: Workload {
         for client in clients.indices {
             clients[client].restsUntil = now
             guard let connection = clients[client].connection else { continue }
-            takeAnswers(connection, isArrival: false)
+            takeResponses(connection, isArrival: false)
         }
-        let bound = Self.watchPeacePatience + 100 * options.paceNanoseconds
-        let isTold = world.run(nanoseconds: bound) {
+        let bound = Self.catchUpNanosecondsMax + 100 * options.paceNanoseconds
+        let isDelivered = world.run(nanoseconds: bound) {
             clients.allSatisfy { client in client.watches.allSatisfy { $0.next > last } }
         }
         isActive = false
-        guard world.violations.isEmpty, !isTold else { return }
+        guard world.violations.isEmpty, !isDelivered else { return }
         for client in clients {
             for watch in client.watches where watch.next <= last {
                 let session = watch.session.map { sessions[$0].name } ?? "a watch of w\(client.index + 1)"
@@ -337,11 +337,11 @@ final class WatchWorkload: Workload {
         }
     }
 
-    private static let watchPeacePatience: UInt64 = 20_000_000_000
+    private static let catchUpNanosecondsMax: UInt64 = 20_000_000_000
 
     /// Checks W1 to W4 and W6 to W10 for every watch. W5 means that they hold wherever a watch was resumed, and from any revision.
-    func check(against truth: ReferenceState) {
-        let checker = WatchChecker(changes: truth.changes, lastRevision: truth.state.revision.number)
+    func check(against reference: ReferenceState) {
+        let checker = WatchChecker(changes: reference.changes, lastRevision: reference.state.revision.number)
         for session in sessions {
             guard let finding = checker.check(session) else { continue }
             return violate(finding.invariant, "\(session.name) \(finding.text)")

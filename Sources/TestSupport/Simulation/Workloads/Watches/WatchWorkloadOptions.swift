@@ -11,7 +11,7 @@ struct WatchWorkloadOptions: Sendable {
     /// Average time between two actions of a client.
     var paceNanoseconds: UInt64 = 40_000_000
     /// Number of unread responses at which a stream is full.
-    var windowAnswers = 64
+    var windowResponses = 64
     /// Maximum additional delay of a member's turn.
     var turnNanosecondsMax: UInt64 = 0
     /// How often members send progress notifications.
@@ -23,13 +23,13 @@ struct WatchWorkloadOptions: Sendable {
     var limits = WatchLimits()
 
     init(profile: Profile, seed: UInt64) {
-        var random = SplitMix64.stream(.watchLoad, of: seed)
+        var random = SplitMix64.stream(.watchOptions, of: seed)
         let oneIn: UInt64 = profile == .light ? 20 : 2
         guard random.draw(below: oneIn) == 0 else { return }
         clients = random.within(1...4)
         watchesMax = random.within(1...3)
         paceNanoseconds = random.pick([20_000_000, 50_000_000, 150_000_000])
-        windowAnswers = random.pick([1, 2, 8, 64])
+        windowResponses = random.pick([1, 2, 8, 64])
         turnNanosecondsMax = random.pick([0, 1_000_000, 20_000_000])
         progressNanoseconds = random.pick([100_000_000, 1_000_000_000])
         compactions = random.pick([0, 10, 50, 200])

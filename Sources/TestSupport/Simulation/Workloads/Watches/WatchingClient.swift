@@ -18,6 +18,6 @@ struct WatchingClient {
         /// The current session of this watch; nil while no member serves it.
         var session: Int?
         /// Revisions with received events, used to restart the watch in the past.
-        var told: [Int64] = []
+        var received: [Int64] = []
     }
 }

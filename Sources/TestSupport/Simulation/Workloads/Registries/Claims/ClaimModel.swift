@@ -37,7 +37,7 @@ struct ClaimModel {
     // MARK: The log
 
     /// Applies a command and returns a violation, if there is one. `view` is the store after the entry.
-    mutating func note(
+    mutating func record(
         _ command: UniqueCommand, _ outcome: Outcome, leases: Set<LeaseID>, at time: UInt64, _ view: StoreView
     ) -> RegistryModel.Finding? {
         guard case .change(let steps) = command else { return nil }

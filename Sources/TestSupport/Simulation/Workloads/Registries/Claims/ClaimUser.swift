@@ -37,45 +37,45 @@ struct ClaimUser: RegistryUser {
 
     private static func owner(_ index: Int) -> [UInt8] { Array("client \(index + 1)".utf8) }
 
-    /// ``possessions`` lists only claims that depend on the lease: the client may have forgotten that it gave away another one.
+    /// ``heldResources`` lists only claims that depend on the lease: the client may have forgotten that it gave away another one.
     var needsLease: Bool { true }
 
-    var possessions: [HeldResource] {
+    var heldResources: [HeldResource] {
         titles.filter { $0.value == .lease }.map { HeldResource(name: "value \($0.key)", invariant: .u1) }
             .sorted { $0.name < $1.name }
     }
 
     // MARK: Actions
 
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
         hopes = [:]
         guard isDefined else {
             let namespace = UniqueNamespace(indexesOwners: true)
-            return .ask(.registry(.unique(.define(UniqueDefinition(Self.namespace, namespace))), nil))
+            return .request(.registry(.unique(.define(UniqueDefinition(Self.namespace, namespace))), nil))
         }
-        if let latest, sight.hasOverslept || random.draw(below: 6) == 0 { return write(under: latest) }
-        if sight.hasOverslept { return ask([giveUp(random.pick(Self.names))]) }
-        guard let lease = sight.lease else { return nil }
+        if let latest, clientView.hasOverslept || random.draw(below: 6) == 0 { return write(under: latest) }
+        if clientView.hasOverslept { return request([giveUp(random.pick(Self.names))]) }
+        guard let lease = clientView.lease else { return nil }
         let name = random.pick(Self.names)
         let owned = titles.keys.sorted { $0.value.lexicographicallyPrecedes($1.value) }
         switch random.draw(below: 100) {
-        case 0..<40: return ask([claim(name, lease, &random)])
+        case 0..<40: return request([claim(name, lease, &random)])
         case ..<50:
             // Either both claims succeed or neither.
             let other = random.pick(Self.names)
-            return ask([claim(name, lease, &random)] + (other == name ? [] : [claim(other, lease, &random)]))
+            return request([claim(name, lease, &random)] + (other == name ? [] : [claim(other, lease, &random)]))
         case ..<65:
-            guard let old = owned.first else { return ask([claim(name, lease, &random)]) }
+            guard let old = owned.first else { return request([claim(name, lease, &random)]) }
             titles[old] = nil
             let terms = terms(of: name, lease, &random)
-            return ask([step(old, .rename(to: name.value, original: name.value, terms, metadata: []))])
+            return request([step(old, .rename(to: name.value, original: name.value, terms, metadata: []))])
         case ..<72:
-            guard let given = owned.last, !others.isEmpty else { return ask([giveUp(name)]) }
+            guard let given = owned.last, !others.isEmpty else { return request([giveUp(name)]) }
             titles[given] = nil
-            return ask([step(given, .transfer(to: random.pick(others)))])
-        case ..<90: return ask([giveUp(owned.first ?? name)])
+            return request([step(given, .transfer(to: random.pick(others)))])
+        case ..<90: return request([giveUp(owned.first ?? name)])
         // A value that another client may own.
-        case ..<94: return ask([giveUp(name)])
+        case ..<94: return request([giveUp(name)])
         case ..<97: return .endLease
         default: return .oversleep
         }
@@ -84,7 +84,7 @@ struct ClaimUser: RegistryUser {
     /// Writes a key with the fencing token of a claim that the client may have lost.
     private mutating func write(under claim: Claim) -> RegistryClientAction {
         writes += 1
-        return .ask(
+        return .request(
             .put(
                 PutOperation(
                     key: RegistryWorkload.keyPrefix + claim.name.value, value: RegistryWorkload.value(of: index, writes)
@@ -92,7 +92,9 @@ struct ClaimUser: RegistryUser {
             fences: [Fence(.claim(claim.name), token: claim.record.token.number)])
     }
 
-    private func ask(_ steps: [ClaimStep]) -> RegistryClientAction { .ask(.registry(.unique(.change(steps)), nil)) }
+    private func request(_ steps: [ClaimStep]) -> RegistryClientAction {
+        .request(.registry(.unique(.change(steps)), nil))
+    }
 
     private func step(_ name: ClaimName, _ action: ClaimStep.Action) -> ClaimStep {
         ClaimStep(name, policy: Self.policy, owner: owner, action)

@@ -32,7 +32,7 @@ struct LockModel {
     // MARK: The log
 
     /// Applies a command and returns a violation, if there is one.
-    mutating func note(
+    mutating func record(
         _ command: FencedLockCommand, _ outcome: Outcome, leases: Set<LeaseID>, at time: UInt64
     ) -> RegistryModel.Finding? {
         switch command {
@@ -93,7 +93,7 @@ struct LockModel {
 
     // MARK: L5
 
-    mutating func note(_ advance: FenceAdvance, _ outcome: Outcome) -> RegistryModel.Finding? {
+    mutating func record(_ advance: FenceAdvance, _ outcome: Outcome) -> RegistryModel.Finding? {
         let isTaken = if case .success(.registry) = outcome.answer { true } else { false }
         defer { seen = max(seen, advance.token) }
         guard isTaken != (advance.token >= seen) else { return nil }
@@ -115,8 +115,8 @@ struct LockModel {
                 return (.l5, "client \(write.client + 1) writes with token \(write.token), which nobody gave out")
             }
             guard write.isAccepted == (place >= latest) else {
-                let verdict = write.isAccepted ? "accepted after a newer one" : "refused, and nobody newer has written"
-                return (.l5, "a write outside with token \(write.token) is \(verdict)")
+                let decision = write.isAccepted ? "accepted after a newer one" : "refused, and nobody newer has written"
+                return (.l5, "a write outside with token \(write.token) is \(decision)")
             }
             latest = max(latest, place)
         }

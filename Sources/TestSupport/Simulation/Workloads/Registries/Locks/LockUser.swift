@@ -41,7 +41,7 @@ struct LockUser: RegistryUser {
         var holds: Bool
     }
 
-    private enum Asked {
+    private enum PendingRequest {
         case nothing
         case place(Lock, FencedLockEntry.Mode)
         case write
@@ -52,7 +52,7 @@ struct LockUser: RegistryUser {
 
     private let index: Int
     private var place: Place?
-    private var asked = Asked.nothing
+    private var pending = PendingRequest.nothing
     private var writes: UInt64 = 0
     /// The lock that it held when it paused.
     private var dream: Place?
@@ -61,22 +61,22 @@ struct LockUser: RegistryUser {
 
     var needsLease: Bool { true }
 
-    var possessions: [HeldResource] {
+    var heldResources: [HeldResource] {
         guard let place, place.holds else { return [] }
         return [HeldResource(name: "\(place.lock) lock", mode: place.mode)]
     }
 
     // MARK: Actions
 
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
-        if sight.hasOverslept, let held = dream {
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
+        if clientView.hasOverslept, let held = dream {
             dream = nil
             return write(under: held, &random)
         }
-        guard let lease = sight.lease else { return nil }
+        guard let lease = clientView.lease else { return nil }
         guard let place else { return takePlace(lease, &random) }
         guard place.holds else {
-            look(at: place, sight.state)
+            look(at: place, clientView.state)
             return random.draw(below: 40) == 0 ? giveUp(place) : nil
         }
         switch random.draw(below: 100) {
@@ -92,11 +92,11 @@ struct LockUser: RegistryUser {
     private mutating func takePlace(_ lease: LeaseID, _ random: inout SplitMix64) -> RegistryClientAction {
         let lock = random.pick(Lock.allCases)
         let mode = lock.mode(&random)
-        asked = .place(lock, mode)
+        pending = .place(lock, mode)
         let request = FencedLockRequest(
             lock.queue, mode, lease: lease, mayWait: random.draw(below: 5) > 0,
             delayMilliseconds: random.pick([0, 0, 0, 200]))
-        return .ask(.registry(.hold(.acquire(request)), nil))
+        return .request(.registry(.hold(.acquire(request)), nil))
     }
 
     /// Updates whether it holds the lock, from its member's state. A member that is behind does not know the queue entry yet.
@@ -111,13 +111,13 @@ struct LockUser: RegistryUser {
 
     private mutating func write(under place: Place, _ random: inout SplitMix64) -> RegistryClientAction {
         if place.lock == .exclusive, random.draw(below: 2) == 0 { return .writeOutside(token: place.token) }
-        asked = .write
+        pending = .write
         if place.lock == .exclusive, random.draw(below: 3) == 0 {
             // Like the guard of an external resource that stores the highest token in the cluster.
-            return .ask(.registry(.fence(FenceAdvance(resource: Self.guarded, token: place.token)), nil))
+            return .request(.registry(.fence(FenceAdvance(resource: Self.guarded, token: place.token)), nil))
         }
         writes += 1
-        return .ask(
+        return .request(
             .put(PutOperation(key: place.lock.key, value: RegistryWorkload.value(of: index, writes))),
             fences: [Fence(.hold(place.lock.queue), token: place.token)])
     }
@@ -125,14 +125,14 @@ struct LockUser: RegistryUser {
     /// The client stops considering itself the holder before it sends the request.
     private mutating func giveUp(_ place: Place) -> RegistryClientAction {
         self.place = nil
-        asked = .release
-        return .ask(.registry(.hold(.release(place.lock.queue, token: place.token)), nil))
+        pending = .release
+        return .request(.registry(.hold(.release(place.lock.queue, token: place.token)), nil))
     }
 
     // MARK: Results
 
     mutating func learn(_ outcome: Outcome?) {
-        guard case .place(let lock, let mode) = asked,
+        guard case .place(let lock, let mode) = pending,
             case .success(.registry(let result))? = outcome?.answer,
             case .hold(.placed(let token, let holds, _))? = result.answer
         else { return }
@@ -142,6 +142,6 @@ struct LockUser: RegistryUser {
     mutating func loseLease() {
         place = nil
         // A queue entry without a response yet was deleted with the lease.
-        asked = .nothing
+        pending = .nothing
     }
 }

@@ -7,7 +7,7 @@ struct PartitionUser: RegistryUser {
     static let group = Array("group".utf8)
     static let partitions = 13
 
-    private enum Asked {
+    private enum PendingRequest {
         case nothing
         case configure
         case join
@@ -22,7 +22,7 @@ struct PartitionUser: RegistryUser {
     private var number: Revision?
     /// The partitions that it uses.
     private var grants: [PartitionGrant] = []
-    private var asked = Asked.nothing
+    private var pending = PendingRequest.nothing
     /// The latest revision that it has seen. It ignores older states.
     private var seen: Int64 = 0
 
@@ -32,49 +32,50 @@ struct PartitionUser: RegistryUser {
 
     var needsLease: Bool { true }
 
-    var possessions: [HeldResource] {
+    var heldResources: [HeldResource] {
         grants.map { HeldResource(name: "partition \($0.partition)", invariant: .a3) }
     }
 
     // MARK: Actions
 
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
         guard isConfigured else {
             var settings = PartitionSettings(partitions: Self.partitions)
             settings.movesMax = random.pick([0, 0, 2])
-            return ask(.configure, .configure(settings))
+            return request(.configure, .configure(settings))
         }
-        if sight.hasOverslept, let grant = grants.first { return write(under: grant) }
-        guard let lease = sight.lease else { return nil }
-        guard let number else { return ask(.join, .join(PartitionMember(name: name), lease)) }
-        let recalled = look(at: sight.state, as: number)
+        if clientView.hasOverslept, let grant = grants.first { return write(under: grant) }
+        guard let lease = clientView.lease else { return nil }
+        guard let number else { return request(.join, .join(PartitionMember(name: name), lease)) }
+        let recalled = look(at: clientView.state, as: number)
         switch random.draw(below: 100) {
         case 0..<4: return .oversleep
         case ..<6: return .endLease
         case ..<12:
             grants = []
-            return ask(.leave, .leave(member: number))
+            return request(.leave, .leave(member: number))
         case ..<30: if let grant = grants.last { return write(under: grant) }
         default: break
         }
-        // Sometimes it delays a release, or releases a partition without being asked.
+        // Sometimes it delays a release, or releases a partition that is not being revoked.
         let unwanted = random.draw(below: 30) == 0 ? Array(grants.prefix(1)) : []
         let released = random.draw(below: 4) == 0 ? unwanted : recalled + unwanted.filter { !recalled.contains($0) }
         guard !released.isEmpty else { return nil }
         grants.removeAll(where: released.contains)
-        return ask(.release, .release(member: number, released))
+        return request(.release, .release(member: number, released))
     }
 
-    private mutating func ask(_ asked: Asked, _ action: PartitionCommand.Action) -> RegistryClientAction? {
-        self.asked = asked
-        return PartitionCommand(Self.group, action).map { .ask(.registry(.partitions($0), nil)) }
+    private mutating func request(_ pending: PendingRequest, _ action: PartitionCommand.Action) -> RegistryClientAction?
+    {
+        self.pending = pending
+        return PartitionCommand(Self.group, action).map { .request(.registry(.partitions($0), nil)) }
     }
 
     /// Writes a key with the partition's epoch as the fencing token.
     private mutating func write(under grant: PartitionGrant) -> RegistryClientAction {
         writes += 1
         let key = RegistryWorkload.keyPrefix + Array("partition \(grant.partition)".utf8)
-        return .ask(
+        return .request(
             .put(PutOperation(key: key, value: RegistryWorkload.value(of: index, writes))),
             fences: [Fence(.partition(Self.group, grant.partition), token: grant.epoch.number)])
     }
@@ -93,10 +94,10 @@ struct PartitionUser: RegistryUser {
     // MARK: Results
 
     mutating func learn(_ outcome: Outcome?) {
-        defer { asked = .nothing }
+        defer { pending = .nothing }
         guard let outcome else { return }
         seen = max(seen, outcome.revision.number)
-        switch (asked, outcome.answer) {
+        switch (pending, outcome.answer) {
         case (.configure, _): isConfigured = true
         case (.join, .success(.registry(let result))):
             if case .partitions(let joined)? = result.answer { number = joined }
@@ -112,6 +113,6 @@ struct PartitionUser: RegistryUser {
 
     mutating func loseLease() {
         leave()
-        if case .join = asked { asked = .nothing }
+        if case .join = pending { pending = .nothing }
     }
 }

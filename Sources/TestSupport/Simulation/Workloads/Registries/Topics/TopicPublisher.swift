@@ -18,19 +18,19 @@ struct TopicPublisher: RegistryUser {
     init(index: Int) { self.index = index }
 
     var needsLease: Bool { false }
-    var possessions: [HeldResource] { [] }
+    var heldResources: [HeldResource] { [] }
 
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
         guard configured == Self.topics.count else {
             // The second topic retains only a few messages.
             let retention = TopicRetention(messages: configured == 0 ? 0 : 10)
-            return .ask(.registry(.topic(.configure(Self.topics[configured], retention)), nil))
+            return .request(.registry(.topic(.configure(Self.topics[configured], retention)), nil))
         }
         let messages = (0..<random.within(1...3)).map { _ in
             published += 1
             return TopicPayload(client: UInt32(index), number: published).bytes
         }
-        return .ask(.registry(.topic(.publish(random.pick(Self.topics), messages)), nil))
+        return .request(.registry(.topic(.publish(random.pick(Self.topics), messages)), nil))
     }
 
     mutating func learn(_ outcome: Outcome?) {

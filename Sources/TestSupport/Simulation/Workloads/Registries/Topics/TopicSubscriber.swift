@@ -16,12 +16,12 @@ struct TopicSubscriber: RegistryUser {
     private var next: [Topic: Int64] = [:]
 
     var needsLease: Bool { false }
-    var possessions: [HeldResource] { [] }
+    var heldResources: [HeldResource] { [] }
 
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
-        guard let state = sight.state, random.draw(below: 20) > 0 else {
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
+        guard let state = clientView.state, random.draw(below: 20) > 0 else {
             reader = nil
-            return .turnElsewhere
+            return .switchMember
         }
         guard begin(in: state.view) else { return nil }
         do throws(RegistryError) {

@@ -10,22 +10,22 @@ struct TransferUser: RegistryUser {
     private var steps: [Command] = []
 
     var needsLease: Bool { false }
-    var possessions: [HeldResource] { [] }
+    var heldResources: [HeldResource] { [] }
 
     private static let topics = [Transfers.requests] + Transfers.instructions
 
-    mutating func act(_ sight: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
+    mutating func act(_ clientView: RegistryClientView, _ random: inout SplitMix64) -> RegistryClientAction? {
         guard configured == Self.topics.count else {
-            return .ask(.registry(.topic(.configure(Self.topics[configured], TopicRetention())), nil))
+            return .request(.registry(.topic(.configure(Self.topics[configured], TopicRetention())), nil))
         }
-        if let step = steps.popLast() { return .ask(step) }
-        guard let view = sight.state?.view, random.draw(below: 20) > 0 else { return .turnElsewhere }
+        if let step = steps.popLast() { return .request(step) }
+        guard let view = clientView.state?.view, random.draw(below: 20) > 0 else { return .switchMember }
         switch random.draw(below: 5) {
         case 0:
             let accounts = (0..<2).map { _ in UInt8(random.draw(below: UInt64(Transfers.accounts))) }
             let amount = Int8(random.within(1...100)) * (random.draw(below: 2) == 0 ? 1 : -1)
             let request = TransferRequest(accounts: accounts, amount: amount)
-            return .ask(Self.publish([request.payload], to: Transfers.requests))
+            return .request(Self.publish([request.payload], to: Transfers.requests))
         case 1, 2: return split(view)
         case 3: return Self.carryOut(in: 0, view)
         default: return Self.carryOut(in: 1, view)
@@ -47,7 +47,7 @@ struct TransferUser: RegistryUser {
         guard let request = Self.next(of: Transfers.requests, in: view) else { return nil }
         let instruction = Transfers.value(request.offset) + request.payload
         steps = [Self.commit(request)] + Transfers.instructions.map { Self.publish([instruction], to: $0) }
-        return steps.popLast().map { .ask($0) }
+        return steps.popLast().map { .request($0) }
     }
 
     private static func carryOut(in partition: Int, _ view: StoreView) -> RegistryClientAction? {
@@ -55,7 +55,7 @@ struct TransferUser: RegistryUser {
             let number = Transfers.number(Array(instruction.payload))
         else { return nil }
         let known = view.get(Transfers.doneKey(partition))
-        guard number > Transfers.number(known) ?? 0 else { return .ask(commit(instruction)) }
+        guard number > Transfers.number(known) ?? 0 else { return .request(commit(instruction)) }
         let request = TransferRequest(endOf: instruction.payload)
         let account = Transfers.accountKey(partition, request.accounts[partition])
         let balance = Transfers.number(view.get(account)) ?? Transfers.opening
@@ -67,7 +67,7 @@ struct TransferUser: RegistryUser {
                 .put(PutOperation(key: Transfers.doneKey(partition), value: Transfers.value(number))),
                 .put(PutOperation(key: account, value: Transfers.value(balance + request.amount(in: partition)))),
             ])
-        return .ask(commit(instruction, with: transaction))
+        return .request(commit(instruction, with: transaction))
     }
 
     /// The first message that has not been committed as processed.

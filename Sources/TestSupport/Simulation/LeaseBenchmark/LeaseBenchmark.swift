@@ -6,22 +6,22 @@ internal import Replica
 /// Tests leases while the leader is killed repeatedly: each lease has to last for its TTL, and not much longer.
 ///
 /// Clients send requests to members in batches, like the keepalive streams of a server, and try another member if there is no response.
-public struct LeaseTrial {
+public struct LeaseBenchmark {
     private let world: World
     private let inbox = Inbox()
-    private let options: LeaseTrialOptions
+    private let options: LeaseBenchmarkOptions
     private var random: SplitMix64
     private var holders: [LeaseHolder]
-    private var requests: [UInt64: Asked] = [:]
+    private var requests: [UInt64: PendingRequest] = [:]
     private var nextRequest: UInt64 = 0
-    private var report = LeaseTrialReport()
+    private var report = LeaseBenchmarkReport()
     /// Holders that have stopped renewing and whose lease is due soon, or overdue.
     private var awaited: [Int] = []
     /// The times without a leader, in which no lease can expire.
     private var gaps = LeaderGaps()
 
     /// A request without a response.
-    private struct Asked {
+    private struct PendingRequest {
         var holders: [Int]
         var member: Int
         var sent: UInt64
@@ -44,17 +44,17 @@ public struct LeaseTrial {
     private static let millisecond: UInt64 = 1_000_000
     /// The interval at which holders send their requests.
     private static let batchNanoseconds = 50 * millisecond
-    private static let patienceNanoseconds = 500 * millisecond
+    private static let timeoutNanoseconds = 500 * millisecond
     /// The interval between checks of all leases. Leases that are due soon are checked more often.
     private static let surveyNanoseconds = 100 * millisecond
 
-    public static func run(_ options: LeaseTrialOptions) -> LeaseTrialReport {
-        var trial = LeaseTrial(options)
-        trial.run()
-        return trial.report
+    public static func run(_ options: LeaseBenchmarkOptions) -> LeaseBenchmarkReport {
+        var benchmark = LeaseBenchmark(options)
+        benchmark.run()
+        return benchmark.report
     }
 
-    private init(_ options: LeaseTrialOptions) {
+    private init(_ options: LeaseBenchmarkOptions) {
         self.options = options
         let world = World(options.world, trace: Trace(listener: nil, recorder: nil))
         var random = SplitMix64.stream(.clients, of: options.seed)
@@ -79,15 +79,15 @@ public struct LeaseTrial {
         while world.now < end, world.violations.isEmpty {
             let began = world.now
             world.run(until: began + Self.millisecond)
-            if leader == nil { gaps.note(began..<world.now) }
-            takeAnswers()
+            if leader == nil { gaps.record(began..<world.now) }
+            takeResponses()
             look()
             if world.now >= nextSurvey {
                 survey()
                 nextSurvey += Self.surveyNanoseconds
             }
             if world.now >= nextBatch {
-                ask()
+                sendRequests()
                 nextBatch += Self.batchNanoseconds
             }
             if options.killMilliseconds > 0, world.now >= nextKill {
@@ -109,25 +109,25 @@ public struct LeaseTrial {
         guard let leader else { return }
         report.kills += 1
         world.stop(leader)
-        world.agenda.insert(
+        world.events.insert(
             .start(member: leader.index), due: world.later(options.downMilliseconds * Self.millisecond))
     }
 
     // MARK: Requests
 
-    private mutating func ask() {
+    private mutating func sendRequests() {
         var renewing: [[Int]] = world.members.map { _ in [] }
         for index in holders.indices {
             switch holders[index].state {
             case .due(let moment) where moment <= world.now: break
-            case .asked(let since) where since + Self.patienceNanoseconds <= world.now: turnAway(index)
-            case .due, .asked, .stopped: continue
+            case .waiting(let since) where since + Self.timeoutNanoseconds <= world.now: switchMember(index)
+            case .due, .waiting, .stopped: continue
             }
             guard world.members[holders[index].member].isUp else {
-                turnAway(index)
+                switchMember(index)
                 continue
             }
-            holders[index].state = .asked(since: world.now)
+            holders[index].state = .waiting(since: world.now)
             if holders[index].holds {
                 renewing[holders[index].member].append(index)
             } else {
@@ -135,21 +135,21 @@ public struct LeaseTrial {
                 submit(grant, of: [index], to: holders[index].member, isGrant: true)
             }
         }
-        for (member, asking) in renewing.enumerated() where !asking.isEmpty {
-            submit(.renewLeases(asking.map { holders[$0].id }), of: asking, to: member, isGrant: false)
+        for (member, renewers) in renewing.enumerated() where !renewers.isEmpty {
+            submit(.renewLeases(renewers.map { holders[$0].id }), of: renewers, to: member, isGrant: false)
         }
     }
 
     /// Directs the next request to another member.
-    private mutating func turnAway(_ index: Int) {
+    private mutating func switchMember(_ index: Int) {
         holders[index].member = random.draw(below: world.members.count)
         holders[index].state = .due(world.now + Self.batchNanoseconds)
     }
 
     private mutating func submit(_ command: Command, of holders: [Int], to member: Int, isGrant: Bool) {
         nextRequest += 1
-        requests[nextRequest] = Asked(holders: holders, member: member, sent: world.now, isGrant: isGrant)
-        let deadline = world.members[member].reading(at: world.now).nanoseconds + Self.patienceNanoseconds
+        requests[nextRequest] = PendingRequest(holders: holders, member: member, sent: world.now, isGrant: isGrant)
+        let deadline = world.members[member].reading(at: world.now).nanoseconds + Self.timeoutNanoseconds
         let request = Request(
             id: RequestID(Self.firstRequestID + nextRequest), operation: .write(command: command.encode()),
             deadline: Instant(nanoseconds: deadline))
@@ -158,28 +158,30 @@ public struct LeaseTrial {
 
     // MARK: Responses
 
-    private mutating func takeAnswers() {
-        for (number, reply) in inbox.take() {
-            guard let asked = requests.removeValue(forKey: number) else { continue }
-            guard case .applied(let outcome) = reply else {
-                for index in asked.holders where isAsking(index, since: asked.sent) { turnAway(index) }
+    private mutating func takeResponses() {
+        for (number, response) in inbox.take() {
+            guard let pending = requests.removeValue(forKey: number) else { continue }
+            guard case .applied(let outcome) = response else {
+                for index in pending.holders where isWaiting(index, since: pending.sent) { switchMember(index) }
                 continue
             }
             switch outcome.answer {
             case .success(.renewLeases(let results)):
-                for (index, result) in zip(asked.holders, results) where isAsking(index, since: asked.sent) {
-                    renewed(index, result, asked.sent)
+                for (index, result) in zip(pending.holders, results) where isWaiting(index, since: pending.sent) {
+                    renewed(index, result, pending.sent)
                 }
             case .success(.grantLease), .failure(.leaseExists):
                 // The lease already exists if an earlier grant without a response took effect. The next renewal shows whether it still does.
-                for index in asked.holders where isAsking(index, since: asked.sent) { granted(index, asked.sent) }
+                for index in pending.holders where isWaiting(index, since: pending.sent) {
+                    granted(index, pending.sent)
+                }
             default: break
             }
         }
     }
 
-    private func isAsking(_ index: Int, since: UInt64) -> Bool {
-        if case .asked(since) = holders[index].state { true } else { false }
+    private func isWaiting(_ index: Int, since: UInt64) -> Bool {
+        if case .waiting(since) = holders[index].state { true } else { false }
     }
 
     private mutating func granted(_ index: Int, _ sent: UInt64) {
@@ -261,7 +263,7 @@ struct LeaderGaps {
     private var gaps: [Range<UInt64>] = []
 
     /// Adds a span. Spans have to be added in order.
-    mutating func note(_ span: Range<UInt64>) {
+    mutating func record(_ span: Range<UInt64>) {
         if let last = gaps.last, last.upperBound == span.lowerBound {
             gaps[gaps.count - 1] = last.lowerBound..<span.upperBound
         } else {

@@ -1,5 +1,5 @@
 /// The result of `simulate leases`.
-public struct LeaseTrialReport: Sendable {
+public struct LeaseBenchmarkReport: Sendable {
     /// For each lease, the nanoseconds between the end of its TTL and its expiry, in ascending order. The TTL starts when the last acknowledged
     /// renewal was sent.
     public internal(set) var lateness: [UInt64] = []
@@ -8,7 +8,7 @@ public struct LeaseTrialReport: Sendable {
     /// For each lease that expired after the latest allowed moment, how much too late. Allowed are two election timeouts or a tenth of the TTL,
     /// whichever is more, plus the time without a leader.
     public internal(set) var tooLate: [UInt64] = []
-    /// Number of holders that were told of the end of their lease before the end of its TTL.
+    /// Number of holders whose lease was reported as expired before the end of its TTL.
     public internal(set) var lost = 0
     public internal(set) var renewals = 0
     public internal(set) var kills = 0

@@ -2,7 +2,7 @@ internal import Replica
 internal import Storage
 
 /// Options of `simulate leases`.
-public struct LeaseTrialOptions: Hashable, Sendable {
+public struct LeaseBenchmarkOptions: Hashable, Sendable {
     public var seed: UInt64 = 0
     public var leases = 10_000
     /// Duration in simulated seconds.

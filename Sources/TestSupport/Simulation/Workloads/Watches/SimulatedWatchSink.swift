@@ -1,23 +1,23 @@
 internal import MVCC
 
 /// Receives the output of ``WatchStreams`` and collects it for the simulated network.
-final class SimulatedWatchOutlet: WatchEventSink {
+final class SimulatedWatchSink: WatchEventSink {
     private struct Place {
         let connection: Int
         /// Number of responses that the client has not read.
         var untaken = 0
         var isFull = false
-        var excuses = 0
+        var lagReasons = 0
     }
 
     private var places: [Place?] = []
-    private let windowAnswers: Int
+    private let windowResponses: Int
     /// Responses to send, in order.
-    private var outbox: [(connection: Int, answer: WatchAnswer)] = []
+    private var outbox: [(connection: Int, response: WatchResponse)] = []
     private var revision: Int64 = 0
     private var compacted: Int64 = 0
 
-    init(windowAnswers: Int) { self.windowAnswers = windowAnswers }
+    init(windowResponses: Int) { self.windowResponses = windowResponses }
 
     func open(_ stream: WatchStreamID, _ connection: Int) {
         while places.count <= stream.place { places.append(nil) }
@@ -33,22 +33,22 @@ final class SimulatedWatchOutlet: WatchEventSink {
     }
 
     /// A response to a request. It is sent even if the stream is full.
-    func answer(_ body: WatchAnswer.Body, at revision: Int64? = nil, on stream: WatchStreamID) {
+    func respond(_ body: WatchResponse.Body, at revision: Int64? = nil, on stream: WatchStreamID) {
         guard let place = places[stream.place] else { return }
-        var excuses = place.excuses
+        var lagReasons = place.lagReasons
         // A watch that is created on a full stream may be behind for a reason that is older than the watch.
-        if case .created = body, place.isFull { excuses -= 1 }
-        let answer = WatchAnswer(
-            body: body, revision: revision ?? self.revision, compacted: compacted, excuses: excuses)
-        outbox.append((place.connection, answer))
+        if case .created = body, place.isFull { lagReasons -= 1 }
+        let response = WatchResponse(
+            body: body, revision: revision ?? self.revision, compacted: compacted, lagReasons: lagReasons)
+        outbox.append((place.connection, response))
         places[stream.place]?.untaken += 1
-        if place.untaken + 1 >= windowAnswers, !place.isFull {
+        if place.untaken + 1 >= windowResponses, !place.isFull {
             places[stream.place]?.isFull = true
-            places[stream.place]?.excuses += 1
+            places[stream.place]?.lagReasons += 1
         }
     }
 
-    func takeOutbox() -> [(connection: Int, answer: WatchAnswer)] {
+    func takeOutbox() -> [(connection: Int, response: WatchResponse)] {
         defer { outbox = [] }
         return outbox
     }
@@ -57,18 +57,18 @@ final class SimulatedWatchOutlet: WatchEventSink {
     func taken(_ count: Int, of stream: WatchStreamID) -> Bool {
         guard let place = places[stream.place] else { return false }
         places[stream.place]?.untaken -= count
-        return place.isFull && place.untaken - count <= windowAnswers / 2
+        return place.isFull && place.untaken - count <= windowResponses / 2
     }
 
     /// The member is notified that there is room.
     func resume(_ stream: WatchStreamID) {
         guard let place = places[stream.place] else { return }
-        places[stream.place]?.isFull = place.untaken >= windowAnswers
+        places[stream.place]?.isFull = place.untaken >= windowResponses
     }
 
     /// The member installed a snapshot, so the changes in between may be compacted.
-    func storeCameWhole() {
-        for place in places.indices { places[place]?.excuses += 1 }
+    func didInstallSnapshot() {
+        for place in places.indices { places[place]?.lagReasons += 1 }
     }
 
     // MARK: WatchEventSink
@@ -88,17 +88,17 @@ final class SimulatedWatchOutlet: WatchEventSink {
     }
 
     func takeCompacted(_ floor: Revision, for watcher: WatchAddress) {
-        answer(.compacted(number: watcher.number, floor: floor.number), on: watcher.stream)
+        respond(.compacted(number: watcher.number, floor: floor.number), on: watcher.stream)
     }
 
     func takeProgress(through revision: Revision, for watcher: WatchAddress) {
-        answer(.progress(number: watcher.number), at: revision.number, on: watcher.stream)
+        respond(.progress(number: watcher.number), at: revision.number, on: watcher.stream)
     }
 
     /// Sends events as the client sees them: without previous versions if it did not request these.
     private func send(_ changes: [Change], _ revision: Revision, _ watcher: WatchAddress) {
         let seen =
             watcher.wantsPrevious ? changes : changes.map { Change(kind: $0.kind, current: $0.current, previous: nil) }
-        answer(.changes(number: watcher.number, seen), at: revision.number, on: watcher.stream)
+        respond(.changes(number: watcher.number, seen), at: revision.number, on: watcher.stream)
     }
 }

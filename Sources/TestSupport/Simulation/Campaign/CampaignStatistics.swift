@@ -1,5 +1,5 @@
 /// The combined results of a campaign's runs.
-public struct CampaignTally: Hashable, Sendable {
+public struct CampaignStatistics: Hashable, Sendable {
     public private(set) var runs = 0
     /// Runs that ended with their process and have no counters.
     public var lostRuns = 0
@@ -20,7 +20,7 @@ public struct CampaignTally: Hashable, Sendable {
 
     public mutating func add(_ report: RunReport) {
         runs += 1
-        if report.excuse != nil { excusedRuns += 1 }
+        if report.livenessSkipReason != nil { excusedRuns += 1 }
         sums += report.counters
         for counter in Counter.allCases {
             values[Int(counter.rawValue)].append(UInt32(clamping: report.counters[counter]))

@@ -1,7 +1,7 @@
 internal import MVCC
 
 /// A response of a member on a watch stream.
-struct WatchAnswer: Sendable {
+struct WatchResponse: Sendable {
     enum Body: Sendable {
         /// A watch was created and has this number from now on.
         case created(session: Int, number: Int64)
@@ -22,5 +22,5 @@ struct WatchAnswer: Sendable {
     /// The compacted revision of the member's store at that time.
     var compacted: Int64
     /// How often there has been a reason to be behind: the stream was full, or the member installed a snapshot.
-    var excuses: Int
+    var lagReasons: Int
 }

@@ -5,7 +5,7 @@ import Testing
 @testable import Simulation
 
 /// The liveness requirements for a cluster with a working majority.
-@Suite struct PeaceTests {
+@Suite struct LivenessTests {
     @Test("attempts to be served do not all fall into the moments in which a leader that comes and goes is away")
     func flappingLeader() throws {
         let world = World(Self.options, trace: Trace())
@@ -24,7 +24,7 @@ import Testing
         LivenessPhase(world).checkService(of: world.members.indices.filter { $0 != leader })
 
         #expect(world.violations == [])
-        #expect(world.leader == leader && world.workloads.keyValue.operations.contains { !$0.isAnswered })
+        #expect(world.leader == leader && world.workloads.keyValue.operations.contains { !$0.hasResponse })
     }
 
     private static let election: UInt64 = 100_000_000
@@ -39,7 +39,7 @@ import Testing
         options.replica.tickNanoseconds = election / UInt64(options.replica.electionTicks)
         options.replica.heartbeatTicks = 1
         options.replica.checkpointTicks = 0
-        options.workload.patienceNanoseconds = 12 * election
+        options.keyValue.timeoutNanoseconds = 12 * election
         return options
     }
 }

@@ -4,7 +4,7 @@ import Testing
 
 /// Runs with clients that watch.
 @Suite struct WatchRunTests {
-    @Test("watches are begun, told and judged; without watchers the same run has none of it")
+    @Test("watches are created, served and checked; without watchers the same run has none of it")
     func watched() {
         var options = RunOptions(seed: Self.watchedSeed, profile: .light)
         #expect(options.watch.clients > 0)

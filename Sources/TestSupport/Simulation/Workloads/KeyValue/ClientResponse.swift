@@ -2,7 +2,7 @@ internal import Coordination
 internal import MVCC
 
 /// A member's response to a client.
-struct ClientAnswer: Hashable {
+struct ClientResponse: Hashable {
     /// The store's revision in the response header.
     var revision: Int64
     /// Whether the comparisons of a transaction were true. True for all other requests that succeeded.

@@ -6,13 +6,13 @@ import Testing
 
 /// The oracle checks the log against the operations on its disk. These tests pass it false histories.
 @Suite struct DiskOracleTests {
-    private var ledger = DiskOracle()
+    private var oracle = DiskOracle()
     private let segment = FileName("wal-0000000000000001")
 
     private func id(_ number: UInt64 = 1) -> OperationID { OperationID(lane: .log, number: number) }
 
     private mutating func done(_ operation: DiskOperation) -> String? {
-        ledger.done(operation) { _, _, _, _, _ in }
+        oracle.done(operation) { _, _, _, _, _ in }
     }
 
     /// Writes a batch of entries with one term and flushes it.
@@ -48,7 +48,7 @@ import Testing
 
     /// Returns whether the oracle accepts a start that finds this state.
     private func explains(lastIndex: UInt64, lastTerm: UInt64, term: UInt64, vote: UInt64) -> Bool {
-        var copy = ledger
+        var copy = oracle
         return copy.recovered(lastIndex: lastIndex, lastTerm: lastTerm, term: term, vote: vote)
     }
 
@@ -60,11 +60,11 @@ import Testing
     @Test("an entry is held once it is flushed, and not before")
     mutating func flushed() {
         write(1...3, term: 2, at: 512)
-        #expect(!ledger.holds(index: 3, term: 2))
+        #expect(!oracle.holds(index: 3, term: 2))
         flush()
-        #expect(ledger.holds(index: 3, term: 2))
-        #expect(!ledger.holds(index: 3, term: 1))
-        #expect(!ledger.holds(index: 4, term: 2))
+        #expect(oracle.holds(index: 3, term: 2))
+        #expect(!oracle.holds(index: 3, term: 1))
+        #expect(!oracle.holds(index: 4, term: 2))
     }
 
     @Test("an entry takes the place of everything from its index on")
@@ -72,27 +72,27 @@ import Testing
         write(1...3, term: 1, at: 512)
         write(2...2, term: 2, at: 1_024)
         flush()
-        #expect(ledger.durable.lastIndex == 2)
-        #expect(ledger.durable.term(at: 1) == 1 && ledger.durable.term(at: 2) == 2)
+        #expect(oracle.durable.lastIndex == 2)
+        #expect(oracle.durable.term(at: 1) == 1 && oracle.durable.term(at: 2) == 2)
     }
 
     @Test("a vote is on the disk with the flush of its record")
     mutating func vote() {
         _ = done(.write(id(), file: segment, at: 512, bytes: Self.hardState(term: 4, vote: 2)))
-        #expect(ledger.durable.term == 0)
+        #expect(oracle.durable.term == 0)
         flush()
-        #expect(ledger.durable.term == 4 && ledger.durable.vote == 2)
+        #expect(oracle.durable.term == 4 && oracle.durable.vote == 2)
     }
 
     @Test("a promise is under way while a term or vote is written and not flushed")
     mutating func promiseUnderWay() {
         let (first, second) = (Self.hardState(term: 4, vote: 2), Self.hardState(term: 4, vote: 2, commit: 7))
         _ = done(.write(id(), file: segment, at: 512, bytes: first))
-        #expect(ledger.isPromiseUnderWay)
+        #expect(oracle.isPromiseUnderWay)
         flush()
-        #expect(!ledger.isPromiseUnderWay)
+        #expect(!oracle.isPromiseUnderWay)
         _ = done(.write(id(), file: segment, at: 1_024, bytes: second))
-        #expect(!ledger.isPromiseUnderWay, "the commit index is no promise")
+        #expect(!oracle.isPromiseUnderWay, "the commit index is no promise")
     }
 
     /// A log with the entries 1 to 4 of term 1 that has lost 5 and 6 of term 2, and has recorded that they existed.
@@ -103,7 +103,7 @@ import Testing
         var damaged = LogImage()
         for index in 1...4 as ClosedRange<UInt64> { damaged.put(index: index, term: 1, segment: 1) }
         damaged.setHardState(term: 2, vote: 0, promised: (2, 6))
-        ledger.adopt(damaged)
+        oracle.adopt(damaged)
     }
 
     /// Returns whether the oracle accepts that this record is removed.
@@ -111,7 +111,7 @@ import Testing
         let hardState = Self.hardState(term: 3, vote: 0, commit: commit)
         _ = done(.write(id(), file: segment, at: 4_096, bytes: hardState))
         flush()
-        return ledger.forgottenPromise == nil
+        return oracle.forgottenPromise == nil
     }
 
     @Test(
@@ -137,12 +137,12 @@ import Testing
     @Test("what a failed flush dropped is never durable, whatever is flushed later, until it is written again")
     mutating func dropped() {
         write(1...1, term: 1, at: 512)
-        ledger.failed(.flush(id(), file: segment))
+        oracle.failed(.flush(id(), file: segment))
         flush()
-        #expect(!ledger.holds(index: 1, term: 1))
+        #expect(!oracle.holds(index: 1, term: 1))
         write(1...1, term: 1, at: 512)
         flush()
-        #expect(ledger.holds(index: 1, term: 1))
+        #expect(oracle.holds(index: 1, term: 1))
     }
 
     @Test("a segment's first batch counts when its name is durable")
@@ -151,9 +151,9 @@ import Testing
         write(1...2, term: 1, at: 512, in: spare)
         flush(spare)
         _ = done(.rename(id(), from: spare, to: segment))
-        #expect(!ledger.holds(index: 2, term: 1))
+        #expect(!oracle.holds(index: 2, term: 1))
         _ = done(.flushDirectory(id()))
-        #expect(ledger.holds(index: 2, term: 1))
+        #expect(oracle.holds(index: 2, term: 1))
     }
 
     @Test("what a failed flush left in a segment without a name does not outlive it")
@@ -161,13 +161,13 @@ import Testing
         let spare = FileName("spare")
         write(1...1, term: 1, at: 512, in: spare)
         write(2...2, term: 1, at: 1_024, in: spare)
-        ledger.failed(.flush(id(), file: spare))
+        oracle.failed(.flush(id(), file: spare))
         _ = done(.delete(id(), file: spare))
         write(1...1, term: 2, at: 512, in: spare)
         flush(spare)
         _ = done(.rename(id(), from: spare, to: segment))
         _ = done(.flushDirectory(id()))
-        #expect(ledger.holds(index: 1, term: 2))
+        #expect(oracle.holds(index: 1, term: 2))
     }
 
     @Test("a segment with entries that no durable snapshot covers may not be given up")
@@ -200,12 +200,12 @@ import Testing
         write(1...2, term: 1, at: 512)
         flush()
         write(3...4, term: 1, at: 1_024)
-        ledger.losePower()
-        var shorter = ledger
+        oracle.losePower()
+        var shorter = oracle
         let shorterIsExplained = shorter.recovered(lastIndex: 2, lastTerm: 1, term: 0, vote: 0)
         #expect(shorterIsExplained)
         #expect(!shorter.holds(index: 3, term: 1))
-        var longer = ledger
+        var longer = oracle
         let longerIsExplained = longer.recovered(lastIndex: 4, lastTerm: 1, term: 0, vote: 0)
         #expect(longerIsExplained)
         #expect(longer.holds(index: 4, term: 1))
@@ -222,7 +222,7 @@ import Testing
         flush()
         write(3...3, term: 1, at: 1_536)
         let isBeyond = [512, 1_024, 1_536].map {
-            ledger.isBeyondModel(DiskDamage(.sectorZeroed, segment, at: $0, count: 512))
+            oracle.isBeyondModel(DiskDamage(.sectorZeroed, segment, at: $0, count: 512))
         }
         #expect(isBeyond == [false, true, true])
     }
@@ -235,7 +235,7 @@ import Testing
         _ = done(.create(id(), file: incoming))
         _ = done(.flush(id(), file: incoming))
         _ = done(.rename(id(), from: incoming, to: FileName("snapshot-0000000000000009-0000000000000003")))
-        ledger.losePower()
+        oracle.losePower()
         #expect(explains(lastIndex: 2, lastTerm: 1, term: 0, vote: 0))
         #expect(explains(lastIndex: 9, lastTerm: 3, term: 0, vote: 0))
         #expect(!explains(lastIndex: 8, lastTerm: 3, term: 0, vote: 0))
@@ -247,7 +247,7 @@ import Testing
         write(1...2, term: 1, at: 512)
         write(3...3, term: 1, at: 1_024)
         func isBeyond(_ file: FileName, _ offset: Int) -> Bool {
-            ledger.isBeyondModel(DiskDamage(.sectorStale, file, at: offset, count: 512))
+            oracle.isBeyondModel(DiskDamage(.sectorStale, file, at: offset, count: 512))
         }
         #expect(isBeyond(segment, 1_024) && !isBeyond(segment, 512))
         write(4...4, term: 1, at: 512, in: spare)

@@ -4,60 +4,60 @@ import Testing
 @testable import Simulation
 
 /// The other oracles with false histories.
-@Suite struct LedgerTests {
-    @Test("what is committed at an index is told apart: new, known, contradicted, out of order")
+@Suite struct OracleTests {
+    @Test("a commit is classified as new, known, contradicted, out of order")
     func commits() {
-        var ledger = CommitOracle()
-        let judged = [
-            ledger.committed(1, term: 1, in: 1), ledger.committed(1, term: 1, in: 2),
-            ledger.committed(1, term: 2, in: 2),
-            ledger.committed(3, term: 2, in: 2),
+        var oracle = CommitOracle()
+        let results = [
+            oracle.committed(1, term: 1, in: 1), oracle.committed(1, term: 1, in: 2),
+            oracle.committed(1, term: 2, in: 2),
+            oracle.committed(3, term: 2, in: 2),
         ]
-        #expect(judged == [.new, .known, .contradicts(term: 1), .gap])
+        #expect(results == [.new, .known, .contradicts(term: 1), .gap])
     }
 
     @Test("a leader owes what was committed in terms before its own, and no more")
     func owed() {
-        var ledger = CommitOracle()
+        var oracle = CommitOracle()
         for (index, term) in [(1, 1), (2, 1), (3, 4)] as [(UInt64, UInt64)] {
-            _ = ledger.committed(index, term: term, in: term)
+            _ = oracle.committed(index, term: term, in: term)
         }
-        #expect(ledger.lastIndex(committedBefore: 4) == 2)
-        #expect(ledger.lastIndex(committedBefore: 5) == 3)
-        #expect(ledger.lastIndex(committedBefore: 1) == 0)
+        #expect(oracle.lastIndex(committedBefore: 4) == 2)
+        #expect(oracle.lastIndex(committedBefore: 5) == 3)
+        #expect(oracle.lastIndex(committedBefore: 1) == 0)
     }
 
     @Test("two votes of a member in a term, and two leaders of a term, are found")
     func promises() {
         let (one, two, three) = (MemberID(1), MemberID(2), MemberID(3))
-        var ledger = PromiseOracle()
-        let votes = [(two, 5), (two, 5), (three, 5), (three, 6)].map { ledger.votes(one, for: $0, in: Term($1)) }
+        var oracle = PromiseOracle()
+        let votes = [(two, 5), (two, 5), (three, 5), (three, 6)].map { oracle.votes(one, for: $0, in: Term($1)) }
         #expect(votes == [nil, nil, two, nil])
-        let leaders = [two, three].map { ledger.leads($0, Term(5)) }
+        let leaders = [two, three].map { oracle.leads($0, Term(5)) }
         #expect(leaders == [nil, two])
-        ledger.speaks(one, in: Term(6))
-        ledger.speaks(one, in: Term(4))
-        #expect(ledger.highestTerm(of: one) == Term(6))
+        oracle.recordMessage(one, in: Term(6))
+        oracle.recordMessage(one, in: Term(4))
+        #expect(oracle.highestTerm(of: one) == Term(6))
     }
 
     @Test("an entry that differs at the same place and term is found")
     func entries() {
-        var ledger = EntryOracle()
+        var oracle = EntryOracle()
         let versions: [(term: UInt64, payload: [UInt8])] = [(3, [1, 2]), (3, [1, 2]), (4, [9]), (3, [1, 3])]
         let agree = versions.map { version in
             version.payload.withUnsafeBytes {
-                ledger.wrote(index: 7, term: version.term, kind: 1, stamp: 0, payload: $0)
+                oracle.wrote(index: 7, term: version.term, kind: 1, stamp: 0, payload: $0)
             }
         }
         #expect(agree == [true, true, true, false])
-        #expect(ledger.entry(index: 7, term: 3)?.payload == [1, 2])
-        #expect(ledger.entry(index: 7, term: 5) == nil)
+        #expect(oracle.entry(index: 7, term: 3)?.payload == [1, 2])
+        #expect(oracle.entry(index: 7, term: 5) == nil)
     }
 
     @Test("another state after the same entry is found")
     func states() {
-        var ledger = StateOracle()
-        let agree = [(4, 1), (4, 1), (4, 2), (3, 2)].map { ledger.applied($0, hash: $1) }
+        var oracle = StateOracle()
+        let agree = [(4, 1), (4, 1), (4, 2), (3, 2)].map { oracle.applied($0, hash: $1) }
         #expect(agree == [true, true, false, true])
     }
 
