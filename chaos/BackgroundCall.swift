@@ -2,23 +2,23 @@ internal import LinuxSystem
 internal import Synchronization
 
 /// A call to members on its own thread, so that the caller does not wait for the result.
-final class BackgroundCall<Answer: Sendable> {
-    private final class Box: Sendable { let answer = Mutex<Answer?>(nil) }
+final class BackgroundCall<Response: Sendable> {
+    private final class Box: Sendable { let result = Mutex<Response?>(nil) }
 
     private let box = Box()
     private let worker: Worker
 
-    init(_ name: String, _ body: @escaping @Sendable () -> Answer) throws(SystemError) {
+    init(_ name: String, _ body: @escaping @Sendable () -> Response) throws(SystemError) {
         let box = box
         worker = try Worker(name) {
-            let answer = body()
-            box.answer.withLock { $0 = answer }
+            let response = body()
+            box.result.withLock { $0 = response }
         }
     }
 
     /// Only an exiting program discards an unfinished call, and then there is no need to wait for it.
-    deinit { if answer != nil { worker.join() } }
+    deinit { if response != nil { worker.join() } }
 
     /// Nil until the call has ended.
-    var answer: Answer? { box.answer.withLock { $0 } }
+    var response: Response? { box.result.withLock { $0 } }
 }

@@ -3,10 +3,10 @@ internal import ChaosCore
 
 /// Clients that transfer money between accounts, and sometimes add up all balances.
 struct BankClients {
-    let company: WorkloadContext
+    let context: WorkloadContext
 
     func run() async throws {
-        try await HoldfastClient.connected(to: company.endpoints) { client in
+        try await HoldfastClient.connected(to: context.endpoints) { client in
             _ = try await client.transaction {
                 $0.then {
                     for (number, account) in BankGenerator.accounts.enumerated() {
@@ -15,13 +15,13 @@ struct BankClients {
                 }
             }
         }
-        try await company.each(company.numbers, serve)
+        try await context.each(context.numbers, serve)
     }
 
     private func serve(_ number: Int, _ client: HoldfastClient) async throws {
-        var plan = BankGenerator(seed: company.seed, client: number)
+        var plan = BankGenerator(seed: context.seed, client: number)
         var turn = 0
-        try await company.takeTurns {
+        try await context.takeTurns {
             turn += 1
             if let transfer = plan.next() {
                 await move(transfer, number, turn, client)
@@ -42,7 +42,7 @@ struct BankClients {
             source >= transfer.amount
         else { return }
         let value = BankGenerator.value(source - transfer.amount, by: number, turn)
-        await company.diary.write(number, client, transfer.from, value, isConditional: true) {
+        await context.recorder.write(number, client, transfer.from, value, isConditional: true) {
             let outcome = try await client.transaction {
                 $0.when(.revision(from.key, equals: from.modified), .revision(to.key, equals: to.modified))
                 $0.then {
@@ -56,9 +56,9 @@ struct BankClients {
     }
 
     private func addUp(_ number: Int, _ client: HoldfastClient) async {
-        let start = company.diary.now
+        let start = context.recorder.now
         guard let read = try? await client.list(.prefix(Key(BankGenerator.keyPrefix))) else { return }
         let sum = read.content.reduce(0) { $0 + (BankGenerator.balance($1.value.description) ?? 0) }
-        company.diary.note(number, since: start, .summed(sum, revision: read.revision.number))
+        context.recorder.note(number, since: start, .summed(sum, revision: read.revision.number))
     }
 }

@@ -32,7 +32,7 @@ extension ChaosCluster {
     }
 
     /// Ends a disk fault and restarts the member. If flushes failed, the data that was not durable is discarded, as if the disk had been replaced.
-    func mendDisk(of member: Int, keeping kept: Int) throws(SystemError) {
+    func repairDisk(of member: Int, keeping kept: Int) throws(SystemError) {
         guard let kernel = kernel(of: member) else { return }
         if case .fails? = ailing[member] {
             try kill(member)

@@ -7,7 +7,7 @@ internal import ChaosCore
 /// them ends.
 final class ChaosCluster {
     /// The time limit for all members to exit after SIGTERM.
-    private static let stopPatience = Duration.seconds(10)
+    private static let stopTimeout = Duration.seconds(10)
 
     let layout: ClusterLayout
     /// The network between the members that can inject faults; nil if they are connected directly.
@@ -110,7 +110,7 @@ final class ChaosCluster {
     func standingStill(_ member: Int, _ body: () throws(SystemError) -> Void) throws(SystemError) {
         let isRunning = running.contains(member)
         if isRunning { try pause(member) }
-        let deadline = Clocks.monotonic() + Self.standstillPatience
+        let deadline = Clocks.monotonic() + Self.standstillTimeout
         while isRunning, processes[member]?.isPaused == false, Clocks.monotonic() < deadline {
             Clocks.sleep(.milliseconds(1))
         }
@@ -120,7 +120,7 @@ final class ChaosCluster {
     }
 
     /// The time limit in nanoseconds until all threads of a process have stopped. They stop only at the end of a system call.
-    private static let standstillPatience: UInt64 = 500_000_000
+    private static let standstillTimeout: UInt64 = 500_000_000
 
     /// Resumes paused members and restarts stopped ones.
     func heal() throws(SystemError) {
@@ -147,7 +147,7 @@ final class ChaosCluster {
     // MARK: Expected exits
 
     /// Sends SIGTERM, like an operator. Call ``awaitEnd(of:)`` first.
-    func askToEnd(_ member: Int) throws(SystemError) { try processes[member]?.askToEnd() }
+    func requestStop(_ member: Int) throws(SystemError) { try processes[member]?.requestStop() }
 
     /// Ends the wait for a member that received SIGTERM, and records a remark if its exit code was wrong.
     func forgetGoodEnd(of member: Int) {
@@ -205,8 +205,8 @@ final class ChaosCluster {
     /// Sends SIGTERM to all members and waits. Members that do not exit in time are killed and recorded in the remarks.
     func stopAll() throws(SystemError) {
         try noticeEnds()
-        for (_, process) in processes { try process.askToEnd() }
-        let deadline = Clocks.monotonic() + UInt64(Self.stopPatience.components.seconds) * 1_000_000_000
+        for (_, process) in processes { try process.requestStop() }
+        let deadline = Clocks.monotonic() + UInt64(Self.stopTimeout.components.seconds) * 1_000_000_000
         while !processes.isEmpty, Clocks.monotonic() < deadline {
             for (member, process) in processes.sorted(by: { $0.key < $1.key }) {
                 guard let ending = try process.poll() else { continue }
@@ -216,7 +216,7 @@ final class ChaosCluster {
             Clocks.sleep(.milliseconds(10))
         }
         for member in processes.keys.sorted() {
-            remarks.append("m\(member) did not exit within \(Self.stopPatience) after SIGTERM and was killed")
+            remarks.append("m\(member) did not exit within \(Self.stopTimeout) after SIGTERM and was killed")
         }
         killAll()
     }

@@ -4,7 +4,7 @@ internal import ChaosCore
 
 /// Executes `chaos run`, each time in a separate process and directory, so that runs cannot affect each other.
 struct ChaosProcess: ~Copyable {
-    private static let stopPatience = Duration.seconds(20)
+    private static let stopTimeout = Duration.seconds(20)
     private static let recordBytesMax = 64 << 20
 
     private let folder: Directory
@@ -25,7 +25,7 @@ struct ChaosProcess: ~Copyable {
         // Removes the data of an interrupted run.
         try? folder.removeTree(DirectoryItem(name: name, kind: .directory, size: 0))
         let launch = ChildProgram.Launch(
-            ChaosCommand.trialCommand, options.words + ["--data", path], environment: environment,
+            ChaosCommand.singleRunCommand, options.words + ["--data", path], environment: environment,
             logPath: "\(path).log")
         let process = try ChildProgram(name: "chaos", launch)
         while true {
@@ -38,7 +38,7 @@ struct ChaosProcess: ~Copyable {
                     totals: record.flatMap { Totals(record: $0) } ?? Totals())
             }
             guard try signals.next() == nil else {
-                _ = try process.stop(within: Self.stopPatience)
+                _ = try process.stop(within: Self.stopTimeout)
                 return nil
             }
         }

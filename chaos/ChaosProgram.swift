@@ -49,7 +49,7 @@ enum ChaosProgram {
                     return CommandError.rejectedCode
                 }
             }
-        case .trial(let arguments):
+        case .singleRun(let arguments):
             return ChildEntry.run(arguments) { arguments in
                 do throws(CommandError) {
                     return try RunCommand.run(try RunOptions(arguments), environment: ProgramEnvironment.read())

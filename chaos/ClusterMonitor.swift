@@ -71,7 +71,7 @@ final class ClusterMonitor {
     }
 
     /// The members that respond.
-    var answering: [Int] { fresh.keys.sorted() }
+    var responding: [Int] { fresh.keys.sorted() }
 
     /// The highest commit index that any member has reported.
     var committed: UInt64 { fresh.values.map(\.committed).max() ?? 0 }

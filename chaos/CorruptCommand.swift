@@ -8,16 +8,16 @@ enum CorruptCommand {
     /// The maximum number of bytes to read from a log.
     private static let logBytesMax = 256 << 20
 
-    static func run(_ asked: CorruptionOptions, environment: [String: String]) throws(CommandError) -> Int32 {
+    static func run(_ requested: CorruptionOptions, environment: [String: String]) throws(CommandError) -> Int32 {
         Signal.ignoreBrokenPipe()
-        var options = asked
+        var options = requested
         // 32 bits, so that the seed is short enough to type.
-        options.seed = asked.seed ?? SystemRandom.seed() >> 32
+        options.seed = requested.seed ?? SystemRandom.seed() >> 32
         let layout = try PortChoice.layout(memberCount: options.members, hasProxies: false)
         let directory = try RunDirectory.make(
             options.data, name: "holdfast-chaos-corrupt-\(ThisProcess.id)", environment: environment)
         let progress = Progress(origin: Clocks.monotonic())
-        progress.say("\(options.cases.count) cases, seed \(options.seed ?? 0), data in \(directory.path)")
+        progress.emit("\(options.cases.count) cases, seed \(options.seed ?? 0), data in \(directory.path)")
         do throws(SystemError) {
             // Created before other threads exist, because they would receive the signals.
             let signals = try SignalDescriptor([.interrupt, .terminate, .hangup])
@@ -25,48 +25,48 @@ enum CorruptCommand {
                 layout, options.run, in: directory, environment: environment, network: nil, kernels: [],
                 memberFlags: ["--snapshot-count=\(CorruptionOptions.snapshotEntries)"])
             defer { cluster.killAll() }
-            guard let verdict = try judge(options, cluster, progress, signals) else {
-                progress.say("interrupted, no result; data and logs: \(directory.path)")
+            guard let runResult = try evaluate(options, cluster, progress, signals) else {
+                progress.emit("interrupted, no result; data and logs: \(directory.path)")
                 return CommandError.rejectedCode
             }
-            let page = CorruptionPage(options, verdict, subject: TestedVersion.text)
+            let page = CorruptionPage(options, runResult, subject: TestedVersion.text)
             let file = try File.open("\(directory.path)/\(pageName)", .create)
             try file.write(Array(page.html.utf8), at: 0)
-            if !directory.dispose(keeps: !verdict.isGood) {
-                progress.say("data and logs: \(directory.path), report: \(directory.path)/\(pageName)")
+            if !directory.dispose(keeps: !runResult.isGood) {
+                progress.emit("data and logs: \(directory.path), report: \(directory.path)/\(pageName)")
             }
-            progress.say("repeat with: \(options.command)")
-            for line in verdict.lines { progress.say(line) }
-            return verdict.isGood ? 0 : CommandError.rejectedCode
+            progress.emit("repeat with: \(options.command)")
+            for line in runResult.lines { progress.emit(line) }
+            return runResult.isGood ? 0 : CommandError.rejectedCode
         } catch {
             throw CommandError("\(error); data and logs: \(directory.path)")
         }
     }
 
     /// Returns nil if the test was interrupted.
-    private static func judge(
+    private static func evaluate(
         _ options: CorruptionOptions, _ cluster: ChaosCluster, _ progress: Progress,
         _ signals: consuming SignalDescriptor
-    ) throws(SystemError) -> CorruptionVerdict? {
+    ) throws(SystemError) -> CorruptionReport? {
         let run = options.run
         var driver: CorruptionDriver?
-        let trial = ChaosRun(run, cluster, progress, signals) {
+        let singleRun = ChaosRun(run, cluster, progress, signals) {
             (origin: UInt64) throws(SystemError) -> any WorkloadRunner in
             try RegisterClients(run, cluster.layout, staysAtHome: true, origin: origin)
-        } saboteur: { lookout, origin in
-            let new = CorruptionDriver(options.cases, cluster, lookout, progress, origin: origin)
+        } injector: { monitor, origin in
+            let new = CorruptionDriver(options.cases, cluster, monitor, progress, origin: origin)
             driver = new
             return new
         }
         var history = History(options: run)
-        guard try trial.run(&history) else { return nil }
+        guard try singleRun.run(&history) else { return nil }
         let results = driver?.results ?? []
-        let rejections = results.flatMap(\.answers).filter { $0.finding.ending == .rejected }.map(\.finding.text)
+        let rejections = results.flatMap(\.results).filter { $0.finding.ending == .rejected }.map(\.finding.text)
         for (member, path) in zip(cluster.layout.members, cluster.logPaths) {
             let log = String(decoding: try File.open(path, .read).readAll(bytesMax: logBytesMax), as: UTF8.self)
             let lines = LogInspection.uncleanLines(in: log, isDamaged: true, rejections: rejections)
             for line in lines { history.remarks.append("\(member.logName): \(line)") }
         }
-        return CorruptionVerdict(history, options.cases, results)
+        return CorruptionReport(history, options.cases, results)
     }
 }

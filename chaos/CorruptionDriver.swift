@@ -13,7 +13,7 @@ final class CorruptionDriver: DamageInjector {
     private struct Victim {
         var member: Int
         var file: String
-        var harm: FileDamage
+        var damage: FileDamage
         /// The contents of the file before the corruption.
         var original: [UInt8]
         /// The length of the member's log before the restart.
@@ -25,7 +25,7 @@ final class CorruptionDriver: DamageInjector {
         var item: CorruptionCase
         var victims: [Victim]
         /// When the members were killed, and when they were last started.
-        var struck: UInt64
+        var injected: UInt64
         var started: UInt64
         /// The log index that the members must apply to have caught up.
         var needed: UInt64
@@ -35,23 +35,23 @@ final class CorruptionDriver: DamageInjector {
         case resting(until: UInt64)
         case watching(Watch)
         /// Waits for members that had refused to start and now have their original files.
-        case mending(Watch)
+        case repairing(Watch)
         case over
     }
 
-    private enum Step { case strike, copy, wait }
+    private enum Step { case plannedFault, copy, wait }
 
     /// The time limit in nanoseconds until a member has recovered and caught up, or refused to start.
-    private static let patience: UInt64 = 60_000_000_000
+    private static let timeLimit: UInt64 = 60_000_000_000
     /// The time limit in nanoseconds until a file exists that a case needs.
-    private static let filePatience: UInt64 = 120_000_000_000
+    private static let fileTimeout: UInt64 = 120_000_000_000
     /// Nanoseconds between two cases, and between two checks for files.
     private static let rest: UInt64 = 300_000_000
     /// Nanoseconds after a start in which the monitor may still report data of the previous process.
     private static let staleness: UInt64 = 1_000_000_000
 
     private let cluster: ChaosCluster
-    private let lookout: ClusterMonitor
+    private let monitor: ClusterMonitor
     private let progress: Progress
     private let origin: UInt64
     private var remaining: [CorruptionCase]
@@ -61,19 +61,19 @@ final class CorruptionDriver: DamageInjector {
     /// Earlier copies of files, by case and member.
     private var copies: [CorruptionCase: [Int: (name: String, bytes: [UInt8])]] = [:]
     /// Corrupted files, by member. Corrupting a segment again after its repair would lose nothing.
-    private var harmed: [Int: Set<String>] = [:]
+    private var damaged: [Int: Set<String>] = [:]
     private(set) var results: [CorruptionResult] = []
     private(set) var records: [FaultRecord] = []
     let damages: [DamageRecord] = []
 
     /// - Parameter origin: the start of the run on the monotonic clock.
     init(
-        _ cases: [CorruptionCase], _ cluster: ChaosCluster, _ lookout: ClusterMonitor, _ progress: Progress,
+        _ cases: [CorruptionCase], _ cluster: ChaosCluster, _ monitor: ClusterMonitor, _ progress: Progress,
         origin: UInt64
     ) {
         remaining = cases
         self.cluster = cluster
-        self.lookout = lookout
+        self.monitor = monitor
         self.progress = progress
         self.origin = origin
         lastActive = Clocks.monotonic()
@@ -83,14 +83,14 @@ final class CorruptionDriver: DamageInjector {
     var text: String {
         switch state {
         case .resting: ", \(remaining.count) cases left"
-        case .watching(let watch), .mending(let watch): ", \(watch.item)"
+        case .watching(let watch), .repairing(let watch): ", \(watch.item)"
         case .over: ""
         }
     }
 
     var isWatching: Bool {
         switch state {
-        case .watching, .mending: true
+        case .watching, .repairing: true
         case .resting, .over: false
         }
     }
@@ -104,10 +104,10 @@ final class CorruptionDriver: DamageInjector {
         switch state {
         case .over: break
         case .watching(let watch): try look(watch, now: now)
-        case .mending(let watch): mend(watch, now: now)
+        case .repairing(let watch): repair(watch, now: now)
         case .resting(let until):
-            guard now >= until, lookout.isAgreed(memberCount: cluster.layout.members.count) else { return }
-            guard !remaining.isEmpty, now - lastActive < Self.filePatience else {
+            guard now >= until, monitor.isAgreed(memberCount: cluster.layout.members.count) else { return }
+            guard !remaining.isEmpty, now - lastActive < Self.fileTimeout else {
                 state = .over
                 return
             }
@@ -124,17 +124,17 @@ final class CorruptionDriver: DamageInjector {
             switch step(of: item) {
             case .wait: continue
             case .copy: return try copy(for: item)
-            case .strike: return try strike(item)
+            case .plannedFault: return try inject(item)
             }
         }
     }
 
     private func step(of item: CorruptionCase) -> Step {
-        var step = Step.strike
+        var step = Step.plannedFault
         for member in item.victims {
             // A file may be removed while the directory is being read, because the member is running.
             guard let contents = try? DataDirectory(cluster.dataPath(of: member)).contents() else { return .wait }
-            if item.spoiling == .stale {
+            if item.corruption == .stale {
                 guard item.file.copied(in: contents) != nil else { return .wait }
                 guard let copy = copies[item]?[member], item.file.mayBeEarlier(copy.name, in: contents) else {
                     return .copy
@@ -148,7 +148,7 @@ final class CorruptionDriver: DamageInjector {
 
     private func target(of item: CorruptionCase, _ member: Int, _ contents: DirectoryContents) -> String? {
         item.file.name(in: contents).flatMap { name in
-            item.file.isSegment && harmed[member]?.contains(name) == true ? nil : name
+            item.file.isSegment && damaged[member]?.contains(name) == true ? nil : name
         }
     }
 
@@ -164,8 +164,8 @@ final class CorruptionDriver: DamageInjector {
         }
     }
 
-    private func strike(_ item: CorruptionCase) throws(SystemError) {
-        let struck = Clocks.monotonic()
+    private func inject(_ item: CorruptionCase) throws(SystemError) {
+        let injected = Clocks.monotonic()
         for member in item.victims { try cluster.kill(member) }
         var victims: [Victim] = []
         for member in item.victims {
@@ -173,27 +173,27 @@ final class CorruptionDriver: DamageInjector {
             let contents = try directory.contents()
             let copy = copies[item]?[member]
             guard let file = target(of: item, member, contents),
-                item.spoiling != .stale || copy.map({ item.file.isEarlier($0.name, in: contents) }) == true
+                item.corruption != .stale || copy.map({ item.file.isEarlier($0.name, in: contents) }) == true
             else { continue }
             let original = try directory.read(file)
-            let harm = FileDamage(item, named: file, bytes: original, contents: contents)
+            let damage = FileDamage(item, named: file, bytes: original, contents: contents)
             victims.append(
                 Victim(
-                    member: member, file: file, harm: harm, original: original,
+                    member: member, file: file, damage: damage, original: original,
                     logStart: try cluster.logSize(of: member)))
         }
         if victims.count == item.victims.count {
             for victim in victims {
                 try DataDirectory(cluster.dataPath(of: victim.member))
-                    .suffer(victim.harm, copy: copies[item]?[victim.member]?.bytes ?? [])
+                    .suffer(victim.damage, copy: copies[item]?[victim.member]?.bytes ?? [])
                 cluster.awaitEnd(of: victim.member)
             }
             copies[item] = nil
             remaining.removeAll { $0 == item }
             state = .watching(
                 Watch(
-                    item: item, victims: victims, struck: struck, started: Clocks.monotonic(),
-                    needed: lookout.committed))
+                    item: item, victims: victims, injected: injected, started: Clocks.monotonic(),
+                    needed: monitor.committed))
         }
         for member in item.victims { try cluster.start(member) }
     }
@@ -208,10 +208,10 @@ final class CorruptionDriver: DamageInjector {
                 DamageResult(
                     watch.item, named: victim.file, log: log, exitCode: cluster.exitCode(of: victim.member),
                     hasCaughtUp: hasCaughtUp(victim.member, watch, now: now))
-                ?? (now - watch.started < Self.patience
+                ?? (now - watch.started < Self.timeLimit
                     ? nil
                     : DamageResult(
-                        .wrong, "it neither recovered nor refused to start within \(Seconds.text(Self.patience))"))
+                        .wrong, "it neither recovered nor refused to start within \(Seconds.text(Self.timeLimit))"))
         }
         state = .watching(watch)
         guard watch.victims.allSatisfy({ $0.finding != nil }) else { return }
@@ -222,27 +222,27 @@ final class CorruptionDriver: DamageInjector {
             if hasEnded, victim.finding?.ending == .rejected || !hasServed {
                 try DataDirectory(cluster.dataPath(of: victim.member)).restore(victim.file, victim.original)
             } else {
-                harmed[victim.member, default: []].insert(victim.file)
+                damaged[victim.member, default: []].insert(victim.file)
             }
             try cluster.start(victim.member)
         }
         watch.started = now
-        watch.needed = lookout.committed
-        state = .mending(watch)
+        watch.needed = monitor.committed
+        state = .repairing(watch)
     }
 
     private func hasServed(_ victim: Victim) throws(SystemError) -> Bool {
         MemberLogSummary(try cluster.log(of: victim.member, from: victim.logStart)).isServing
     }
 
-    private func mend(_ watch: Watch, now: UInt64) {
+    private func repair(_ watch: Watch, now: UInt64) {
         var watch = watch
         let late = watch.victims.indices.filter { place in
             let victim = watch.victims[place]
             return victim.finding?.ending == .rejected && !hasCaughtUp(victim.member, watch, now: now)
         }
         if !late.isEmpty {
-            guard now - watch.started > Self.patience else { return }
+            guard now - watch.started > Self.timeLimit else { return }
             for place in late {
                 watch.victims[place].finding = DamageResult(
                     .wrong, "it refused to start, and did not catch up after its original file was restored")
@@ -252,22 +252,23 @@ final class CorruptionDriver: DamageInjector {
     }
 
     private func hasCaughtUp(_ member: Int, _ watch: Watch, now: UInt64) -> Bool {
-        now - watch.started > Self.staleness && lookout.applied(by: member) >= watch.needed
+        now - watch.started > Self.staleness && monitor.applied(by: member) >= watch.needed
     }
 
     private func close(_ watch: Watch, now: UInt64) {
-        let answers = watch.victims.compactMap { victim in
+        let responses = watch.victims.compactMap { victim in
             victim.finding.map {
-                CorruptionResult.Answer(member: victim.member, harm: victim.harm.description, finding: $0)
+                CorruptionResult.Response(member: victim.member, damage: victim.damage.description, finding: $0)
             }
         }
-        let result = CorruptionResult(watch.item, answers, start: watch.struck - origin, end: now - origin)
+        let result = CorruptionResult(watch.item, responses, start: watch.injected - origin, end: now - origin)
         results.append(result)
         records.append(
             FaultRecord(
                 nemesis: .damage, target: .follower, members: watch.item.victims, start: result.start, end: result.end))
-        for answer in answers {
-            progress.note("\(watch.item), m\(answer.member): \(answer.finding.ending.name), \(answer.finding.text)")
+        for response in responses {
+            progress.note(
+                "\(watch.item), m\(response.member): \(response.finding.ending.name), \(response.finding.text)")
         }
         lastActive = now
         state = .resting(until: now + Self.rest)

@@ -29,8 +29,8 @@ struct DataDirectory: ~Copyable {
     }
 
     /// - Parameter copy: the earlier contents, if the damage replaces a file with them.
-    borrowing func suffer(_ harm: FileDamage, copy: [UInt8] = []) throws(SystemError) {
-        switch harm {
+    borrowing func suffer(_ damage: FileDamage, copy: [UInt8] = []) throws(SystemError) {
+        switch damage {
         case .flipped(let name, let offset, let bit):
             let file = try directory.open(name, .readWrite)
             let byte = try file.read(1, at: offset)

@@ -21,20 +21,20 @@ final class DiskReturn: OperatorAction {
     }
 
     /// The time limit in nanoseconds for the member to continue after the copy, and the number of entries that it must apply in this time.
-    private static let growthPatience: UInt64 = 10_000_000_000
+    private static let growthTimeout: UInt64 = 10_000_000_000
     private static let growth: UInt64 = 20
     /// The time limit in nanoseconds for the others to agree on a leader and apply all entries.
-    private static let sparingPatience: UInt64 = 15_000_000_000
+    private static let sparingTimeout: UInt64 = 15_000_000_000
     /// The time limit in nanoseconds for the member to catch up, including delays by other faults.
-    private static let patience: UInt64 = 60_000_000_000
+    private static let timeLimit: UInt64 = 60_000_000_000
 
     private let member: Int
     private let isWhole: Bool
-    private let isTold: Bool
+    private let isReported: Bool
     /// Another member that is down in the meantime.
     private let absent: Int?
     private let cluster: ChaosCluster
-    private let lookout: ClusterMonitor
+    private let monitor: ClusterMonitor
     private let path: String
     private let earlier: EarlierDisk
     private let started = Clocks.monotonic()
@@ -42,22 +42,22 @@ final class DiskReturn: OperatorAction {
 
     /// - Parameters:
     ///   - whole: whether to reset all files, or only the last log segment if possible.
-    ///   - isTold: whether the member must report that its disk was reset.
+    ///   - isReported: whether the member must report that its disk was reset.
     ///   - absent: another member, which is down until the disk has been reset.
     init(
-        _ member: Int, whole: Bool, isTold: Bool, absent: Int?, _ cluster: ChaosCluster, _ lookout: ClusterMonitor
+        _ member: Int, whole: Bool, isReported: Bool, absent: Int?, _ cluster: ChaosCluster, _ monitor: ClusterMonitor
     ) throws(SystemError) {
         self.member = member
         isWhole = whole
-        self.isTold = isTold
+        self.isReported = isReported
         self.absent = absent
         self.cluster = cluster
-        self.lookout = lookout
+        self.monitor = monitor
         path = cluster.copyPath(of: member)
         if let absent { try cluster.kill(absent) }
         try cluster.copyData(of: member, to: path)
         earlier = EarlierDisk(try DataDirectory(path).contents())
-        state = .growing(pid: cluster.pid(of: member), applied: lookout.committed)
+        state = .growing(pid: cluster.pid(of: member), applied: monitor.committed)
     }
 
     func tick() throws(SystemError) -> OperatorActionProgress {
@@ -68,37 +68,37 @@ final class DiskReturn: OperatorAction {
             guard pid != nil, cluster.pid(of: member) == pid else {
                 return try give("another fault restarted m\(member)")
             }
-            guard lookout.applied(by: member) >= applied + Self.growth else {
-                return now - started < Self.growthPatience ? .going : try give("m\(member) applied no further entries")
+            guard monitor.applied(by: member) >= applied + Self.growth else {
+                return now - started < Self.growthTimeout ? .going : try give("m\(member) applied no further entries")
             }
             try cluster.kill(member)
             guard absent == nil else { return try putBack(now) }
             state = .sparing(since: now, agreedAt: nil)
         case .sparing(let since, let agreedAt):
-            guard now - since < Self.sparingPatience else {
+            guard now - since < Self.sparingTimeout else {
                 try cluster.start(member)
                 return try give("the other members did not get all entries of m\(member) in time")
             }
             guard cluster.pid(of: member) == nil else { return try give("another fault started m\(member)") }
             let others = cluster.present.map(\.number).filter { $0 != member }
-            guard cluster.running == Set(others), lookout.isAgreed(memberCount: others.count, since: since) else {
+            guard cluster.running == Set(others), monitor.isAgreed(memberCount: others.count, since: since) else {
                 return .going
             }
             // A leader knows the commit index only after it has committed an entry of its own term. This entry comes after all earlier committed
             // ones.
-            let committed = agreedAt ?? lookout.committed
+            let committed = agreedAt ?? monitor.committed
             state = .sparing(since: since, agreedAt: committed)
-            guard others.allSatisfy({ lookout.applied(by: $0) > committed }) else { return .going }
+            guard others.allSatisfy({ monitor.applied(by: $0) > committed }) else { return .going }
             return try putBack(now)
         case .catchingUp(let since, let needed, let logStart):
-            guard lookout.isAgreed(memberCount: cluster.present.count, since: since),
-                lookout.applied(by: member) >= needed
+            guard monitor.isAgreed(memberCount: cluster.present.count, since: since),
+                monitor.applied(by: member) >= needed
             else {
-                guard now - since > Self.patience else { return .going }
+                guard now - since > Self.timeLimit else { return .going }
                 cluster.remark("m\(member) did not catch up after an earlier copy of its disk was restored")
                 return .done
             }
-            if isTold, !MemberLogSummary(try cluster.log(of: member, from: logStart)).isRepairing {
+            if isReported, !MemberLogSummary(try cluster.log(of: member, from: logStart)).isRepairing {
                 cluster.remark("m\(member) did not log that an earlier copy of its disk was restored")
             }
             try forgetCopy()
@@ -113,7 +113,7 @@ final class DiskReturn: OperatorAction {
         let logStart = try cluster.logSize(of: member)
         try cluster.start(member)
         if let absent { try cluster.start(absent) }
-        state = .catchingUp(since: now, needed: lookout.committed, logStart: logStart)
+        state = .catchingUp(since: now, needed: monitor.committed, logStart: logStart)
         return .going
     }
 

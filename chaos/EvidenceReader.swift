@@ -19,7 +19,7 @@ final class EvidenceReader {
     }
 
     /// The time limit until all members respond and have caught up, in nanoseconds.
-    private static let patience: UInt64 = 30_000_000_000
+    private static let timeLimit: UInt64 = 30_000_000_000
 
     private let shared = Shared()
     private let worker: Worker
@@ -27,7 +27,7 @@ final class EvidenceReader {
     /// - Parameters:
     ///   - members: the members that belong to the cluster.
     ///   - pages: the history that was read before; the members may have compacted it.
-    init(_ members: [MemberSpec], _ options: RunOptions, after pages: EvidenceLedger.Pages) throws(SystemError) {
+    init(_ members: [MemberSpec], _ options: RunOptions, after pages: EvidenceStore.Pages) throws(SystemError) {
         let shared = shared
         worker = try Worker("evidence") {
             Self.read(members, options, pages, shared)
@@ -48,10 +48,10 @@ final class EvidenceReader {
     }
 
     private static func read(
-        _ members: [MemberSpec], _ options: RunOptions, _ pages: EvidenceLedger.Pages, _ shared: Shared
+        _ members: [MemberSpec], _ options: RunOptions, _ pages: EvidenceStore.Pages, _ shared: Shared
     ) {
-        let insistence = RetryLoop(patience: patience) { shared.state.withLock { $0.isCancelled } }
-        let readers = members.map { VersionReader($0, options, insistence) }
+        let retryLoop = RetryLoop(timeLimit: timeLimit) { shared.state.withLock { $0.isCancelled } }
+        let readers = members.map { VersionReader($0, options, retryLoop) }
         var finalRevision: Int64 = 0
         for (member, reader) in zip(members, readers) {
             do {
@@ -81,9 +81,9 @@ final class EvidenceReader {
         // Only Holdfast's own members are known to have equal hashes regardless of what they were doing when asked.
         guard options.etcd == nil else { return }
         do {
-            let complaints = try FinalStateReader(members: members, insistence: insistence).complaints(
+            let problems = try FinalStateReader(members: members, retryLoop: retryLoop).problems(
                 at: finalRevision)
-            shared.state.withLock { $0.remarks += complaints }
+            shared.state.withLock { $0.remarks += problems }
         } catch {
             shared.state.withLock { $0.remarks.append("cannot compare the members' final data: \(error)") }
         }
@@ -94,34 +94,34 @@ final class EvidenceReader {
 struct FinalStateReader {
     private static let timeout = Duration.seconds(10)
     /// The time limit in nanoseconds for a member to apply all committed entries.
-    private static let patience: UInt64 = 30_000_000_000
+    private static let timeLimit: UInt64 = 30_000_000_000
     private static let pause = Duration.milliseconds(100)
 
     let members: [MemberSpec]
-    let insistence: RetryLoop
+    let retryLoop: RetryLoop
 
     /// Returns the differences between the members' states at this revision.
-    func complaints(at revision: Int64) throws -> [String] {
+    func problems(at revision: Int64) throws -> [String] {
         let clients = members.map { (number: $0.number, client: UnaryClient(address: $0.clientAddress)) }
         let committed = try clients.map { try status($0.client).raftIndex }.max() ?? 0
         let states = try clients.map { number, client in
             let applied = try applied(client, until: committed)
-            let hash = try insistence.call { () throws(CallError) in
+            let hash = try retryLoop.call { () throws(CallError) in
                 try client.call(
-                    .hashKV, HashKVRequest(revision: revision), answering: HashKVResponse.self, timeout: Self.timeout)
+                    .hashKV, HashKVRequest(revision: revision), responding: HashKVResponse.self, timeout: Self.timeout)
             }
             return FinalState(
                 member: number, applied: applied, hash: hash.hash, compactRevision: hash.compactRevision)
         }
-        return FinalState.complaints(about: states, committed: committed)
+        return FinalState.problems(about: states, committed: committed)
     }
 
     private func status(_ client: UnaryClient) throws -> StatusResponse {
-        try insistence.call { () throws(CallError) in try client.status(timeout: Self.timeout) }
+        try retryLoop.call { () throws(CallError) in try client.status(timeout: Self.timeout) }
     }
 
     private func applied(_ client: UnaryClient, until committed: UInt64) throws -> UInt64 {
-        let deadline = Clocks.monotonic() + Self.patience
+        let deadline = Clocks.monotonic() + Self.timeLimit
         while true {
             let applied = try status(client).raftAppliedIndex
             if applied >= committed || Clocks.monotonic() > deadline { return applied }

@@ -53,7 +53,7 @@ final class FaultyKernel {
             var kernels: [FaultyKernel] = []
             for member in 1...options.members {
                 let drift = options.nemeses.contains(.clock) ? ClockFault.drift(of: member) : 0
-                let disk = options.breakage == .flushing ? Disk.forgets : .works
+                let disk = options.injectedBug == .flushing ? Disk.forgets : .works
                 kernels.append(try FaultyKernel("\(folder.path)/m\(member)", drift: drift, disk))
             }
             return kernels

@@ -6,7 +6,7 @@ internal import ChaosCore
 /// Records the events of client tasks, and signals them when to stop.
 final class HistoryRecorder: Sendable {
     private struct State {
-        var deeds: [WorkloadEvent] = []
+        var workloadEvents: [WorkloadEvent] = []
         var remarks: [String] = []
         var isStopping = false
         var isClosed = false
@@ -19,10 +19,12 @@ final class HistoryRecorder: Sendable {
     init(origin: UInt64) { self.origin = origin }
 
     var now: UInt64 { Clocks.monotonic() - origin }
-    var count: Int { state.withLock { $0.deeds.count } }
+    var count: Int { state.withLock { $0.workloadEvents.count } }
     var isStopping: Bool { state.withLock { $0.isStopping } }
     var isClosed: Bool { state.withLock { $0.isClosed } }
-    var pages: (deeds: [WorkloadEvent], remarks: [String]) { state.withLock { ($0.deeds, $0.remarks) } }
+    var pages: (workloadEvents: [WorkloadEvent], remarks: [String]) {
+        state.withLock { ($0.workloadEvents, $0.remarks) }
+    }
 
     func stop() { state.withLock { $0.isStopping = true } }
     func close() { state.withLock { $0.isClosed = true } }
@@ -34,8 +36,8 @@ final class HistoryRecorder: Sendable {
     }
 
     func note(_ client: Int, from start: UInt64, through end: UInt64, _ kind: WorkloadEvent.Kind) {
-        let deed = WorkloadEvent(client: client, start: start, end: end, kind)
-        state.withLock { $0.deeds.append(deed) }
+        let event = WorkloadEvent(client: client, start: start, end: end, kind)
+        state.withLock { $0.workloadEvents.append(event) }
     }
 
     /// Executes a write, looks up its outcome if that is unknown, and records it.

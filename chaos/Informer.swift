@@ -8,15 +8,15 @@ struct Informer {
 
     private let number: Int
     private let client: HoldfastClient
-    private let diary: HistoryRecorder
+    private let recorder: HistoryRecorder
     private var plan: NotifierGenerator
     private var objects: [String: StoredVersion] = [:]
     /// The revision of the copy; nil if the objects must be listed.
     private var revision: Revision?
 
-    init(_ number: Int, _ client: HoldfastClient, _ company: WorkloadContext) {
-        (self.number, self.client, diary) = (number, client, company.diary)
-        plan = NotifierGenerator(seed: company.seed, client: number)
+    init(_ number: Int, _ client: HoldfastClient, _ context: WorkloadContext) {
+        (self.number, self.client, recorder) = (number, client, context.recorder)
+        plan = NotifierGenerator(seed: context.seed, client: number)
     }
 
     /// Returns when the copy contains the object that is created last.
@@ -25,7 +25,7 @@ struct Informer {
             let stretch = plan.next()
             do {
                 try await listen(stretch.batches)
-                try await Task.sleep(for: diary.isStopping ? .zero : stretch.nap)
+                try await Task.sleep(for: recorder.isStopping ? .zero : stretch.nap)
                 if stretch.isLast { revision = nil }
             } catch let error as HoldfastError where error.code == .compacted {
                 revision = nil
@@ -37,7 +37,7 @@ struct Informer {
 
     private mutating func listen(_ batches: Int) async throws {
         guard let revision else {
-            let start = diary.now
+            let start = recorder.now
             return try await client.withListAndWatch(of: Self.range) { snapshot, changes in
                 objects = Dictionary(
                     uniqueKeysWithValues: snapshot.content.map { ($0.key.description, StoredVersion($0)) })
@@ -64,14 +64,14 @@ struct Informer {
             rest -= 1
             let isOver = rest <= 0 || objects[MirrorGenerator.endKey] != nil
             let every = NotifierGenerator.revisionsPerNote
-            if isOver || before / every < batch.revision.number / every { note(since: diary.now, isRead: false) }
+            if isOver || before / every < batch.revision.number / every { note(since: recorder.now, isRead: false) }
             if isOver { return }
         }
     }
 
     private func note(since start: UInt64, isRead: Bool) {
         let copy = objects.values.sorted { $0.key < $1.key }
-        diary.note(number, since: start, .copied(copy, revision: revision?.number ?? 0, isRead: isRead))
+        recorder.note(number, since: start, .copied(copy, revision: revision?.number ?? 0, isRead: isRead))
     }
 }
 

@@ -9,19 +9,19 @@ struct ListClients {
     /// The lists that were read, with their revisions; nil for a list that does not exist yet.
     private typealias Found = (reading: ListTransaction.Reading, modified: Revision?)
 
-    let company: WorkloadContext
+    let context: WorkloadContext
 
-    func run() async throws { try await company.each(company.numbers, serve) }
+    func run() async throws { try await context.each(context.numbers, serve) }
 
     private func serve(_ number: Int, _ client: HoldfastClient) async throws {
-        var plan = ListGenerator(seed: company.seed, client: number)
-        try await company.takeTurns {
+        var plan = ListGenerator(seed: context.seed, client: number)
+        try await context.takeTurns {
             let step = plan.next()
-            let start = company.diary.now
+            let start = context.recorder.now
             let transaction = step.appendings.isEmpty ? await read(step, client) : await append(step, client)
             guard let transaction else { return }
             plan.learn(transaction.readings)
-            company.diary.note(number, since: start, .transacted(transaction))
+            context.recorder.note(number, since: start, .transacted(transaction))
         }
     }
 
@@ -66,7 +66,7 @@ struct ListClients {
                 }
         } catch {
             ending =
-                switch await company.diary.fate(of: error, client) {
+                switch await context.recorder.fate(of: error, client) {
                 case .applied: .unknown(HistoryRecorder.executed)
                 case .notApplied(let reason): .failed(reason)
                 case .unknown(let reason): .unknown(reason)
@@ -76,7 +76,7 @@ struct ListClients {
     }
 
     private func compares(_ list: String, _ step: ListGenerator.Step) -> Bool {
-        company.options.breakage != .comparisons || step.appendings.contains { $0.list == list }
+        context.options.injectedBug != .comparisons || step.appendings.contains { $0.list == list }
     }
 
     /// If the value is not a valid list, returns a list that no client can have written.

@@ -10,7 +10,7 @@ final class LockClients: WorkloadRunner {
     private struct Holder {
         var launch: ChildProgram.Launch
         var process: ChildProgram
-        var life = 0
+        var lifetime = 0
         /// The number of bytes read from the client's log, up to the last complete line.
         var readBytes = 0
         /// When to resume the process, on the monotonic clock.
@@ -40,7 +40,7 @@ final class LockClients: WorkloadRunner {
         endpoints = layout.members.map { "\($0.clientProxyAddress)" }
         file = "\(directory)/count"
         for client in 1...options.clients {
-            let launch = launch(client, life: 0, logPath: "\(directory)/c\(client).log")
+            let launch = launch(client, lifetime: 0, logPath: "\(directory)/c\(client).log")
             holders.append(Holder(launch: launch, process: try ChildProgram(name: "c\(client)", launch)))
         }
     }
@@ -59,7 +59,7 @@ final class LockClients: WorkloadRunner {
         }
     }
 
-    func stop(telling history: inout History) {
+    func stop(reporting history: inout History) {
         for index in holders.indices {
             _ = try? holders[index].process.kill()
             let end = Clocks.monotonic() - origin
@@ -74,10 +74,10 @@ final class LockClients: WorkloadRunner {
         history.remarks += remarks
     }
 
-    private func launch(_ client: Int, life: Int, logPath: String) -> ChildProgram.Launch {
+    private func launch(_ client: Int, lifetime: Int, logPath: String) -> ChildProgram.Launch {
         let flags = HolderFlags(
-            client: client, life: life, seed: options.seed ?? 0, origin: origin,
-            period: 1_000 * options.clients / options.rate, isBroken: options.breakage == .fencing, file: file,
+            client: client, lifetime: lifetime, seed: options.seed ?? 0, origin: origin,
+            period: 1_000 * options.clients / options.rate, isBroken: options.injectedBug == .fencing, file: file,
             endpoints: endpoints)
         return ChildProgram.Launch(HolderFlags.command, flags.arguments, environment: environment, logPath: logPath)
     }
@@ -86,9 +86,9 @@ final class LockClients: WorkloadRunner {
     private func replace(_ index: Int, _ ending: ChildProcess.Ending) throws(SystemError) {
         try read(index)
         if ending != .killed(by: .kill) { remarks.append("client \(index + 1) exited unexpectedly: \(ending)") }
-        holders[index].life += 1
+        holders[index].lifetime += 1
         holders[index].wakeAt = nil
-        let launch = launch(index + 1, life: holders[index].life, logPath: holders[index].launch.logPath)
+        let launch = launch(index + 1, lifetime: holders[index].lifetime, logPath: holders[index].launch.logPath)
         holders[index].process = try ChildProgram(name: "c\(index + 1)", launch)
     }
 

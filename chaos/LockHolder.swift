@@ -24,35 +24,35 @@ struct LockHolder {
                     await hold(lock, turn)
                 }
             } catch {
-                tell(.failed(reason: Self.reason(error)))
+                report(.failed(reason: Self.reason(error)))
             }
             try? await Task.sleep(until: due)
         }
     }
 
     private func hold(_ lock: HeldLock, _ turn: LockGenerator.Turn) async {
-        tell(.entered(token: lock.token.number))
-        if let accident = turn.accident {
-            Task.detached { await suffer(accident, after: .microseconds(turn.delay)) }
+        report(.entered(token: lock.token.number))
+        if let clientFault = turn.clientFault {
+            Task.detached { await suffer(clientFault, after: .microseconds(turn.delay)) }
         }
         await withTaskCancellationHandler {
             await count(.store, lock.token, turn.care)
             await count(.file, lock.token, turn.care)
         } onCancel: {
-            tell(.cancelled)
+            report(.cancelled)
         }
-        tell(.left)
+        report(.left)
     }
 
-    private func suffer(_ accident: LockGenerator.Accident, after time: Duration) async {
+    private func suffer(_ clientFault: LockGenerator.ClientFault, after time: Duration) async {
         try? await Task.sleep(for: time)
-        switch accident {
+        switch clientFault {
         case .stop(let milliseconds):
-            tell(.stopped(milliseconds: milliseconds))
+            report(.stopped(milliseconds: milliseconds))
             Signal.stop.raise()
-            tell(.resumed)
+            report(.resumed)
         case .kill:
-            tell(.died)
+            report(.died)
             Signal.kill.raise()
         }
     }
@@ -66,12 +66,13 @@ struct LockHolder {
             number = (before?.text?.split(separator: " ").first.flatMap { Int($0) } ?? 0) + 1
             let value = Value("\(number) \(token.number)")
             try await relying(on: token, care) { try await write(value, counter, token, care) }
-            tell(.counted(counter, number))
+            report(.counted(counter, number))
         } catch {
             // If the number is still 0, the read failed, so nothing was written.
             let mayBeWritten = number > 0 && (error as? HoldfastError)?.outcome != .notApplied
             let reason = Self.reason(error)
-            tell(mayBeWritten ? .unknown(counter, number, reason: reason) : .rejected(counter, number, reason: reason))
+            report(
+                mayBeWritten ? .unknown(counter, number, reason: reason) : .rejected(counter, number, reason: reason))
         }
     }
 
@@ -115,7 +116,7 @@ struct LockHolder {
 
     // MARK: Events
 
-    private func tell(_ kind: LockEvent.Kind) {
+    private func report(_ kind: LockEvent.Kind) {
         let event = LockEvent(client: flags.client, time: Clocks.monotonic() - flags.origin, kind)
         Terminal.write("\(event.line)\n", to: .output)
     }

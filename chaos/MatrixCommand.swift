@@ -7,8 +7,8 @@ enum MatrixCommand {
     private static let resultsName = "results.txt"
     private static let resultsBytesMax = 16 << 20
 
-    static func run(_ asked: MatrixOptions, environment: [String: String]) throws(CommandError) -> Int32 {
-        var options = asked
+    static func run(_ requested: MatrixOptions, environment: [String: String]) throws(CommandError) -> Int32 {
+        var options = requested
         let path =
             try ClusterDirectory.create(
                 options.data ?? "\(environment["TMPDIR"] ?? "/tmp")/holdfast-chaos-all-\(ThisProcess.id)"
@@ -44,7 +44,7 @@ enum MatrixCommand {
         let names = Set(results.map(\.name))
         for run in plan.runs where !names.contains(run.name) {
             guard let result = try process.run(run.name, run.options) else {
-                say("interrupted; continue with: swift run -c release chaos all --resume \(folder.path)")
+                emit("interrupted; continue with: swift run -c release chaos all --resume \(folder.path)")
                 return CommandError.rejectedCode
             }
             if result.isGood { try process.removeMembers(of: run.name) }
@@ -53,10 +53,10 @@ enum MatrixCommand {
             let page = MatrixPage(results, of: plan.runs.count)
             try replace("index.html", with: Array(page.html.utf8), in: folder)
             try replace("index.json", with: page.json, in: folder)
-            say("\(result.name)  \(result.summary)")
+            emit("\(result.name)  \(result.summary)")
         }
         let badCount = results.count { !$0.isGood }
-        say(
+        emit(
             "\(badCount == 0 ? "PASS" : "FAIL"): \(results.count) runs, \(badCount) failed, \(Totals(results)); report:"
                 + " \(folder.path)/index.html")
         return badCount == 0 ? 0 : CommandError.rejectedCode
@@ -71,5 +71,5 @@ enum MatrixCommand {
         try folder.rename("index.new", to: name)
     }
 
-    private static func say(_ text: String) { Terminal.write("\(text)\n", to: .output) }
+    private static func emit(_ text: String) { Terminal.write("\(text)\n", to: .output) }
 }

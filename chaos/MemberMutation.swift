@@ -10,16 +10,16 @@ internal import ChaosCore
 enum MemberMutation {
     /// Returns the environment variables for the members. Throws if the build does not contain such bugs.
     static func environment(
-        _ environment: [String: String], for breakage: InjectedBug?
+        _ environment: [String: String], for injectedBug: InjectedBug?
     ) throws(CommandError) -> [String: String] {
-        guard let breakage, breakage.isOfMembers else { return environment }
+        guard let injectedBug, injectedBug.isOfMembers else { return environment }
         #if Mutations
             var environment = environment
-            environment[variable] = mutation(breakage)?.id
+            environment[variable] = mutation(injectedBug)?.id
             return environment
         #else
             throw CommandError(
-                "--break \(breakage.rawValue) needs a build that contains known bugs:"
+                "--break \(injectedBug.rawValue) needs a build that contains known bugs:"
                     + " swift build --traits Mutations --scratch-path .build/mutations --product chaos, then use .build/mutations/debug/chaos",
                 exitCode: CommandError.usageCode)
         #endif
@@ -28,8 +28,8 @@ enum MemberMutation {
     #if Mutations
         private static let variable = "CHAOS_MUTATION"
 
-        private static func mutation(_ breakage: InjectedBug) -> Mutation? {
-            switch breakage {
+        private static func mutation(_ injectedBug: InjectedBug) -> Mutation? {
+            switch injectedBug {
             case .fencing, .comparisons, .confirmation, .renewals, .ids, .flushing: nil
             case .leadership: .readsWithoutLeadershipCheck
             case .durability: .ignoresFailedFlush

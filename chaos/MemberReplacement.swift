@@ -17,23 +17,23 @@ final class MemberReplacement: OperatorAction {
     }
 
     /// Nanoseconds for a removed member to exit on its own, and for a new one to follow the leader.
-    private static let endPatience: UInt64 = 3_000_000_000
-    private static let joinPatience: UInt64 = 60_000_000_000
+    private static let endTimeout: UInt64 = 3_000_000_000
+    private static let joinTimeout: UInt64 = 60_000_000_000
 
     private let member: Int
     private let isLearner: Bool
     private let cluster: ChaosCluster
-    private let lookout: ClusterMonitor
+    private let monitor: ClusterMonitor
     private let calls: MembershipCalls
     private var state: State
 
-    init(_ member: Int, asLearner isLearner: Bool, _ cluster: ChaosCluster, _ lookout: ClusterMonitor)
+    init(_ member: Int, asLearner isLearner: Bool, _ cluster: ChaosCluster, _ monitor: ClusterMonitor)
         throws(SystemError)
     {
         self.member = member
         self.isLearner = isLearner
         self.cluster = cluster
-        self.lookout = lookout
+        self.monitor = monitor
         let calls = MembershipCalls(
             others: cluster.present.filter { $0.number != member }.map(\.clientAddress),
             peerURL: cluster.layout.members[member - 1].proxyURL)
@@ -46,9 +46,9 @@ final class MemberReplacement: OperatorAction {
         let now = Clocks.monotonic()
         switch state {
         case .removing(let call):
-            guard let isRemoved = call.answer else { return .going }
+            guard let isRemoved = call.result else { return .going }
             guard isRemoved else { return fail("could not be removed") }
-            state = .ending(until: now + Self.endPatience)
+            state = .ending(until: now + Self.endTimeout)
         case .ending(let until):
             guard cluster.pid(of: member) == nil || now > until else { return .going }
             cluster.leaveOut(member)
@@ -56,7 +56,7 @@ final class MemberReplacement: OperatorAction {
             state = .adding(
                 try BackgroundCall("add") { [calls, isLearner] in calls.reach(.added(asLearner: isLearner)) })
         case .adding(let call):
-            guard let isAdded = call.answer else { return .going }
+            guard let isAdded = call.result else { return .going }
             guard isAdded else { return fail("could not be added again") }
             cluster.awaitEnd(of: member)
             try cluster.bringBack(member)
@@ -68,9 +68,9 @@ final class MemberReplacement: OperatorAction {
                 cluster.awaitEnd(of: member)
                 try cluster.start(member)
             }
-            if promotion?.answer != false, now - since < Self.joinPatience {
-                guard promotion == nil || promotion?.answer == true,
-                    lookout.isAgreed(memberCount: cluster.present.count, since: since)
+            if promotion?.result != false, now - since < Self.joinTimeout {
+                guard promotion == nil || promotion?.result == true,
+                    monitor.isAgreed(memberCount: cluster.present.count, since: since)
                 else { return .going }
                 cluster.forgetEnd(of: member)
                 return .done
@@ -98,7 +98,7 @@ struct MembershipCalls: Sendable {
     private static let timeout = Duration.seconds(2)
     private static let pause = Duration.milliseconds(100)
     /// In nanoseconds.
-    private static let patience: UInt64 = 60_000_000_000
+    private static let timeLimit: UInt64 = 60_000_000_000
 
     /// The members that receive the requests.
     let others: [SocketAddress]
@@ -107,7 +107,7 @@ struct MembershipCalls: Sendable {
 
     /// Returns false if the goal was not reached in time.
     func reach(_ goal: Goal) -> Bool {
-        let deadline = Clocks.monotonic() + Self.patience
+        let deadline = Clocks.monotonic() + Self.timeLimit
         while Clocks.monotonic() < deadline {
             for address in others where (try? isReached(goal, UnaryClient(address: address))) == true { return true }
             Clocks.sleep(Self.pause)

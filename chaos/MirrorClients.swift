@@ -3,18 +3,18 @@ internal import ChaosCore
 
 /// Clients that create, change and delete objects, and clients that maintain a copy of all objects.
 struct MirrorClients {
-    let company: WorkloadContext
+    let context: WorkloadContext
 
     func run() async throws {
-        let numbers = 1...max(2, company.options.clients)
-        async let copying: Void = company.each(numbers.filter(MirrorGenerator.isInformer)) { number, client in
-            var informer = Informer(number, client, company)
+        let numbers = 1...max(2, context.options.clients)
+        async let copying: Void = context.each(numbers.filter(MirrorGenerator.isInformer)) { number, client in
+            var informer = Informer(number, client, context)
             try await informer.run()
         }
-        try await company.each(numbers.filter { !MirrorGenerator.isInformer($0) }, write)
+        try await context.each(numbers.filter { !MirrorGenerator.isInformer($0) }, write)
         // The other clients wait until their copies contain this object.
-        try await HoldfastClient.connected(to: company.endpoints) { client in
-            await company.diary.write(0, client, MirrorGenerator.endKey, "end") {
+        try await HoldfastClient.connected(to: context.endpoints) { client in
+            await context.recorder.write(0, client, MirrorGenerator.endKey, "end") {
                 try await client.put(Key(MirrorGenerator.endKey), "end")
             }
         }
@@ -31,8 +31,8 @@ struct MirrorClients {
     }
 
     private func write(_ number: Int, _ place: Int, _ client: HoldfastClient) async throws {
-        var plan = MirrorGenerator(seed: company.seed, client: number, place: place)
-        try await company.takeTurns(among: MirrorGenerator.placesPerClient) {
+        var plan = MirrorGenerator(seed: context.seed, client: number, place: place)
+        try await context.takeTurns(among: MirrorGenerator.placesPerClient) {
             switch plan.next() {
             case .create(let key, let value, let seconds):
                 var lease: LeaseID?
@@ -52,7 +52,7 @@ struct MirrorClients {
         _ key: String, _ value: String, _ expected: Expectation, _ lease: LeaseID?, _ number: Int,
         _ client: HoldfastClient, _ plan: inout MirrorGenerator
     ) async {
-        await company.diary.write(number, client, key, value, isConditional: true) {
+        await context.recorder.write(number, client, key, value, isConditional: true) {
             switch try await client.compareAndSet(Key(key), expected: expected, to: Value(value), lease: lease) {
             case .set(let revision):
                 plan.learn(key, revision.number)
@@ -67,8 +67,8 @@ struct MirrorClients {
     private func delete(
         _ key: String, _ since: Int64, _ number: Int, _ client: HoldfastClient, _ plan: inout MirrorGenerator
     ) async {
-        let diary = company.diary
-        let start = diary.now
+        let recorder = context.recorder
+        let start = recorder.now
         do {
             let outcome = try await client.transaction {
                 $0.when(.revision(Key(key), equals: Revision(since)))
@@ -78,15 +78,15 @@ struct MirrorClients {
             switch outcome {
             case .succeeded(let revision, _):
                 plan.learn(key, nil)
-                diary.note(number, since: start, .deleted(key: key, since: since, revision: revision.number))
+                recorder.note(number, since: start, .deleted(key: key, since: since, revision: revision.number))
             case .otherwise(_, let responses):
                 guard case .get(let found)? = responses.first else { return }
                 plan.learn(key, found.first?.modified.number, isSurprise: true)
             }
         } catch {
             // A change that was certainly not applied needs no lookup.
-            if case .notApplied = await diary.fate(of: error, client) { return }
-            diary.note(number, since: start, .deleted(key: key, since: since, revision: nil))
+            if case .notApplied = await recorder.fate(of: error, client) { return }
+            recorder.note(number, since: start, .deleted(key: key, since: since, revision: nil))
         }
     }
 }

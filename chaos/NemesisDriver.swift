@@ -11,11 +11,11 @@ internal import Synchronization
 ///              └ no target for too long: the fault is skipped
 final class NemesisDriver {
     private struct ActiveFault {
-        var strike: PlannedFault
+        var plannedFault: PlannedFault
         /// Nil if the fault affects processes.
-        var storm: NetworkFault?
+        var networkFault: NetworkFault?
         /// Nil if the fault has a fixed duration.
-        var chore: (any OperatorAction)?
+        var operatorAction: (any OperatorAction)?
         var burst: LoadBurst?
         /// The affected members with their process IDs, so that the end of the fault does not affect a later process.
         var victims: [Int: Int32]
@@ -24,21 +24,21 @@ final class NemesisDriver {
     }
 
     private struct Lane {
-        var strikes: ArraySlice<PlannedFault>
-        var blow: ActiveFault?
+        var plannedFaults: ArraySlice<PlannedFault>
+        var activeFault: ActiveFault?
     }
 
     /// In nanoseconds.
-    private static let patience = UInt64(FaultSchedule.patience) * 1_000_000
+    private static let timeLimit = UInt64(FaultSchedule.timeLimit) * 1_000_000
 
     let options: RunOptions
     let cluster: ChaosCluster
-    let lookout: ClusterMonitor
+    let monitor: ClusterMonitor
     private let progress: Progress
-    let ledger: EvidenceLedger
+    let evidenceStore: EvidenceStore
     private let origin: UInt64
     /// When the last operator action ended.
-    private var choresFreeSince: UInt64 = 0
+    private var operatorIdleSince: UInt64 = 0
     private var lanes: [Lane]
     /// The conditions that the network has now.
     private var states: [NetworkLink: LinkCondition] = [:]
@@ -48,80 +48,88 @@ final class NemesisDriver {
     var unnoticed: Set<Nemesis>
 
     /// - Parameters:
-    ///   - ledger: stores the history that is about to be compacted.
+    ///   - evidenceStore: stores the history that is about to be compacted.
     ///   - origin: the start of the run on the monotonic clock.
     init(
-        _ options: RunOptions, _ cluster: ChaosCluster, _ lookout: ClusterMonitor, _ progress: Progress,
-        _ ledger: EvidenceLedger, origin: UInt64
+        _ options: RunOptions, _ cluster: ChaosCluster, _ monitor: ClusterMonitor, _ progress: Progress,
+        _ evidenceStore: EvidenceStore, origin: UInt64
     ) {
         self.options = options
-        self.ledger = ledger
+        self.evidenceStore = evidenceStore
         self.cluster = cluster
-        self.lookout = lookout
+        self.monitor = monitor
         self.progress = progress
         self.origin = origin
         for kernel in cluster.kernels { kernel.setDisk(kernel.usualDisk) }
         unnoticed = Set(options.nemeses.filter(\.isOfKernel))
-        lanes = options.schedule.lanes.map { Lane(strikes: $0[...]) }
+        lanes = options.schedule.lanes.map { Lane(plannedFaults: $0[...]) }
     }
 
     /// The active faults, for the progress output.
     var text: String {
-        let blows = lanes.compactMap(\.blow).map {
-            "\($0.strike.nemesis.rawValue) \(Self.names($0.victims.keys.sorted()))"
+        let activeFaults = lanes.compactMap(\.activeFault).map {
+            "\($0.plannedFault.nemesis.rawValue) \(Self.names($0.victims.keys.sorted()))"
         }
-        return blows.isEmpty ? "" : ", " + blows.joined(separator: ", ")
+        return activeFaults.isEmpty ? "" : ", " + activeFaults.joined(separator: ", ")
     }
 
     /// Whether a fault is active.
-    var isBusy: Bool { lanes.contains { $0.blow != nil } }
+    var isBusy: Bool { lanes.contains { $0.activeFault != nil } }
 
     /// - Parameter phaseStart: the start of the fault phase on the monotonic clock.
     func tick(phaseStart: UInt64) throws(SystemError) {
         for index in lanes.indices {
             let now = Clocks.monotonic()
-            if let blow = lanes[index].blow {
-                if let chore = blow.chore { try look(chore, lane: index) } else if now >= blow.due { try heal(index) }
-            } else if let strike = lanes[index].strikes.first {
-                guard !strike.nemesis.isOperatorAction || isNextChore(strike) else { continue }
+            if let activeFault = lanes[index].activeFault {
+                if let operatorAction = activeFault.operatorAction {
+                    try look(operatorAction, lane: index)
+                } else if now >= activeFault.due {
+                    try heal(index)
+                }
+            } else if let plannedFault = lanes[index].plannedFaults.first {
+                guard !plannedFault.nemesis.isOperatorAction || isNextOperatorAction(plannedFault) else { continue }
                 let planned = max(
-                    phaseStart + UInt64(strike.start) * 1_000_000, strike.nemesis.isOperatorAction ? choresFreeSince : 0
+                    phaseStart + UInt64(plannedFault.start) * 1_000_000,
+                    plannedFault.nemesis.isOperatorAction ? operatorIdleSince : 0
                 )
                 guard now >= planned else { continue }
-                if try fall(strike, lane: index, now: now) || now - planned > Self.patience {
-                    lanes[index].strikes.removeFirst()
+                if try fall(plannedFault, lane: index, now: now) || now - planned > Self.timeLimit {
+                    lanes[index].plannedFaults.removeFirst()
                 }
             }
         }
-        tellNetwork()
+        reportNetwork()
     }
 
     /// Operator actions run one after the other, in the planned order.
-    private func isNextChore(_ strike: PlannedFault) -> Bool {
+    private func isNextOperatorAction(_ plannedFault: PlannedFault) -> Bool {
         lanes.allSatisfy { lane in
-            guard let next = lane.strikes.first, next.nemesis.isOperatorAction else { return lane.blow?.chore == nil }
-            return lane.blow == nil && next.start >= strike.start
+            guard let next = lane.plannedFaults.first, next.nemesis.isOperatorAction else {
+                return lane.activeFault?.operatorAction == nil
+            }
+            return lane.activeFault == nil && next.start >= plannedFault.start
         }
     }
 
-    private func look(_ chore: any OperatorAction, lane: Int) throws(SystemError) {
-        switch try chore.tick() {
+    private func look(_ operatorAction: any OperatorAction, lane: Int) throws(SystemError) {
+        switch try operatorAction.tick() {
         case .going: return
         case .done: try heal(lane)
         case .failed(let reason):
-            progress.note("\(lanes[lane].blow?.strike.nemesis.rawValue ?? "") injected no fault: \(reason)")
-            lanes[lane].blow = nil
+            progress.note(
+                "\(lanes[lane].activeFault?.plannedFault.nemesis.rawValue ?? "") injected no fault: \(reason)")
+            lanes[lane].activeFault = nil
         }
-        choresFreeSince = Clocks.monotonic()
+        operatorIdleSince = Clocks.monotonic()
     }
 
     /// Combines the link conditions of all active faults and applies them.
-    private func tellNetwork() {
+    private func reportNetwork() {
         guard let network = cluster.network else { return }
         let now = Clocks.monotonic()
         var states: [NetworkLink: LinkCondition] = [:]
-        for blow in lanes.compactMap(\.blow) {
-            let new = blow.storm?.states(after: Int((now - blow.start) / 1_000_000)) ?? [:]
+        for activeFault in lanes.compactMap(\.activeFault) {
+            let new = activeFault.networkFault?.states(after: Int((now - activeFault.start) / 1_000_000)) ?? [:]
             states.merge(new) { $0.joined(with: $1) }
         }
         guard states != self.states else { return }
@@ -132,45 +140,47 @@ final class NemesisDriver {
     /// Ends all active faults, except operator actions, which end on their own.
     func healAll() throws(SystemError) {
         for index in lanes.indices {
-            lanes[index].strikes = []
-            if lanes[index].blow?.chore == nil { try heal(index) }
+            lanes[index].plannedFaults = []
+            if lanes[index].activeFault?.operatorAction == nil { try heal(index) }
         }
-        tellNetwork()
+        reportNetwork()
     }
 
-    private func fall(_ strike: PlannedFault, lane: Int, now: UInt64) throws(SystemError) -> Bool {
-        let members = victims(of: strike)
+    private func fall(_ plannedFault: PlannedFault, lane: Int, now: UInt64) throws(SystemError) -> Bool {
+        let members = victims(of: plannedFault)
         guard !members.isEmpty else { return false }
         var victims: [Int: Int32] = [:]
         for member in members { victims[member] = cluster.pid(of: member) }
-        let storm = NetworkFault(strike, against: members[0], of: cluster.layout.memberCount)
-        let chore = try chore(strike, members)
-        guard chore != nil || !strike.nemesis.isOperatorAction else { return false }
+        let networkFault = NetworkFault(plannedFault, against: members[0], of: cluster.layout.memberCount)
+        let operatorAction = try operatorAction(plannedFault, members)
+        guard operatorAction != nil || !plannedFault.nemesis.isOperatorAction else { return false }
         let burst =
-            strike.nemesis == .overload ? try LoadBurst(on: members.map { cluster.layout.members[$0 - 1] }) : nil
-        let special = try harm(members, strike)
-        lanes[lane].blow = ActiveFault(
-            strike: strike, storm: storm, chore: chore, burst: burst, victims: victims, start: now,
-            due: now + UInt64(strike.duration) * 1_000_000)
-        let manner = storm?.name ?? special
-        let who = strike.target == .all ? "" : "\(strike.target.rawValue) "
+            plannedFault.nemesis == .overload ? try LoadBurst(on: members.map { cluster.layout.members[$0 - 1] }) : nil
+        let special = try injectDamage(members, plannedFault)
+        lanes[lane].activeFault = ActiveFault(
+            plannedFault: plannedFault, networkFault: networkFault, operatorAction: operatorAction, burst: burst,
+            victims: victims, start: now,
+            due: now + UInt64(plannedFault.duration) * 1_000_000)
+        let manner = networkFault?.name ?? special
+        let who = plannedFault.target == .all ? "" : "\(plannedFault.target.rawValue) "
         progress.note(
-            "\(strike.nemesis.rawValue)\(manner.isEmpty ? "" : " (\(manner))") \(who)\(Self.names(members))"
-                + (chore == nil ? " for \(strike.duration) ms" : ""))
+            "\(plannedFault.nemesis.rawValue)\(manner.isEmpty ? "" : " (\(manner))") \(who)\(Self.names(members))"
+                + (operatorAction == nil ? " for \(plannedFault.duration) ms" : ""))
         return true
     }
 
     private func heal(_ lane: Int) throws(SystemError) {
-        guard let blow = lanes[lane].blow else { return }
-        lanes[lane].blow = nil
-        blow.burst?.stop()
-        let members = blow.victims.keys.sorted()
-        for member in members { try mend(member, blow.strike, pid: blow.victims[member]) }
+        guard let activeFault = lanes[lane].activeFault else { return }
+        lanes[lane].activeFault = nil
+        activeFault.burst?.stop()
+        let members = activeFault.victims.keys.sorted()
+        for member in members { try repair(member, activeFault.plannedFault, pid: activeFault.victims[member]) }
         records.append(
             FaultRecord(
-                nemesis: blow.strike.nemesis, target: blow.strike.target, members: members, start: blow.start - origin,
+                nemesis: activeFault.plannedFault.nemesis, target: activeFault.plannedFault.target, members: members,
+                start: activeFault.start - origin,
                 end: Clocks.monotonic() - origin))
-        progress.note("\(blow.strike.nemesis.rawValue) \(Self.names(members)) ended")
+        progress.note("\(activeFault.plannedFault.nemesis.rawValue) \(Self.names(members)) ended")
     }
 
     private static func names(_ members: [Int]) -> String { members.map { "m\($0)" }.joined(separator: " ") }
@@ -211,7 +221,7 @@ final class LoadBurst {
             compares: [Compare(target: .version, key: key, operand: .version(1))],
             success: [RequestOp(request: .put(put))])
         do throws(CallError) {
-            _ = try client.call(.kvTxn, request, answering: TxnResponse.self, timeout: timeout)
+            _ = try client.call(.kvTxn, request, responding: TxnResponse.self, timeout: timeout)
         } catch {
             if case .rejected = error.cause { Clocks.sleep(.milliseconds(10)) }
         }

@@ -5,7 +5,7 @@ internal import ChaosCore
 struct OwnershipPeriod {
     private static let lateness = Duration.milliseconds(300)
 
-    let company: WorkloadContext
+    let context: WorkloadContext
     let number: Int
     let client: HoldfastClient
     let thing: String
@@ -16,33 +16,33 @@ struct OwnershipPeriod {
     ///
     /// - Parameter isSure: whether the client owned the resource at the given time, which has just been read from the recorder's clock.
     func use(writes: Int = .max, while isSure: (UInt64) -> Bool) async {
-        let diary = company.diary
-        let start = diary.now
+        let recorder = context.recorder
+        let start = recorder.now
         guard isSure(start) else { return }
         var (end, count) = (start, 0)
-        while count < writes, !Task.isCancelled, !diary.isStopping {
+        while count < writes, !Task.isCancelled, !recorder.isStopping {
             count += 1
             await write()
-            try? await Task.sleep(for: company.options.period)
-            let now = diary.now
+            try? await Task.sleep(for: context.options.period)
+            let now = recorder.now
             guard isSure(now) else { break }
             end = now
         }
-        diary.note(number, from: start, through: end, .held(thing, token: token.number))
+        recorder.note(number, from: start, through: end, .held(thing, token: token.number))
     }
 
     /// Writes some time after the end of the period, when others may have written. The cluster must reject the write because of its token.
     func writeLate() async {
         try? await Task.sleep(for: Self.lateness)
-        if company.options.breakage == .fencing { return await write() }
+        if context.options.injectedBug == .fencing { return await write() }
         // etcd does not support fencing tokens.
-        guard company.options.etcd == nil else { return }
+        guard context.options.etcd == nil else { return }
         await withFencingTokens([token]) { await write() }
     }
 
     private func write() async {
         let key = OwnershipGenerator.keyPrefix + thing
-        let value = OwnershipGenerator.value(token.number, by: number, at: company.diary.now)
-        await company.diary.write(number, client, key, value) { try await client.put(Key(key), Value(value)) }
+        let value = OwnershipGenerator.value(token.number, by: number, at: context.recorder.now)
+        await context.recorder.write(number, client, key, value) { try await client.put(Key(key), Value(value)) }
     }
 }

@@ -5,21 +5,21 @@ internal import ChaosCore
 struct PartitionClients {
     private static let group = "chaos"
 
-    let company: WorkloadContext
+    let context: WorkloadContext
 
     func run() async throws {
-        try await HoldfastClient.connected(to: company.endpoints) {
+        try await HoldfastClient.connected(to: context.endpoints) {
             try await $0.partitions(of: Self.group).configure(partitions: OwnershipGenerator.partitionCount)
         }
-        try await company.each(company.numbers, serve)
+        try await context.each(context.numbers, serve)
     }
 
     private func serve(_ number: Int, _ client: HoldfastClient) async throws {
-        let diary = company.diary
+        let recorder = context.recorder
         var shifts = 0
-        while !diary.isStopping {
+        while !recorder.isStopping {
             shifts += 1
-            let plan = OwnershipGenerator(.partition, seed: company.seed, client: number, life: shifts)
+            let plan = OwnershipGenerator(.partition, seed: context.seed, client: number, lifetime: shifts)
             // A worker that has lost its session joins again.
             let late = try? await client.withSession(timeToLive: OwnershipGenerator.timeToLive) { session in
                 try await withThrowingTaskGroup(of: OwnershipPeriod?.self) { group in
@@ -39,28 +39,30 @@ struct PartitionClients {
     private func work(_ number: Int, _ client: HoldfastClient, _ session: Session) async throws {
         let group = client.partitions(of: Self.group)
         try await session.withPartitions(of: group, as: PartitionMember("c\(number)")) { partition in
-            let tenure = OwnershipPeriod(
-                company: company, number: number, client: client, thing: "p\(partition.number)", token: partition.token)
-            await tenure.use { _ in session.remaining > .zero }
+            let ownership = OwnershipPeriod(
+                context: context, number: number, client: client, thing: "p\(partition.number)", token: partition.token)
+            await ownership.use { _ in session.remaining > .zero }
         }
     }
 
     /// Looks up owners of partitions until it is time to leave. Returns a partition that this client has owned.
-    private func look(_ asked: OwnershipGenerator, _ number: Int, _ client: HoldfastClient) async -> OwnershipPeriod? {
-        let diary = company.diary
-        var plan = asked
+    private func look(_ requested: OwnershipGenerator, _ number: Int, _ client: HoldfastClient) async
+        -> OwnershipPeriod?
+    {
+        let recorder = context.recorder
+        var plan = requested
         var had: OwnershipPeriod?
         let end = ContinuousClock.now + plan.shift()
-        while !diary.isStopping, !Task.isCancelled, ContinuousClock.now < end {
-            try? await Task.sleep(for: company.options.period)
-            let (partition, start) = (plan.thing(), diary.now)
+        while !recorder.isStopping, !Task.isCancelled, ContinuousClock.now < end {
+            try? await Task.sleep(for: context.options.period)
+            let (partition, start) = (plan.thing(), recorder.now)
             guard let table = try? await client.partitions(of: Self.group).table() else { continue }
             let (name, place) = ("p\(partition)", table[partition])
-            diary.note(number, since: start, .found(name, token: place.owner == nil ? 0 : place.epoch))
+            recorder.note(number, since: start, .found(name, token: place.owner == nil ? 0 : place.epoch))
             guard place.owner == "c\(number)",
                 let token = FencingToken("partition/\(Self.group)/\(partition)=\(place.epoch)")
             else { continue }
-            had = OwnershipPeriod(company: company, number: number, client: client, thing: name, token: token)
+            had = OwnershipPeriod(context: context, number: number, client: client, thing: name, token: token)
         }
         return had
     }

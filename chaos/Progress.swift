@@ -20,11 +20,11 @@ final class Progress {
     /// Writes a permanent line that starts with the seconds since the start of the run.
     func note(_ text: String) {
         let stamp = Seconds.text(Clocks.monotonic() - origin)
-        say(String(repeating: " ", count: max(0, 8 - stamp.count)) + stamp + "  " + text)
+        emit(String(repeating: " ", count: max(0, 8 - stamp.count)) + stamp + "  " + text)
     }
 
     /// Writes permanent lines.
-    func say(_ text: String) {
+    func emit(_ text: String) {
         Terminal.write((hasLine ? "\r\u{1B}[K" : "") + text + "\n", to: .output)
         hasLine = false
     }

@@ -10,14 +10,14 @@ enum RegisterCall {
         do throws(CallError) {
             switch request {
             case .put(let key, let value):
-                let answer = try client.put(
+                let response = try client.put(
                     PutRequest(key: Array(key.utf8), value: padding.padded(value)), timeout: timeout)
-                guard let header = answer.header else { return withoutHeader }
+                guard let header = response.header else { return withoutHeader }
                 return .written(revision: header.revision)
             case .get(let key):
-                let answer = try client.range(RangeRequest(key: Array(key.utf8)), timeout: timeout)
-                guard let header = answer.header else { return withoutHeader }
-                return .read(answer.kvs.first.map { Reading($0, padding) }, revision: header.revision)
+                let response = try client.range(RangeRequest(key: Array(key.utf8)), timeout: timeout)
+                guard let header = response.header else { return withoutHeader }
+                return .read(response.kvs.first.map { Reading($0, padding) }, revision: header.revision)
             case .compareAndSet(let key, let expected, let value):
                 return try compareAndSet(
                     Array(key.utf8), expected, padding.padded(value), client, padding, timeout)
@@ -35,10 +35,10 @@ enum RegisterCall {
             compares: [Compare(target: .mod, key: key, operand: .modRevision(expected))],
             success: [RequestOp(request: .put(PutRequest(key: key, value: value)))],
             failure: [RequestOp(request: .range(RangeRequest(key: key)))])
-        let answer = try client.call(.kvTxn, request, answering: TxnResponse.self, timeout: timeout)
-        guard let header = answer.header else { return withoutHeader }
-        if answer.succeeded { return .written(revision: header.revision) }
-        guard case .range(let range)? = answer.responses.first?.response else {
+        let response = try client.call(.kvTxn, request, responding: TxnResponse.self, timeout: timeout)
+        guard let header = response.header else { return withoutHeader }
+        if response.succeeded { return .written(revision: header.revision) }
+        guard case .range(let range)? = response.responses.first?.response else {
             return .unknown("the response to a failed comparison has no value")
         }
         return .rejected(range.kvs.first.map { Reading($0, padding) }, revision: header.revision)

@@ -8,7 +8,7 @@ final class RegisterClients: WorkloadRunner {
     private final class Log: Sendable {
         struct State {
             var operations: [ChaosCore.Operation] = []
-            var tally = OperationCounts()
+            var counts = OperationCounts()
         }
 
         let state = Mutex(State())
@@ -65,7 +65,7 @@ final class RegisterClients: WorkloadRunner {
                             request: step.request, outcome: outcome)
                         log.state.withLock {
                             $0.operations.append(operation)
-                            $0.tally.add(outcome)
+                            $0.counts.add(outcome)
                         }
                     }
                 })
@@ -73,25 +73,25 @@ final class RegisterClients: WorkloadRunner {
     }
 
     var text: String {
-        let tally = tally
-        return "\(tally.answered) answered, \(tally.unknown) unknown, \(tally.failed) failed"
+        let counts = counts
+        return "\(counts.responded) answered, \(counts.unknown) unknown, \(counts.failed) failed"
     }
 
     func tick() {}
 
-    private var tally: OperationCounts {
+    private var counts: OperationCounts {
         var sum = OperationCounts()
         for log in logs {
-            let tally = log.state.withLock { $0.tally }
-            sum.answered += tally.answered
-            sum.unknown += tally.unknown
-            sum.failed += tally.failed
+            let counts = log.state.withLock { $0.counts }
+            sum.responded += counts.responded
+            sum.unknown += counts.unknown
+            sum.failed += counts.failed
         }
         return sum
     }
 
     /// Waits for running calls and adds the operations to the history, in order of time.
-    func stop(telling history: inout History) {
+    func stop(reporting history: inout History) {
         off.isOff.store(true, ordering: .relaxed)
         for worker in workers { worker.join() }
         workers = []

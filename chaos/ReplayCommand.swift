@@ -6,9 +6,9 @@ internal import ChaosCore
 enum ReplayCommand {
     static func run(_ path: String) throws(CommandError) -> Int32 {
         let history = try HistoryFile.read("\(path)/\(HistoryFile.name)")
-        let verdict = Verdict(history)
-        try ReportFile.write(Report(history, verdict), to: "\(path)/\(ReportFile.name)")
-        for line in verdict.lines { Terminal.write("\(line)\n", to: .output) }
-        return verdict.isGood ? 0 : CommandError.rejectedCode
+        let runResult = RunResult(history)
+        try ReportFile.write(Report(history, runResult), to: "\(path)/\(ReportFile.name)")
+        for line in runResult.lines { Terminal.write("\(line)\n", to: .output) }
+        return runResult.isGood ? 0 : CommandError.rejectedCode
     }
 }

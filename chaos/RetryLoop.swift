@@ -8,13 +8,13 @@ struct RetryLoop: Sendable {
     private static let pause = Duration.milliseconds(100)
 
     /// The timeout of each call in nanoseconds, including retries.
-    let patience: UInt64
+    let timeLimit: UInt64
     /// Called before each attempt.
     let isCancelled: @Sendable () -> Bool
 
     /// Throws the last error when the timeout expires, or ``Cancelled``.
-    func call<Answer>(_ body: () throws(CallError) -> Answer) throws -> Answer {
-        let deadline = Clocks.monotonic() + patience
+    func call<Response>(_ body: () throws(CallError) -> Response) throws -> Response {
+        let deadline = Clocks.monotonic() + timeLimit
         while true {
             guard !isCancelled() else { throw Cancelled() }
             do throws(CallError) {

@@ -5,8 +5,8 @@ internal import LocalCluster
 
 /// `chaos run`: prepares and executes a run, and checks its history.
 enum RunCommand {
-    static func run(_ asked: RunOptions, environment: [String: String]) throws(CommandError) -> Int32 {
-        let environment = try MemberMutation.environment(environment, for: asked.breakage)
+    static func run(_ requested: RunOptions, environment: [String: String]) throws(CommandError) -> Int32 {
+        let environment = try MemberMutation.environment(environment, for: requested.injectedBug)
         Signal.ignoreBrokenPipe()
         let signals: SignalDescriptor
         do throws(SystemError) {
@@ -15,16 +15,16 @@ enum RunCommand {
         } catch {
             throw CommandError("\(error)")
         }
-        var options = asked
+        var options = requested
         // 32 bits, so that the seed is short enough to type.
-        options.seed = asked.seed ?? SystemRandom.seed() >> 32
+        options.seed = requested.seed ?? SystemRandom.seed() >> 32
         let choice = try NetworkChoice(options)
         defer { choice.network?.stop() }
         let layout = choice.layout
         let directory = try RunDirectory.make(
             options.data, name: "holdfast-chaos-\(options.seed ?? 0)-\(ThisProcess.id)", environment: environment)
         let progress = Progress(origin: Clocks.monotonic())
-        progress.say(
+        progress.emit(
             "workload \(options.workload), \(options.members) members, \(options.clients) clients, seed"
                 + " \(options.seed ?? 0), data in \(directory.path)")
 
@@ -38,7 +38,7 @@ enum RunCommand {
         let isComplete: Bool
         do throws(SystemError) {
             let path = directory.path
-            let crew = { [options] (origin: UInt64) throws(SystemError) -> any WorkloadRunner in
+            let runner = { [options] (origin: UInt64) throws(SystemError) -> any WorkloadRunner in
                 switch options.workload {
                 case .register:
                     try RegisterClients(options, layout, staysAtHome: options.nemeses.contains(.damage), origin: origin)
@@ -47,29 +47,29 @@ enum RunCommand {
                     LibraryClients(options, layout, origin: origin)
                 }
             }
-            let trial = ChaosRun(options, cluster, progress, signals, crew: crew)
-            isComplete = try trial.run(&history)
+            let singleRun = ChaosRun(options, cluster, progress, signals, runner: runner)
+            isComplete = try singleRun.run(&history)
         } catch {
             throw CommandError("\(error); data and logs: \(directory.path)")
         }
         guard isComplete else {
-            progress.say("interrupted, no result; data and logs: \(directory.path)")
-            progress.say("repeat with: \(options.command)")
+            progress.emit("interrupted, no result; data and logs: \(directory.path)")
+            progress.emit("repeat with: \(options.command)")
             return CommandError.rejectedCode
         }
         if options.etcd == nil { inspectLogs(cluster, &history) }
         try HistoryFile.write(history, to: directory.historyPath())
-        let verdict = Verdict(history)
-        let report = Report(history, verdict)
+        let runResult = RunResult(history)
+        let report = Report(history, runResult)
         for path in [directory.reportPath(), options.report].compactMap({ $0 }) {
             try ReportFile.write(report, to: path)
         }
-        if !directory.dispose(keeps: options.keepsData || !verdict.isGood) {
-            progress.say("data and logs: \(directory.path), report: \(directory.reportPath())")
+        if !directory.dispose(keeps: options.keepsData || !runResult.isGood) {
+            progress.emit("data and logs: \(directory.path), report: \(directory.reportPath())")
         }
-        progress.say("repeat with: \(options.command)")
-        for line in verdict.lines { progress.say(line) }
-        return verdict.isGood ? 0 : CommandError.rejectedCode
+        progress.emit("repeat with: \(options.command)")
+        for line in runResult.lines { progress.emit(line) }
+        return runResult.isGood ? 0 : CommandError.rejectedCode
     }
 
     /// The maximum number of bytes to read from a log.

@@ -19,13 +19,13 @@ struct RunDirectory: ~Copyable {
     /// Creates the directory, or uses an existing empty one.
     ///
     /// - Parameters:
-    ///   - asked: the path; nil for a temporary directory.
+    ///   - requested: the path; nil for a temporary directory.
     ///   - name: the name of a temporary directory.
     static func make(
-        _ asked: String?, name: String, environment: [String: String]
+        _ requested: String?, name: String, environment: [String: String]
     ) throws(CommandError) -> RunDirectory {
-        let path = try ClusterDirectory.create(asked ?? "\(environment["TMPDIR"] ?? "/tmp")/\(name)").path
-        return RunDirectory(try openEmpty(path), path: path, isTemporary: asked == nil)
+        let path = try ClusterDirectory.create(requested ?? "\(environment["TMPDIR"] ?? "/tmp")/\(name)").path
+        return RunDirectory(try openEmpty(path), path: path, isTemporary: requested == nil)
     }
 
     private static func openEmpty(_ path: String) throws(CommandError) -> Directory {

@@ -12,7 +12,7 @@ enum SoakCommand {
             data, name: "holdfast-chaos-soak-\(ThisProcess.id)", environment: environment)
         do throws(SystemError) {
             let badCount = try run(runs, ChaosProcess(in: directory.path, environment: environment))
-            if !directory.dispose(keeps: badCount.map { $0 > 0 } ?? false) { say("data and logs: \(directory.path)") }
+            if !directory.dispose(keeps: badCount.map { $0 > 0 } ?? false) { emit("data and logs: \(directory.path)") }
             return badCount == 0 ? 0 : CommandError.rejectedCode
         } catch {
             throw CommandError("\(error); data and logs: \(directory.path)")
@@ -28,7 +28,7 @@ enum SoakCommand {
         for run in runs {
             Terminal.write("\(run.name)  ", to: .output)
             guard let result = try process.run(run.name, run.options) else {
-                say("interrupted")
+                emit("interrupted")
                 try process.remove(run.name)
                 break
             }
@@ -39,11 +39,11 @@ enum SoakCommand {
             } else {
                 badCount += 1
             }
-            say("\(result.isGood ? "PASS" : result.summary); total: \(totals)")
+            emit("\(result.isGood ? "PASS" : result.summary); total: \(totals)")
         }
-        say("\(badCount == 0 ? "PASS" : "FAIL"): \(count) runs, \(badCount) failed, \(totals)")
+        emit("\(badCount == 0 ? "PASS" : "FAIL"): \(count) runs, \(badCount) failed, \(totals)")
         return count == 0 ? nil : badCount
     }
 
-    private static func say(_ text: String) { Terminal.write("\(text)\n", to: .output) }
+    private static func emit(_ text: String) { Terminal.write("\(text)\n", to: .output) }
 }

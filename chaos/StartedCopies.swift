@@ -12,7 +12,7 @@ final class StartedCopies: OperatorAction {
 
     /// The time limit in nanoseconds for a copy to exit. It waits ten seconds after the first rejection, and may be unable to reach the members that
     /// reject it.
-    private static let patience: UInt64 = 120_000_000_000
+    private static let timeLimit: UInt64 = 120_000_000_000
 
     private let cluster: ChaosCluster
     private let started = Clocks.monotonic()
@@ -35,7 +35,7 @@ final class StartedCopies: OperatorAction {
     }
 
     func tick() throws(SystemError) -> OperatorActionProgress {
-        let isLate = Clocks.monotonic() - started > Self.patience
+        let isLate = Clocks.monotonic() - started > Self.timeLimit
         var running: [Copy] = []
         for copy in copies {
             let ending = try copy.process.poll()
@@ -44,16 +44,16 @@ final class StartedCopies: OperatorAction {
                 continue
             }
             if ending == nil { try copy.process.kill() }
-            try judge(copy, exitCode: ending.map(ChaosCluster.exitCode))
+            try evaluate(copy, exitCode: ending.map(ChaosCluster.exitCode))
         }
         copies = running
         return copies.isEmpty ? .done : .going
     }
 
-    private func judge(_ copy: Copy, exitCode: Int?) throws(SystemError) {
+    private func evaluate(_ copy: Copy, exitCode: Int?) throws(SystemError) {
         let log = try File.open(copy.process.logPath, .read).readAll(bytesMax: Self.logBytesMax)
-        if let complaint = CopyEnding.complaint(exitCode: exitCode, log: String(decoding: log, as: UTF8.self)) {
-            cluster.remark("the copy of m\(copy.member) \(complaint)")
+        if let problem = CopyEnding.problem(exitCode: exitCode, log: String(decoding: log, as: UTF8.self)) {
+            cluster.remark("the copy of m\(copy.member) \(problem)")
         } else {
             try DataDirectory(copy.path).suffer(.emptied(names: 0))
         }

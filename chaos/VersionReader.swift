@@ -13,14 +13,14 @@ struct VersionReader {
     private static let timeout = Duration.seconds(10)
 
     private let client: UnaryClient
-    private let insistence: RetryLoop
+    private let retryLoop: RetryLoop
     private let padding: ValuePadding
     private let prefix: [UInt8]
     private let writesKeysOnce: Bool
 
-    init(_ member: MemberSpec, _ options: RunOptions, _ insistence: RetryLoop) {
+    init(_ member: MemberSpec, _ options: RunOptions, _ retryLoop: RetryLoop) {
         client = UnaryClient(address: member.clientAddress)
-        self.insistence = insistence
+        self.retryLoop = retryLoop
         padding = options.padding
         prefix = Array(options.workload.keyPrefix.utf8)
         writesKeysOnce = options.workload.writesKeysOnce
@@ -30,7 +30,7 @@ struct VersionReader {
     /// before the request.
     func latestRevision() throws -> Int64 {
         let request = RangeRequest(key: [0], countOnly: true)
-        return try insistence.call { () throws(CallError) in
+        return try retryLoop.call { () throws(CallError) in
             try client.range(request, timeout: Self.timeout)
         }.header?.revision ?? 0
     }
@@ -38,7 +38,7 @@ struct VersionReader {
     /// Reads the complete state at a revision. Retries if the member has not reached it yet.
     func state(at revision: Int64) throws -> [StoredVersion] {
         let everything = RangeRequest(key: [0], rangeEnd: [0], revision: revision, serializable: true)
-        return try insistence.call { () throws(CallError) in
+        return try retryLoop.call { () throws(CallError) in
             try client.range(everything, timeout: Self.timeout)
         }.kvs.map { StoredVersion($0, padding) }
     }
@@ -56,10 +56,10 @@ struct VersionReader {
             let last = min(revisions.upperBound, next + stride - 1)
             let parts = writesKeysOnce ? [next...last] : (next...last).map { $0...$0 }
             let request = TxnRequest(success: parts.map { RequestOp(request: .range(changes(at: $0))) })
-            let answer = try insistence.call { () throws(CallError) in
-                try client.call(.kvTxn, request, answering: TxnResponse.self, timeout: Self.timeout)
+            let result = try retryLoop.call { () throws(CallError) in
+                try client.call(.kvTxn, request, responding: TxnResponse.self, timeout: Self.timeout)
             }
-            for response in answer.responses {
+            for response in result.responses {
                 guard case .range(let range)? = response.response else { continue }
                 let found = range.kvs.map { StoredVersion($0, padding) }
                 versions += found.sorted { ($0.revision, $0.key) < ($1.revision, $1.key) }

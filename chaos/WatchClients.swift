@@ -10,15 +10,15 @@ struct WatchClients {
     /// Nanoseconds between two such pauses.
     private static let wakefulness: UInt64 = 8_000_000_000
 
-    let company: WorkloadContext
+    let context: WorkloadContext
 
     func run() async throws {
-        let numbers = 1...max(2, company.options.clients)
-        async let watching: Void = company.each(numbers.filter(WatchGenerator.isWatcher), watch)
-        try await company.each(numbers.filter { !WatchGenerator.isWatcher($0) }, write)
+        let numbers = 1...max(2, context.options.clients)
+        async let watching: Void = context.each(numbers.filter(WatchGenerator.isWatcher), watch)
+        try await context.each(numbers.filter { !WatchGenerator.isWatcher($0) }, write)
         // Watchers stop when they receive this event.
-        try await HoldfastClient.connected(to: company.endpoints) { client in
-            await company.diary.write(0, client, WatchGenerator.endKey, "end") {
+        try await HoldfastClient.connected(to: context.endpoints) { client in
+            await context.recorder.write(0, client, WatchGenerator.endKey, "end") {
                 try await client.put(Key(WatchGenerator.endKey), stored("end"))
             }
         }
@@ -26,38 +26,39 @@ struct WatchClients {
     }
 
     private func write(_ number: Int, _ client: HoldfastClient) async throws {
-        var plan = WatchGenerator(seed: company.seed, client: number)
-        try await company.takeTurns {
+        var plan = WatchGenerator(seed: context.seed, client: number)
+        try await context.takeTurns {
             let (key, value) = plan.next()
-            await company.diary.write(number, client, key, value) { try await client.put(Key(key), stored(value)) }
+            await context.recorder.write(number, client, key, value) { try await client.put(Key(key), stored(value)) }
         }
     }
 
     /// Returns the stored value, padded to the length that the run requires.
-    private func stored(_ value: String) -> Value { Value(company.options.padding.padded(value)) }
+    private func stored(_ value: String) -> Value { Value(context.options.padding.padded(value)) }
 
     private func watch(_ number: Int, _ client: HoldfastClient) async throws {
-        let diary = company.diary
+        let recorder = context.recorder
         // The first revision of an empty store is 1. It has no events.
         var revision = Revision(1)
-        var rested = diary.now
+        var rested = recorder.now
         while true {
             let isOver = try await client.withWatch(of: .prefix(Key(WatchGenerator.keyPrefix)), after: revision) {
                 changes in
                 var batches = 0
                 for try await batch in changes {
                     for case .put(let found, _) in batch.events {
-                        let (key, value) = (found.key.description, company.options.padding.value(of: found.value.bytes))
-                        diary.note(
-                            number, since: diary.now, .told(key: key, value: value, revision: found.modified.number))
+                        let (key, value) = (found.key.description, context.options.padding.value(of: found.value.bytes))
+                        recorder.note(
+                            number, since: recorder.now,
+                            .reported(key: key, value: value, revision: found.modified.number))
                         if key == WatchGenerator.endKey { return true }
                     }
                     revision = batch.revision
                     batches += 1
                     if batches == Self.batchesMax { return false }
-                    if !diary.isStopping, diary.now - rested > Self.wakefulness {
+                    if !recorder.isStopping, recorder.now - rested > Self.wakefulness {
                         try await Task.sleep(for: Self.rest)
-                        rested = diary.now
+                        rested = recorder.now
                     }
                 }
                 return false

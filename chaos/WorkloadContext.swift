@@ -5,7 +5,7 @@ internal import ChaosCore
 struct WorkloadContext: Sendable {
     let options: RunOptions
     let endpoints: [String]
-    let diary: HistoryRecorder
+    let recorder: HistoryRecorder
 
     var seed: UInt64 { options.seed ?? 0 }
     /// The numbers of the clients.
@@ -19,7 +19,7 @@ struct WorkloadContext: Sendable {
             for number in numbers {
                 group.addTask {
                     var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
-                    configuration.usesIdempotentWrites = options.breakage != .ids
+                    configuration.usesIdempotentWrites = options.injectedBug != .ids
                     try await HoldfastClient.connected(with: configuration) { try await body(number, $0) }
                 }
             }
@@ -33,7 +33,7 @@ struct WorkloadContext: Sendable {
     func takeTurns(
         among places: Int = 1, isolation: isolated (any Actor)? = #isolation, _ turn: () async throws -> Void
     ) async throws {
-        while !diary.isStopping {
+        while !recorder.isStopping {
             let due = ContinuousClock.now + options.period * places
             try await turn()
             try await Task.sleep(until: due)

@@ -8,5 +8,5 @@ protocol WorkloadRunner {
     /// Called repeatedly while the clients are active.
     func tick() throws(SystemError)
     /// Stops the clients and adds their results to the history.
-    func stop(telling history: inout History)
+    func stop(reporting history: inout History)
 }

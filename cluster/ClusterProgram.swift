@@ -23,10 +23,10 @@ enum ClusterProgram {
     private static func run(_ command: ClusterCommand) throws(CommandError) -> Int32 {
         switch command {
         case .up(let options): return try UpCommand.run(options, environment: ProgramEnvironment.read())
-        case .status(let data): say(try ControlCommand.status(data: data))
-        case .change(let change, let member, let data): say(try ControlCommand.change(change, member, data: data))
-        case .stop(let data): say(try ControlCommand.stop(data: data))
-        case .help: say(ClusterCommand.helpText)
+        case .status(let data): emit(try ControlCommand.status(data: data))
+        case .change(let change, let member, let data): emit(try ControlCommand.change(change, member, data: data))
+        case .stop(let data): emit(try ControlCommand.stop(data: data))
+        case .help: emit(ClusterCommand.helpText)
         case .serve(let arguments):
             return ChildEntry.run(arguments) {
                 ServeProgram.run(arguments: $0, environment: ProgramEnvironment.read())
@@ -35,5 +35,5 @@ enum ClusterProgram {
         return 0
     }
 
-    private static func say(_ text: String) { Terminal.write("\(text)\n", to: .output) }
+    private static func emit(_ text: String) { Terminal.write("\(text)\n", to: .output) }
 }

@@ -206,7 +206,7 @@ int copenssl_context_trust(copenssl_context *context, const void *authorities, s
     return is_good && found > 0 && is_at_end();
 }
 
-void copenssl_context_demand(copenssl_context *context) {
+void copenssl_context_require_certificate(copenssl_context *context) {
     SSL_CTX_set_verify(context, VERIFY_PEER | VERIFY_FAIL_WITHOUT_CERTIFICATE, verify);
 }
 

@@ -227,7 +227,7 @@ size_t copenssl_session_take(copenssl_session *session, void *bytes, size_t coun
     return taken > 0 ? (size_t)taken : 0;
 }
 
-const char *copenssl_session_objection(copenssl_session *session) {
+const char *copenssl_session_rejection(copenssl_session *session) {
     long result = SSL_get_verify_result(session);
     if (result == NAME_NOT_ALLOWED) return "its certificate has none of the names that are allowed";
     return result == 0 ? NULL : X509_verify_cert_error_string(result);

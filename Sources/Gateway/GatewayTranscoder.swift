@@ -46,17 +46,17 @@ public struct GatewayTranscoder: Sendable {
 
     /// Appends an encoded response as a JSON object.
     public func append(
-        _ answer: UnsafeRawBufferPointer, of method: EtcdMethod, to json: inout [UInt8]
+        _ response: UnsafeRawBufferPointer, of method: EtcdMethod, to json: inout [UInt8]
     ) throws(TranscodingError) {
-        try table.write(message(method.messages.response), answer, to: &json)
+        try table.write(message(method.messages.response), response, to: &json)
     }
 
     /// Appends one response of a stream, as a line.
     public func appendLine(
-        _ answer: UnsafeRawBufferPointer, of method: EtcdMethod, to json: inout [UInt8]
+        _ response: UnsafeRawBufferPointer, of method: EtcdMethod, to json: inout [UInt8]
     ) throws(TranscodingError) {
         json.appendJSON(#"{"result":"#)
-        try append(answer, of: method, to: &json)
+        try append(response, of: method, to: &json)
         json.appendJSON("}\n")
     }
 }

@@ -12,7 +12,7 @@ extension HTTP1Connection {
         input.removeFirst(offset)
         scanned -= offset
         offset = 0
-        if isAnswering, input.count > limits.pipelinedBytesMax { stopReading() }
+        if isResponding, input.count > limits.pipelinedBytesMax { stopReading() }
         return step
     }
 
@@ -51,7 +51,7 @@ extension HTTP1Connection {
             guard try takeLine(bytesMax: 0, else: rejection) != nil else { return false }
             phase = .chunkSize
             return true
-        case .answering, .streaming, .upgraded, .closed:
+        case .responding, .streaming, .upgraded, .closed:
             return false
         }
     }
@@ -111,7 +111,7 @@ extension HTTP1Connection {
 
     /// Returns the complete request. The next one begins only after the response to this one.
     private mutating func complete(_ step: inout Step, now: UInt64) -> Bool {
-        enter(.answering, now: now)
+        enter(.responding, now: now)
         step.request = draft
         draft.body = []
         draft.fields = []

@@ -29,7 +29,7 @@ public struct HTTP1Connection: ~Copyable {
         case chunkData(remaining: Int)
         case chunkEnd
         case trailers
-        case answering
+        case responding
         case streaming
         case upgraded
         case closed
@@ -64,7 +64,7 @@ public struct HTTP1Connection: ~Copyable {
     public var wantsBytes: Bool {
         switch phase {
         case .closed: false
-        case .answering, .streaming:
+        case .responding, .streaming:
             input.count < limits.pipelinedBytesMax
                 && (keepsAlive || watchesForEnd && droppedBytes < limits.pipelinedBytesMax)
         case .requestLine, .fields, .fixedBody, .chunkSize, .chunkData, .chunkEnd, .trailers, .upgraded: true
@@ -80,7 +80,7 @@ public struct HTTP1Connection: ~Copyable {
             Self.later(since, limits.headNanoseconds)
         case .fixedBody, .chunkSize, .chunkData, .chunkEnd, .trailers:
             Self.later(since, Self.later(limits.bodyNanoseconds, bodyAllowance))
-        case .answering, .streaming, .upgraded, .closed:
+        case .responding, .streaming, .upgraded, .closed:
             nil
         }
     }
@@ -91,7 +91,7 @@ public struct HTTP1Connection: ~Copyable {
         guard !bytes.isEmpty else { return Step() }
         // The time of a request starts with its first byte, not with the idle time before it.
         if phase == .requestLine, input.isEmpty { since = now }
-        if !isAnswering || keepsAlive {
+        if !isResponding || keepsAlive {
             input.append(contentsOf: bytes)
         } else {
             droppedBytes += bytes.count
@@ -106,7 +106,7 @@ public struct HTTP1Connection: ~Copyable {
 
     /// The client has finished sending. A request that was returned already still gets its response.
     public mutating func receiveEnd(now: UInt64) -> Step {
-        guard isAnswering else {
+        guard isResponding else {
             close()
             return Step(closes: true)
         }
@@ -115,16 +115,16 @@ public struct HTTP1Connection: ~Copyable {
     }
 
     /// Whether a request was returned whose response is not complete.
-    var isAnswering: Bool { phase == .answering || phase == .streaming }
+    var isResponding: Bool { phase == .responding || phase == .streaming }
 
     /// Responds to the request that was returned, and continues with the next.
     ///
     /// - Parameter date: the value of the Date field, or nil for none.
     public mutating func respond(_ response: HTTP1Response, date: String? = nil, now: UInt64) -> Step {
         guard phase != .closed else { return Step(closes: true) }
-        invariant(phase == .answering, "an answer belongs to a request")
+        invariant(phase == .responding, "an answer belongs to a request")
         let persistence: HTTP1Response.Persistence =
-            keepsAlive ? (draft.minorVersion == 0 ? .keepAndSay : .keep) : .close
+            keepsAlive ? (draft.minorVersion == 0 ? .keepExplicitly : .keep) : .close
         return conclude(
             response.serialized(persistence, withoutBody: draft.method == "HEAD", date: date), now: now)
     }
@@ -132,7 +132,7 @@ public struct HTTP1Connection: ~Copyable {
     /// Accepts the protocol change that the request asks for. Returns the response, and the bytes that have arrived after the request.
     /// These and all later ones belong to the new protocol. Do not use this state machine afterwards.
     public mutating func upgrade(_ fields: [HTTP1Field]) -> (write: [UInt8], rest: [UInt8]) {
-        invariant(phase == .answering, "an answer belongs to a request")
+        invariant(phase == .responding, "an answer belongs to a request")
         let rest = input
         stopReading()
         phase = .upgraded
@@ -196,7 +196,7 @@ extension HTTP1Connection {
     /// Begins the response to the request that was returned.
     public mutating func beginStream(_ status: Int, fields: [HTTP1Field]) -> Step {
         guard phase != .closed else { return Step(closes: true) }
-        invariant(phase == .answering, "an answer belongs to a request")
+        invariant(phase == .responding, "an answer belongs to a request")
         phase = .streaming
         if draft.minorVersion == 0 { stopReading() }
         let framing = draft.minorVersion == 0 ? [] : [HTTP1Field("Transfer-Encoding", "chunked")]

@@ -29,7 +29,7 @@ public struct HTTP1Response: Hashable, Sendable {
         /// The default in HTTP/1.1.
         case keep
         /// HTTP/1.0 needs a header field for it.
-        case keepAndSay
+        case keepExplicitly
     }
 
     /// The encoded response.
@@ -47,7 +47,7 @@ public struct HTTP1Response: Hashable, Sendable {
         switch persistence {
         case .close: head += "Connection: close\r\n"
         case .keep: break
-        case .keepAndSay: head += "Connection: keep-alive\r\n"
+        case .keepExplicitly: head += "Connection: keep-alive\r\n"
         }
         head += "\r\n"
         return withoutBody || !hasBody ? Array(head.utf8) : Array(head.utf8) + body

@@ -3,7 +3,7 @@
 /// The caller keeps the received bytes until there is a verdict, after 24 bytes at the latest.
 /// Then it passes all of them to the state machine of that protocol.
 public enum ProtocolSniffer {
-    public enum Verdict: Hashable, Sendable {
+    public enum Decision: Hashable, Sendable {
         case needMoreBytes
         case http2
         case http1
@@ -18,7 +18,7 @@ public enum ProtocolSniffer {
     private static let methodBytes = 4
 
     /// - Parameter bytes: everything the client has sent so far.
-    public static func verdict(on bytes: UnsafeRawBufferPointer) -> Verdict {
+    public static func decision(on bytes: UnsafeRawBufferPointer) -> Decision {
         guard let first = bytes.first else { return .needMoreBytes }
         if first == 0x16 {
             return .reject(reason: "the client uses TLS, but this port does not: use http:// in the client's endpoint")
@@ -32,7 +32,7 @@ public enum ProtocolSniffer {
     }
 
     /// - Parameter bytes: everything the client has sent so far.
-    public static func verdict(on bytes: [UInt8]) -> Verdict {
-        bytes.withUnsafeBytes { verdict(on: $0) }
+    public static func decision(on bytes: [UInt8]) -> Decision {
+        bytes.withUnsafeBytes { decision(on: $0) }
     }
 }

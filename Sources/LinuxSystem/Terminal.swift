@@ -66,7 +66,7 @@ extension Terminal {
     ///   - isWanted: called ten times a second. When it returns false, input is shown again and the result is nil.
     /// - Returns: the line without its newline; nil if the input ends first, as after Ctrl-D.
     public static func readSecret(
-        _ question: String, from device: String = "/dev/tty", while isWanted: () -> Bool
+        _ query: String, from device: String = "/dev/tty", while isWanted: () -> Bool
     ) throws(SystemError) -> [UInt8]? {
         let raw = try Syscall.perform("open", on: device) { open(device, O_RDWR | O_NOCTTY | O_CLOEXEC) }
         return try FileDescriptor(owning: raw).withRaw { (terminal) throws(SystemError) in
@@ -78,9 +78,9 @@ extension Terminal {
             _ = try Syscall.perform("tcsetattr", on: device) { tcsetattr(terminal, TCSADRAIN, &hidden) }
             defer {
                 tcsetattr(terminal, TCSADRAIN, &shown)
-                say("\n", on: terminal)
+                emit("\n", on: terminal)
             }
-            say(question, on: terminal)
+            emit(query, on: terminal)
             return try readLine(terminal, device, while: isWanted)
         }
     }
@@ -101,7 +101,7 @@ extension Terminal {
         return nil
     }
 
-    private static func say(_ text: String, on terminal: Int32) {
+    private static func emit(_ text: String, on terminal: Int32) {
         _ = text.utf8CString.withUnsafeBytes { Glibc.write(terminal, $0.baseAddress, text.utf8.count) }
     }
 }

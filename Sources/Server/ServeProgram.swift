@@ -28,10 +28,10 @@ public enum ServeProgram {
                 settings.serviceManager = ServiceManager(environment, pid: ThisProcess.id)
                 let former = request.withoutEtcdVariables
                 if former.configurationFile == nil, let (formerly, _) = try? former.settings(),
-                    let objection = FormerDirectory.objection(
+                    let rejectionReason = FormerDirectory.rejectionReason(
                         to: settings.dataDirectory, insteadOf: formerly.dataDirectory)
                 {
-                    Terminal.write("holdfast: \(objection)\n", to: .error)
+                    Terminal.write("holdfast: \(rejectionReason)\n", to: .error)
                     return 1
                 }
                 return serve(settings, notes)

@@ -14,12 +14,12 @@ package enum SettingsParsers {
     }
 
     /// Parses the arguments after `gateway`. Returns the error, if there is one.
-    package static func complaint(onGateway arguments: [String]) -> String? {
+    package static func problem(onGateway arguments: [String]) -> String? {
         if case .rejected(let error) = ForwardingSettings.read(arguments) { "\(error)" } else { nil }
     }
 
     /// Parses the arguments after `snapshot`. Returns the error, if there is one.
-    package static func complaint(onSnapshot arguments: [String]) -> String? {
+    package static func problem(onSnapshot arguments: [String]) -> String? {
         do throws(SnapshotError) {
             _ = try SnapshotCommand(arguments)
             return nil

@@ -80,9 +80,9 @@ public struct ConfigurationFile {
         guard !scalar.isNull, !text.isEmpty else { return nil }
         switch rule.shape {
         case .text: return text
-        case .truth:
-            guard let truth = scalar.truth ?? SettingsText.readBool(text) else { break }
-            return truth ? "true" : "false"
+        case .boolean:
+            guard let boolean = scalar.boolean ?? SettingsText.readBool(text) else { break }
+            return boolean ? "true" : "false"
         case .integer:
             guard let integer = scalar.integer else { break }
             return String(integer)

@@ -40,11 +40,12 @@ enum ConfigurationKeys {
     /// Keys without a flag.
     static let withoutFlag: [String: FlagRule] = [
         "next-cluster-version-compatible": FlagRule(
-            "next-cluster-version-compatible", .truth, meaningless: "members of several releases always work together"),
+            "next-cluster-version-compatible", .boolean, meaningless: "members of several releases always work together"
+        ),
         allowedNames: FlagRule(
             allowedNames, .text, only: "", because: "common names of clients are not checked; use allowed-hostname"),
         "client-transport-security.skip-client-san-verification": FlagRule(
-            "client-transport-security.skip-client-san-verification", .truth,
+            "client-transport-security.skip-client-san-verification", .boolean,
             meaningless: "the address of a client is not compared with its certificate"),
     ]
 

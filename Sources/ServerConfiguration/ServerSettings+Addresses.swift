@@ -69,7 +69,7 @@ extension ServerSettings {
                 let subject = values.subject(.initialCluster)
                 try take(try InitialCluster.read(text, token: token, subject: subject, for: name), given, subject)
             } catch {
-                firstStartObjection = error
+                firstStartError = error
             }
         }
         guard initialCluster.members.count == 1, let useless = advertisePeerURLs.first(where: \.isUnreachable) else {

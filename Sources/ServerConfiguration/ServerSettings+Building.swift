@@ -54,7 +54,7 @@ extension ServerSettings {
                 "needs --election-timeout to be at least five times as long, that is \(electionMin) milliseconds, "
                     + "which is \(electionMilliseconds) by default")
         }
-        leaderLeaseReads = try Self.truth(.leaderLeaseReads, values) ?? leaderLeaseReads
+        leaderLeaseReads = try Self.boolean(.leaderLeaseReads, values) ?? leaderLeaseReads
         watchProgressMilliseconds = try values.milliseconds(
             .watchProgressInterval, in: SettingsLimits.watchProgressMilliseconds, else: watchProgressMilliseconds)
         if values.text(.leaseMinimum) != nil {
@@ -77,7 +77,7 @@ extension ServerSettings {
             .maxConcurrentStreams, in: SettingsLimits.streams, unit: " streams", else: streamsMax)
     }
 
-    private static func truth(_ flag: SupportedFlag, _ values: FlagValues) throws(SettingsError) -> Bool? {
+    private static func boolean(_ flag: SupportedFlag, _ values: FlagValues) throws(SettingsError) -> Bool? {
         guard let text = values.text(flag) else { return nil }
         guard let isOn = SettingsText.readBool(text) else {
             throw SettingsError(values.subject(flag), "must be true or false")
@@ -90,7 +90,7 @@ extension ServerSettings {
             .quotaBytes, in: SettingsLimits.quotaBytes,
             unit: " bytes; 0 selects the default, a negative number removes the limit", else: 0)
         quotaBytes = bytes < 0 ? nil : bytes == 0 ? Self.quotaDefault : bytes
-        compactsNearQuota = try Self.truth(.compactsNearQuota, values) ?? compactsNearQuota
+        compactsNearQuota = try Self.boolean(.compactsNearQuota, values) ?? compactsNearQuota
         let mode = values.text(.autoCompactionMode) ?? "periodic"
         guard ["periodic", "revision"].contains(mode) else {
             throw SettingsError(

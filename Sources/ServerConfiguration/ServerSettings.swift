@@ -20,7 +20,7 @@ public struct ServerSettings: Hashable, Sendable {
     /// Whether the members of ``initialCluster`` start a new cluster, or have one to which this member was added.
     public var clusterState: ClusterState
     /// Why ``initialCluster`` does not have the list that was given. Only a member without data then fails to start.
-    public var firstStartObjection: SettingsError?
+    public var firstStartError: SettingsError?
     /// The peer URLs that the flags give this member; nil if they give none. Their hosts may be written differently in ``initialCluster``.
     public var statedPeerURLs: [Endpoint]?
     /// Where to find the members of a new cluster; nil if ``initialCluster`` lists them.
@@ -155,7 +155,7 @@ extension ServerSettings {
                     throw SettingsError(file.subject, "only holdfast serve reads a configuration file")
                 }
                 let (settings, notes) = try request.settings()
-                if let objection = settings.firstStartObjection { throw objection }
+                if let rejectionReason = settings.firstStartError { throw rejectionReason }
                 return .run(settings, notes: notes)
             } catch {
                 return .rejected(error)

@@ -129,9 +129,9 @@ public struct DurableLog: Sendable {
             case .waiting: break
             case .noSpace(let failure): degrade(failure, &effects)
             case .failed(let failure, let operation): reject(operation, failure, &effects)
-            case .done(let answer):
+            case .done(let result):
                 restore(&effects)
-                if flight != nil { advanceFlight(&effects) } else { advanceRecovery(answer, &effects) }
+                if flight != nil { advanceFlight(&effects) } else { advanceRecovery(result, &effects) }
             }
         case .background:
             completeBackground(completion, &effects)

@@ -39,7 +39,7 @@ package struct CredentialText {
             return
         }
         bytes = Self.cleaned(read)
-        if let complaint = complaint(content, read) { throw TLSError("\(path) \(complaint)") }
+        if let problem = problem(content, read) { throw TLSError("\(path) \(problem)") }
     }
 
     private static func isBinary(_ bytes: [UInt8]) -> Bool {
@@ -70,7 +70,7 @@ package struct CredentialText {
     private static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
 
     /// Returns what is wrong with the file, as the end of a sentence that starts with its path; nil if it is usable.
-    private func complaint(_ content: Content, _ read: [UInt8]) -> String? {
+    private func problem(_ content: Content, _ read: [UInt8]) -> String? {
         if bytes.isEmpty { return "is empty" }
         let hasCertificate = contains("CERTIFICATE-----")
         let hasKey = contains("PRIVATE KEY-----")

@@ -83,14 +83,14 @@ public final class SignatureKey {
         guard let key = text.bytes.withUnsafeBytes({ parse($0.baseAddress, $0.count) }) else {
             throw TLSError("\(path): \(TLSError.last())")
         }
-        if let complaint = complaint(key, kind, digest) {
+        if let problem = problem(key, kind, digest) {
             copenssl_key_free(key)
-            throw TLSError("\(path) \(complaint)")
+            throw TLSError("\(path) \(problem)")
         }
         return key
     }
 
-    private static func complaint(_ key: OpaquePointer, _ kind: Kind, _ digest: Digest) -> String? {
+    private static func problem(_ key: OpaquePointer, _ kind: Kind, _ digest: Digest) -> String? {
         switch kind {
         case .secret: nil
         case .rsa, .rsaWithSalt: copenssl_key_is(key, "RSA") == 1 ? nil : "holds no RSA key"

@@ -91,12 +91,12 @@ public final class TLSContext {
             throw TLSError("a TLS server requires a certificate")
         }
         if !options.cipherSuites.isEmpty { try choose(options.cipherSuites, raw) }
-        let mustBelieve =
+        let mustVerify =
             switch options.role {
             case .client: !options.skipsCertificateVerification
             case .server: options.trustedCAFile != nil || options.requiresPeerCertificate
             }
-        guard mustBelieve else { return }
+        guard mustVerify else { return }
         if let file = options.trustedCAFile {
             let authorities = try CredentialText(file, .certificates)
             guard copenssl_context_trust(raw, authorities.bytes, authorities.bytes.count) == 1 else {
@@ -105,7 +105,7 @@ public final class TLSContext {
         } else if copenssl_context_trust(raw, nil, 0) != 1 {
             throw TLSError("cannot load the system's CA certificates: \(TLSError.last())")
         }
-        copenssl_context_demand(raw)
+        copenssl_context_require_certificate(raw)
         try restrict(raw, options)
     }
 

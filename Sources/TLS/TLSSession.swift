@@ -25,8 +25,8 @@ public final class TLSSession {
     ) {
         let name = name?.withoutLastDot
         // Server name indication allows no IP addresses (RFC 6066 §3).
-        let asked = name.flatMap { $0.isNumericAddress ? nil : $0 }
-        guard let raw = copenssl_session_new(context, role == .server ? 1 : 0, asked) else {
+        let requested = name.flatMap { $0.isNumericAddress ? nil : $0 }
+        guard let raw = copenssl_session_new(context, role == .server ? 1 : 0, requested) else {
             unreachable("there is memory for a session")
         }
         self.raw = raw
@@ -104,7 +104,7 @@ public final class TLSSession {
     private func fail() -> TLSError {
         hasFailed = true
         let failure = TLSError.last()
-        return copenssl_session_objection(raw).map { TLSError("\(failure): \(String(cString: $0))") } ?? failure
+        return copenssl_session_rejection(raw).map { TLSError("\(failure): \(String(cString: $0))") } ?? failure
     }
 }
 

@@ -16,7 +16,7 @@ public struct TransportLimits: Sendable {
     /// Maximum bytes of parts that the peer has not confirmed. The kernels' buffers would hold much more, and overtaking frames would wait behind it.
     static let partsUnderWayMax = 2 << 20
     /// A peer confirms received parts at the latest after this many bytes.
-    static let partsUntoldMax = 256 << 10
+    static let partsUnreportedMax = 256 << 10
 
     /// Maximum bytes that wait for one peer. Above it, frames to the peer are dropped and counted, and Raft sends them again.
     /// Frames that may overtake others are dropped only if the connection itself has this many bytes pending.
@@ -31,7 +31,7 @@ public struct TransportLimits: Sendable {
     /// After a link has lasted this long, the backoff restarts with the shortest delay.
     public var stableAfter: Duration = .seconds(1)
     /// For this long after a link closed, a refused connection still indicates that the peer's process has ended.
-    public var refusalTellsWithin: Duration = .milliseconds(200)
+    public var refusedMeansDownWithin: Duration = .milliseconds(200)
     /// The kernel closes a connection if the peer acknowledges nothing for this long, and the member then dials again.
     /// Without this limit a member that was partitioned for some seconds would stay unreachable for as long again,
     /// because the kernel doubles the delay before each retransmission. The value is the same as in etcd.

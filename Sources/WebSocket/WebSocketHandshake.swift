@@ -25,7 +25,7 @@ public struct WebSocketHandshake: Hashable, Sendable {
     private static let salt = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 
     /// Whether a request asks for an upgrade to WebSocket. `values` returns all values of the header with the given lower-case name.
-    public static func isAsked(_ values: (String) -> [String]) -> Bool {
+    public static func isRequested(_ values: (String) -> [String]) -> Bool {
         tokens(values("connection")).contains("upgrade") && tokens(values("upgrade")).contains("websocket")
     }
 

@@ -51,7 +51,7 @@ public struct YAMLScalar: Hashable, Sendable {
     public var isNull: Bool { style == .plain && ["", "~", "null", "Null", "NULL"].contains(text) }
 
     /// The value as a boolean, in any spelling of YAML 1.1, which Go's parser also accepts.
-    public var truth: Bool? {
+    public var boolean: Bool? {
         switch text {
         case "true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON": true
         case "false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF": false

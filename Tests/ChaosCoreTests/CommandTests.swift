@@ -3,7 +3,7 @@ import Testing
 import ChaosCore
 
 @Suite struct CommandTests {
-    private func complaint(_ arguments: [String]) -> CommandError? {
+    private func problem(_ arguments: [String]) -> CommandError? {
         do throws(CommandError) {
             _ = try ChaosCommand(arguments)
             return nil
@@ -61,7 +61,7 @@ import ChaosCore
         #expect(try RunOptions(options.words) == options)
         options.workload = .lock
         options.valueBytes = nil
-        options.breakage = .fencing
+        options.injectedBug = .fencing
         options.etcd = "/a b/etcd"
         options.hasNetworks = true
         #expect(try RunOptions(options.words) == options)
@@ -111,9 +111,9 @@ import ChaosCore
             (["run", "register", "--value-bytes", "1000001"], "--value-bytes 1000001"),
         ])
     func rejected(_ arguments: [String], _ word: String) throws {
-        let complaint = try #require(self.complaint(arguments))
-        #expect(complaint.exitCode == 2)
-        #expect(complaint.description.contains(word))
+        let problem = try #require(self.problem(arguments))
+        #expect(problem.exitCode == 2)
+        #expect(problem.description.contains(word))
     }
 
     @Test("replay takes a directory, and the hidden entry takes a member's flags")

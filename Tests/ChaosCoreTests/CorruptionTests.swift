@@ -7,10 +7,10 @@ import Testing
 @Suite struct CorruptionTests {
     private static let ready = "t info server: ready to serve clients member=m1\n"
     private static let repaired = "t info server: the log is repaired: this member takes part member=m1\n"
-    private static let goodbye = "holdfast: /d/identity: damaged; remove it from the cluster and add it again\n"
+    private static let exitLine = "holdfast: /d/identity: damaged; remove it from the cluster and add it again\n"
 
-    private func item(_ file: StoredFile, _ spoiling: FileCorruption = .flip) -> CorruptionCase {
-        CorruptionCase(file: file, spoiling: spoiling, victims: [1], choice: 5)
+    private func item(_ file: StoredFile, _ corruption: FileCorruption = .flip) -> CorruptionCase {
+        CorruptionCase(file: file, corruption: corruption, victims: [1], choice: 5)
     }
 
     private func ending(
@@ -73,13 +73,13 @@ import Testing
     }
 
     @Test("harm lies within the file, and in the segment that is written to near its beginning")
-    func harm() {
+    func damage() {
         let bytes = [UInt8](repeating: 1, count: 1 << 20)
-        for spoiling in FileCorruption.allCases {
-            let harm = FileDamage(
-                item(.lastSegment, spoiling), named: "wal-1", bytes: bytes, contents: contents(["wal-1"]))
-            #expect(harm.file == "wal-1")
-            switch harm {
+        for corruption in FileCorruption.allCases {
+            let damage = FileDamage(
+                item(.lastSegment, corruption), named: "wal-1", bytes: bytes, contents: contents(["wal-1"]))
+            #expect(damage.file == "wal-1")
+            switch damage {
             case .flipped(_, let offset, _): #expect(offset < 65_536)
             case .zeroed(_, let offset, let count): #expect(offset + count <= 65_536 && count == 4_096)
             case .cut(_, let to, let from): #expect(to < 65_536 && from == bytes.count)
@@ -110,14 +110,14 @@ import Testing
         #expect(ending(.snapshot, Self.ready) == .wrong)
         for file in StoredFile.allCases {
             let isRight = file == .identity || file == .lastSegment
-            #expect(ending(file, Self.goodbye, exitCode: 1) == (isRight ? .rejected : .wrong))
-            #expect(ending(file, Self.goodbye, exitCode: 134) == .wrong)
+            #expect(ending(file, Self.exitLine, exitCode: 1) == (isRight ? .rejected : .wrong))
+            #expect(ending(file, Self.exitLine, exitCode: 134) == .wrong)
             #expect(ending(file, "holdfast: no\n", exitCode: 1) == .wrong)
         }
     }
 
     @Test("the matrix is good only when all was tried, nothing was wrong and somebody was always answered")
-    func verdict() {
+    func runResult() {
         var story = Story()
         for number in 0..<1_000 { story.put("r0", "\(number)") }
         var history = story.history
@@ -125,19 +125,20 @@ import Testing
         let end = history.operations.map(\.end).max() ?? 0
         let cases = CorruptionCase.all(members: 3, seed: 1)
         var results = cases.map { item in
-            let answer = CorruptionResult.Answer(member: 1, harm: "a bit", finding: DamageResult(.unaffected, "fine"))
-            return CorruptionResult(item, [answer], start: 0, end: end)
+            let response = CorruptionResult.Response(
+                member: 1, damage: "a bit", finding: DamageResult(.unaffected, "fine"))
+            return CorruptionResult(item, [response], start: 0, end: end)
         }
-        let good = CorruptionVerdict(history, cases, results)
+        let good = CorruptionReport(history, cases, results)
         #expect(good.isGood, "\(good.lines.suffix(3))")
         #expect(good.summary.hasPrefix("PASS: 35 cases (0 repaired, 35 unaffected, 0 unnoticed, 0 refused, 0 wrong)"))
 
         results[3].end = end + 11_000_000_000
-        results[4].answers[0].finding = DamageResult(.wrong, "hangs")
+        results[4].results[0].finding = DamageResult(.wrong, "hangs")
         results.removeLast()
-        let bad = CorruptionVerdict(history, cases, results)
+        let bad = CorruptionReport(history, cases, results)
         #expect(!bad.isGood)
-        #expect(bad.complaints.count == 3)
+        #expect(bad.problems.count == 3)
         #expect(bad.lines.contains { $0.hasPrefix("older snapshot  unaffected") && $0.contains("not tested") })
         let page = CorruptionPage(CorruptionOptions(), bad, subject: "<it>").html
         #expect(page.contains("hangs") && page.contains("&lt;it&gt;") && page.contains("Fail"))

@@ -31,9 +31,9 @@ import Testing
 
     @Test("repairs are asked of the newest closed segment, refusals of the last one or of everything")
     func targets() {
-        func target(_ kind: DamageKind, _ names: [String], sparing harmed: Set<String> = []) -> String? {
+        func target(_ kind: DamageKind, _ names: [String], sparing damaged: Set<String> = []) -> String? {
             DirectoryContents(names, heads: [head(300), head(100)])
-                .target(of: DamagePlan.Round(kind: kind, choice: 0), sparing: harmed)
+                .target(of: DamagePlan.Round(kind: kind, choice: 0), sparing: damaged)
         }
         let names = ["wal-3", "spare", "identity", "wal-2", "lock", "wal-1"]
         for kind in DamageKind.repaired {
@@ -107,18 +107,18 @@ import Testing
     }
 
     @Test("each kind does what its name says")
-    func harms() {
+    func faultPeriods() {
         let bytes = [UInt8](repeating: 1, count: 4_096)
         let contents = DirectoryContents(["a", "b", "c", "wal-1", "wal-2"], heads: [])
-        func harm(_ kind: DamageKind, _ choice: UInt64) -> FileDamage? {
+        func damage(_ kind: DamageKind, _ choice: UInt64) -> FileDamage? {
             FileDamage(DamagePlan.Round(kind: kind, choice: choice), file: "wal-1", bytes: bytes, contents: contents)
         }
-        #expect(harm(.flip, 5 << 40) == .flipped(file: "wal-1", offset: 2_431, bit: 5))
-        #expect(harm(.truncate, 1) == .cut(file: "wal-1", to: 896, from: 4_096))
-        #expect(harm(.missing, 1) == .removed(file: "wal-1"))
-        #expect(harm(.tail, 0) == .cut(file: "wal-1", to: 895, from: 4_096))
-        #expect(harm(.tail, 1 << 32) == .removed(file: "wal-1"))
-        #expect(harm(.wipe, 0) == .emptied(names: 5))
+        #expect(damage(.flip, 5 << 40) == .flipped(file: "wal-1", offset: 2_431, bit: 5))
+        #expect(damage(.truncate, 1) == .cut(file: "wal-1", to: 896, from: 4_096))
+        #expect(damage(.missing, 1) == .removed(file: "wal-1"))
+        #expect(damage(.tail, 0) == .cut(file: "wal-1", to: 895, from: 4_096))
+        #expect(damage(.tail, 1 << 32) == .removed(file: "wal-1"))
+        #expect(damage(.wipe, 0) == .emptied(names: 5))
     }
 
     @Test("a padded value is as long as was asked for, and comes back; any other bytes come back as nobody's value")
@@ -128,9 +128,9 @@ import Testing
         #expect(padding.value(of: padding.padded("c1-7")) == "c1-7")
         #expect(ValuePadding(bytes: 0).padded("c1-7") == Array("c1-7".utf8))
         #expect(ValuePadding(bytes: 0).value(of: Array("c1-7".utf8)) == "c1-7")
-        var spoilt = padding.padded("c1-7")
-        spoilt[12] ^= 1
-        #expect(padding.value(of: spoilt) == "c1-7, corrupt padding: 24 bytes")
+        var corrupted = padding.padded("c1-7")
+        corrupted[12] ^= 1
+        #expect(padding.value(of: corrupted) == "c1-7, corrupt padding: 24 bytes")
         #expect(padding.value(of: Array(padding.padded("c1-7").dropLast())) != "c1-7")
     }
 }

@@ -13,16 +13,16 @@ import ChaosCore
         "t info server: recovered lost log entries from a peer member=m1 first=7 last=9 peer=a1"
     private static let snapshot = "t info server: installed a snapshot from the leader member=m1 index=9"
     private static let repaired = "t info server: log repaired: this member can vote member=m1 through=9"
-    private static let goodbye =
+    private static let exitLine =
         "holdfast: /d/wal-2: the last log segment is missing; remove it from the cluster and add it again"
     private static let flip = FileDamage.flipped(file: "wal-2", offset: 700, bit: 1)
 
     private func finding(
-        _ kind: DamageKind, _ lines: [String], harm: FileDamage = flip, exitCode: Int? = nil,
+        _ kind: DamageKind, _ lines: [String], damage: FileDamage = flip, exitCode: Int? = nil,
         before: PriorDamage = PriorDamage()
     ) -> DamageResult? {
-        let tale = MemberLogSummary(lines.map { $0 + "\n" }.joined())
-        return DamageResult(kind, harm, tale, exitCode: exitCode, before: before)
+        let logSummary = MemberLogSummary(lines.map { $0 + "\n" }.joined())
+        return DamageResult(kind, damage, logSummary, exitCode: exitCode, before: before)
     }
 
     @Test("a member that named the place and is whole again is repaired, and it is told from where")
@@ -50,17 +50,17 @@ import ChaosCore
     func unnamed() {
         let end = [Self.repairing, Self.serving, Self.repaired]
         #expect(finding(.flip, end)?.ending == .wrong)
-        for harm in [
+        for damage in [
             FileDamage.flipped(file: "wal-3", offset: 700, bit: 0), .flipped(file: "wal-2", offset: 100, bit: 0),
             .removed(file: "wal-2"),
-        ] { #expect(finding(.flip, [Self.named] + end, harm: harm)?.ending == .wrong, "\(harm)") }
+        ] { #expect(finding(.flip, [Self.named] + end, damage: damage)?.ending == .wrong, "\(damage)") }
     }
 
     @Test("a hole that an earlier one runs into is named where that one begins")
     func neighbours() {
         let lines = [Self.named, Self.repairing, Self.serving, Self.repaired]
         let before = PriorDamage(files: ["wal-2"])
-        #expect(finding(.missing, lines, harm: .removed(file: "wal-3"), before: before)?.ending == .repaired)
+        #expect(finding(.missing, lines, damage: .removed(file: "wal-3"), before: before)?.ending == .repaired)
     }
 
     @Test("a member that misses nothing is right only where it may hold the log twice")
@@ -74,30 +74,32 @@ import ChaosCore
     @Test("a member that ends where it was to repair itself is wrong, however it ends")
     func ended() {
         for code in [0, 1, 134] {
-            #expect(finding(.flip, [Self.named, Self.goodbye], exitCode: code)?.ending == .wrong)
+            #expect(finding(.flip, [Self.named, Self.exitLine], exitCode: code)?.ending == .wrong)
         }
     }
 
     @Test("a refusal names the file and the way back, and has an exit code of its own")
     func rejected() {
-        let harm = FileDamage.removed(file: "wal-2")
-        #expect(finding(.tail, [Self.start], harm: harm) == nil)
-        #expect(finding(.tail, [Self.goodbye], harm: harm)?.ending == nil)
-        #expect(finding(.tail, [Self.goodbye], harm: harm, exitCode: 1)?.ending == .rejected)
+        let damage = FileDamage.removed(file: "wal-2")
+        #expect(finding(.tail, [Self.start], damage: damage) == nil)
+        #expect(finding(.tail, [Self.exitLine], damage: damage)?.ending == nil)
+        #expect(finding(.tail, [Self.exitLine], damage: damage, exitCode: 1)?.ending == .rejected)
         let elsewhere = FileDamage.cut(file: "wal-9", to: 1, from: 2)
-        #expect(finding(.tail, [Self.goodbye], harm: elsewhere, exitCode: 1)?.ending == .wrong)
-        #expect(finding(.wipe, [Self.goodbye], harm: .emptied(names: 4), exitCode: 1)?.ending == .rejected)
-        #expect(finding(.wipe, ["holdfast: no"], harm: .emptied(names: 4), exitCode: 1)?.ending == .wrong)
-        #expect(finding(.wipe, [], harm: .emptied(names: 4), exitCode: 1)?.ending == .wrong)
-        for code in [0, 134] { #expect(finding(.tail, [Self.goodbye], harm: harm, exitCode: code)?.ending == .wrong) }
-        #expect(finding(.tail, [Self.named, Self.repairing], harm: harm)?.ending == .wrong)
+        #expect(finding(.tail, [Self.exitLine], damage: elsewhere, exitCode: 1)?.ending == .wrong)
+        #expect(finding(.wipe, [Self.exitLine], damage: .emptied(names: 4), exitCode: 1)?.ending == .rejected)
+        #expect(finding(.wipe, ["holdfast: no"], damage: .emptied(names: 4), exitCode: 1)?.ending == .wrong)
+        #expect(finding(.wipe, [], damage: .emptied(names: 4), exitCode: 1)?.ending == .wrong)
+        for code in [0, 134] {
+            #expect(finding(.tail, [Self.exitLine], damage: damage, exitCode: code)?.ending == .wrong)
+        }
+        #expect(finding(.tail, [Self.named, Self.repairing], damage: damage)?.ending == .wrong)
     }
 
     @Test("in the place of a segment that is gone, the one with which the log ends now may be named, and no other")
     func standIns() {
-        func ending(_ words: String = Self.goodbye, nextToLast: String?) -> DamageResult.Ending? {
+        func ending(_ words: String = Self.exitLine, nextToLast: String?) -> DamageResult.Ending? {
             finding(
-                .tail, [words], harm: .removed(file: "wal-9"), exitCode: 1,
+                .tail, [words], damage: .removed(file: "wal-9"), exitCode: 1,
                 before: PriorDamage(nextToLast: nextToLast))?.ending
         }
         #expect(ending(nextToLast: "wal-2") == .rejected)

@@ -17,7 +17,7 @@ import ChaosCore
             (1, "a peer says: is a copy of its data directory\n", false),
         ] as [(Int?, String, Bool)])
     func endings(_ exitCode: Int?, _ log: String, _ isGood: Bool) {
-        #expect((CopyEnding.complaint(exitCode: exitCode, log: log) == nil) == isGood)
+        #expect((CopyEnding.problem(exitCode: exitCode, log: log) == nil) == isGood)
     }
 
     @Test("the last segment returns alone only while it is the last one, and no snapshot was taken")
@@ -33,19 +33,19 @@ import ChaosCore
 
     @Test("at the end all members have applied what was committed, and have the same hash")
     func finalStates() {
-        func complaints(_ applied: [UInt64], _ hashes: [UInt32], _ compacted: [Int64] = [5, 5, 5]) -> [String] {
+        func problems(_ applied: [UInt64], _ hashes: [UInt32], _ compacted: [Int64] = [5, 5, 5]) -> [String] {
             let states = (0..<3).map {
                 FinalState(member: $0 + 1, applied: applied[$0], hash: hashes[$0], compactRevision: compacted[$0])
             }
-            return FinalState.complaints(about: states, committed: 100)
+            return FinalState.problems(about: states, committed: 100)
         }
-        #expect(complaints([100, 104, 101], [7, 7, 7]) == [])
+        #expect(problems([100, 104, 101], [7, 7, 7]) == [])
         // The hash of a member that has not caught up is ignored.
-        let late = complaints([100, 99, 101], [7, 8, 7])
+        let late = problems([100, 99, 101], [7, 8, 7])
         #expect(late.count == 1 && late[0].contains("m2") && late[0].contains("99 of 100"))
-        let different = complaints([100, 100, 100], [7, 7, 31])
+        let different = problems([100, 100, 100], [7, 7, 31])
         #expect(different.count == 1 && different[0].contains("m3 1f"))
-        #expect(complaints([100, 100, 100], [7, 7, 7], [5, 5, 6]).count == 1)
-        #expect(FinalState.complaints(about: [], committed: 9) == [])
+        #expect(problems([100, 100, 100], [7, 7, 7], [5, 5, 6]).count == 1)
+        #expect(FinalState.problems(about: [], committed: 9) == [])
     }
 }

@@ -28,7 +28,7 @@ import ChaosCore
         var history = story.history
         history.damages = [
             DamageRecord(
-                kind: .tail, member: 2, harm: "wal-1 is cut from 9 to 5 bytes",
+                kind: .tail, member: 2, damage: "wal-1 is cut from 9 to 5 bytes",
                 finding: DamageResult(.rejected, "exit code 1: remove it"), start: 6, end: 8)
         ]
         history.subject = "commit 1, or not"
@@ -43,7 +43,7 @@ import ChaosCore
         let history = sample()
         let read = try History(text(history))
         #expect(read == history)
-        #expect(Verdict(read) == Verdict(history))
+        #expect(RunResult(read) == RunResult(history))
     }
 
     @Test("histories of earlier releases call unaffected damage spared")
@@ -61,9 +61,9 @@ import ChaosCore
             ("kill all", "kill none"), ("member 1 3", "member 1 3 3"), ("%25", "%2x"),
             ("damage 6 8 tail", "damage 6 8 head"), ("refused exit", "excused exit"),
         ] {
-            let spoilt = whole.replacing(word, with: other)
-            #expect(spoilt != whole)
-            #expect(throws: HistoryError.self, "\(other)") { try History(spoilt) }
+            let corrupted = whole.replacing(word, with: other)
+            #expect(corrupted != whole)
+            #expect(throws: HistoryError.self, "\(other)") { try History(corrupted) }
         }
     }
 }

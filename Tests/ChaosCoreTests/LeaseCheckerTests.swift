@@ -3,34 +3,35 @@ import ChaosCore
 
 /// Histories of the workload `lease`, in milliseconds.
 @Suite struct LeaseCheckerTests {
-    private func kinds(_ deeds: [WorkloadEvent], _ faults: [FaultRecord] = []) -> [Anomaly.Kind] {
+    private func kinds(_ workloadEvents: [WorkloadEvent], _ faults: [FaultRecord] = []) -> [Anomaly.Kind] {
         var options = RunOptions()
         options.workload = .lease
         var history = History(options: options)
         history.evidence = (1...3).map { MemberEvidence(member: $0, finalRevision: 9) }
         // Another client receives responses all the time.
-        history.deeds = deeds + (0..<200).map { deed($0 * 100..<$0 * 100 + 1, .found("l2", token: 8)) }
+        history.workloadEvents =
+            workloadEvents + (0..<200).map { event($0 * 100..<$0 * 100 + 1, .found("l2", token: 8)) }
         history.faults = faults
         return WorkloadChecker.anomalies(in: history).map(\.kind)
     }
 
-    private func deed(_ times: Range<UInt64>, _ kind: WorkloadEvent.Kind) -> WorkloadEvent {
+    private func event(_ times: Range<UInt64>, _ kind: WorkloadEvent.Kind) -> WorkloadEvent {
         WorkloadEvent(client: 1, start: times.lowerBound * 1_000_000, end: times.upperBound * 1_000_000, kind)
     }
 
     private func renewed(_ times: Range<UInt64>) -> WorkloadEvent {
-        deed(times, .renewed(lease: "l1", milliseconds: 1_000))
+        event(times, .renewed(lease: "l1", milliseconds: 1_000))
     }
     private func found(_ times: Range<UInt64>, _ isThere: Bool) -> WorkloadEvent {
-        deed(times, .found("l1", token: isThere ? 7 : 0))
+        event(times, .found("l1", token: isThere ? 7 : 0))
     }
 
     @Test("a lease that lives for its time since the last renewal, and not much longer, is as it should be")
     func good() {
-        let deeds = [
+        let workloadEvents = [
             renewed(0..<10), renewed(900..<910), found(1_850..<1_860, true), found(1_895..<1_901, false),
         ]
-        #expect(kinds(deeds) == [])
+        #expect(kinds(workloadEvents) == [])
         #expect(kinds([renewed(0..<10), found(3_000..<3_005, true)]) == [])
     }
 
@@ -43,8 +44,8 @@ import ChaosCore
 
     @Test("a lease may live for longer when nobody has had an answer for a while")
     func silence() {
-        let deeds = [renewed(0..<10), found(19_901..<25_000, true)]
-        #expect(kinds(deeds) == [.lateEnd])
+        let workloadEvents = [renewed(0..<10), found(19_901..<25_000, true)]
+        #expect(kinds(workloadEvents) == [.lateEnd])
         #expect(kinds([renewed(0..<10), found(25_001..<25_002, true), found(27_900..<27_999, true)]) == [])
     }
 
@@ -59,14 +60,14 @@ import ChaosCore
     @Test("renewals are read as they were written, and none is planned for after the end")
     func textAndPlan() throws {
         var history = History(options: RunOptions())
-        history.deeds = [renewed(0..<10)]
+        history.workloadEvents = [renewed(0..<10)]
         var text = ""
         history.write { text += $0 }
         #expect(try History(text) == history)
         var plan = LeaseGenerator(seed: 1, client: 1, place: 1)
         for _ in 0..<100 {
-            let life = plan.next()
-            #expect(life.waits.allSatisfy { $0 < life.seconds * 1_000 })
+            let lifetime = plan.next()
+            #expect(lifetime.waits.allSatisfy { $0 < lifetime.seconds * 1_000 })
         }
     }
 }

@@ -6,7 +6,7 @@ import ChaosCore
     private typealias Ending = ListTransaction.Ending
 
     /// A transaction of client `client` from `start` to `end`, which read `readings` and appended `appendings`.
-    private func deed(
+    private func event(
         _ client: Int, _ start: UInt64, _ end: UInt64, read readings: [String: [Int]] = [:],
         append appendings: [String: Int] = [:], _ ending: Ending
     ) -> WorkloadEvent {
@@ -16,7 +16,7 @@ import ChaosCore
         return WorkloadEvent(client: client, start: start, end: end, .transacted(transaction))
     }
 
-    private func history(_ lists: [String: [Int]], _ deeds: [WorkloadEvent]) -> History {
+    private func history(_ lists: [String: [Int]], _ workloadEvents: [WorkloadEvent]) -> History {
         var options = RunOptions()
         options.workload = .append
         var history = History(options: options)
@@ -24,41 +24,41 @@ import ChaosCore
             StoredVersion(revision: 9, key: list, value: ListGenerator.value(numbers), version: 1, createRevision: 9)
         }
         history.evidence = (1...3).map { MemberEvidence(member: $0, finalRevision: 9, state: state) }
-        history.deeds = deeds
+        history.workloadEvents = workloadEvents
         return history
     }
 
-    private func kinds(_ lists: [String: [Int]], _ deeds: [WorkloadEvent]) -> Set<Anomaly.Kind> {
-        Set(WorkloadChecker.anomalies(in: history(lists, deeds)).map(\.kind))
+    private func kinds(_ lists: [String: [Int]], _ workloadEvents: [WorkloadEvent]) -> Set<Anomaly.Kind> {
+        Set(WorkloadChecker.anomalies(in: history(lists, workloadEvents)).map(\.kind))
     }
 
     @Test("transactions that came one after the other are as they should be, whatever their answers were")
     func good() {
-        let deeds = [
-            deed(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2)),
-            deed(2, 5, 15, read: ["a1": [1], "a2": [2]], .committed(revision: 2)),
-            deed(3, 5, 16, read: ["a1": [1]], append: ["a1": 3], .unknown("?")),
-            deed(1, 17, 18, read: ["a1": [1, 3], "a2": [2]], append: ["a2": 4], .committed(revision: 4)),
-            deed(2, 17, 18, read: ["a2": [2]], append: ["a2": 5], .conflicted),
-            deed(2, 19, 20, append: ["a2": 6], .failed("no leader")),
-            deed(3, 19, 20, append: ["a1": 7, "a2": 8], .unknown("?")),
-            deed(1, 21, 22, read: ["a1": [1, 3], "a2": [2, 4]], .committed(revision: 4)),
+        let workloadEvents = [
+            event(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2)),
+            event(2, 5, 15, read: ["a1": [1], "a2": [2]], .committed(revision: 2)),
+            event(3, 5, 16, read: ["a1": [1]], append: ["a1": 3], .unknown("?")),
+            event(1, 17, 18, read: ["a1": [1, 3], "a2": [2]], append: ["a2": 4], .committed(revision: 4)),
+            event(2, 17, 18, read: ["a2": [2]], append: ["a2": 5], .conflicted),
+            event(2, 19, 20, append: ["a2": 6], .failed("no leader")),
+            event(3, 19, 20, append: ["a1": 7, "a2": 8], .unknown("?")),
+            event(1, 21, 22, read: ["a1": [1, 3], "a2": [2, 4]], .committed(revision: 4)),
         ]
-        #expect(kinds(["a1": [1, 3], "a2": [2, 4]], deeds) == [])
+        #expect(kinds(["a1": [1, 3], "a2": [2, 4]], workloadEvents) == [])
     }
 
     @Test("what is lost, doubled, invented, refused and kept, or kept by half is noticed")
     func lists() {
-        let both = deed(1, 0, 1, append: ["a1": 1, "a2": 2], .committed(revision: 2))
+        let both = event(1, 0, 1, append: ["a1": 1, "a2": 2], .committed(revision: 2))
         #expect(kinds(["a1": [1], "a2": [2]], [both]) == [])
         #expect(kinds(["a1": [1]], [both]) == [.lostWrite])
         #expect(kinds(["a1": [1, 1], "a2": [2]], [both]) == [.duplicatedWrite])
         #expect(kinds(["a1": [1], "a2": [2, 3]], [both]) == [.inventedValue])
         for ending in [Ending.conflicted, .failed("?")] {
-            let rejected = deed(1, 0, 1, append: ["a1": 1], ending)
+            let rejected = event(1, 0, 1, append: ["a1": 1], ending)
             #expect(kinds(["a1": [1]], [rejected]) == [.appliedFailure])
         }
-        let unknown = deed(1, 0, 1, append: ["a1": 1, "a2": 2], .unknown("?"))
+        let unknown = event(1, 0, 1, append: ["a1": 1, "a2": 2], .unknown("?"))
         #expect(kinds(["a1": [1], "a2": [2]], [unknown]) == [])
         #expect(kinds(["a1": [1]], [unknown]) == [.halfTransaction])
     }
@@ -66,14 +66,14 @@ import ChaosCore
     @Test("a read of what never was, or of what failed, is noticed")
     func readings() {
         let writers = [
-            deed(1, 0, 1, append: ["a1": 1], .committed(revision: 2)),
-            deed(1, 2, 3, append: ["a1": 2], .committed(revision: 3)),
-            deed(2, 2, 3, append: ["a1": 3], .conflicted),
+            event(1, 0, 1, append: ["a1": 1], .committed(revision: 2)),
+            event(1, 2, 3, append: ["a1": 2], .committed(revision: 3)),
+            event(2, 2, 3, append: ["a1": 3], .conflicted),
         ]
         let lists = ["a1": [1, 2]]
-        #expect(kinds(lists, writers + [deed(3, 4, 5, read: ["a1": [1, 2]], .committed(revision: 3))]) == [])
-        #expect(kinds(lists, writers + [deed(3, 2, 5, read: ["a1": [2]], .committed(revision: 3))]) == [.wrongRead])
-        let aborted = deed(3, 2, 5, read: ["a1": [1, 3]], .committed(revision: 3))
+        #expect(kinds(lists, writers + [event(3, 4, 5, read: ["a1": [1, 2]], .committed(revision: 3))]) == [])
+        #expect(kinds(lists, writers + [event(3, 2, 5, read: ["a1": [2]], .committed(revision: 3))]) == [.wrongRead])
+        let aborted = event(3, 2, 5, read: ["a1": [1, 3]], .committed(revision: 3))
         #expect(kinds(lists, writers + [aborted]) == [.abortedRead])
     }
 
@@ -81,74 +81,75 @@ import ChaosCore
 
     @Test("G0: two transactions that appended to two lists in opposite orders")
     func dirtyWrite() {
-        let deeds = [
-            deed(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2)),
-            deed(2, 0, 9, append: ["a1": 3, "a2": 4], .committed(revision: 3)),
+        let workloadEvents = [
+            event(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2)),
+            event(2, 0, 9, append: ["a1": 3, "a2": 4], .committed(revision: 3)),
         ]
-        #expect(kinds(["a1": [1, 3], "a2": [2, 4]], deeds) == [])
-        #expect(kinds(["a1": [1, 3], "a2": [4, 2]], deeds) == [.dirtyWrite])
+        #expect(kinds(["a1": [1, 3], "a2": [2, 4]], workloadEvents) == [])
+        #expect(kinds(["a1": [1, 3], "a2": [4, 2]], workloadEvents) == [.dirtyWrite])
     }
 
     @Test("G1c: two transactions that read what the other one appended")
     func circularInformation() {
-        let deeds = [
-            deed(1, 0, 9, read: ["a2": [2]], append: ["a1": 1], .committed(revision: 2)),
-            deed(2, 0, 9, read: ["a1": [1]], append: ["a2": 2], .committed(revision: 3)),
+        let workloadEvents = [
+            event(1, 0, 9, read: ["a2": [2]], append: ["a1": 1], .committed(revision: 2)),
+            event(2, 0, 9, read: ["a1": [1]], append: ["a2": 2], .committed(revision: 3)),
         ]
-        #expect(kinds(["a1": [1], "a2": [2]], deeds) == [.circularInformation])
+        #expect(kinds(["a1": [1], "a2": [2]], workloadEvents) == [.circularInformation])
     }
 
     @Test("G-single: a transaction that saw one half of another")
     func readSkew() {
-        let writer = deed(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2))
+        let writer = event(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2))
         let lists = ["a1": [1], "a2": [2]]
-        #expect(kinds(lists, [writer, deed(2, 0, 9, read: ["a1": [], "a2": []], .committed(revision: 1))]) == [])
+        #expect(kinds(lists, [writer, event(2, 0, 9, read: ["a1": [], "a2": []], .committed(revision: 1))]) == [])
         #expect(
-            kinds(lists, [writer, deed(2, 0, 9, read: ["a1": [1], "a2": []], .committed(revision: 2))]) == [.readSkew])
+            kinds(lists, [writer, event(2, 0, 9, read: ["a1": [1], "a2": []], .committed(revision: 2))]) == [.readSkew])
     }
 
     @Test("G2: transactions that missed what each other appended, and are told as a circle")
     func writeSkew() throws {
-        let deeds = [
-            deed(1, 0, 9, read: ["a2": []], append: ["a1": 1], .committed(revision: 2)),
-            deed(2, 0, 9, read: ["a1": []], append: ["a2": 2], .committed(revision: 3)),
+        let workloadEvents = [
+            event(1, 0, 9, read: ["a2": []], append: ["a1": 1], .committed(revision: 2)),
+            event(2, 0, 9, read: ["a1": []], append: ["a2": 2], .committed(revision: 3)),
         ]
         let lists = ["a1": [1], "a2": [2]]
-        let anomalies = WorkloadChecker.anomalies(in: history(lists, deeds))
+        let anomalies = WorkloadChecker.anomalies(in: history(lists, workloadEvents))
         #expect(anomalies.map(\.kind) == [.writeSkew])
         let anomaly = try #require(anomalies.first)
-        #expect(anomaly.deeds == deeds)
+        #expect(anomaly.workloadEvents == workloadEvents)
         #expect(anomaly.explanation.contains("read a2 without 2, which client 2"))
         #expect(anomaly.explanation.contains("read a1 without 1, which client 1"))
         // A transaction with an unknown outcome counts too, if its append is in the final list.
-        var unknown = deeds
-        unknown[1] = deed(2, 0, 9, read: ["a1": []], append: ["a2": 2], .unknown("?"))
+        var unknown = workloadEvents
+        unknown[1] = event(2, 0, 9, read: ["a1": []], append: ["a2": 2], .unknown("?"))
         #expect(kinds(lists, unknown) == [.writeSkew])
     }
 
     @Test("a read of what had been changed before it began contradicts real time, however many came in between")
     func realTime() throws {
-        var deeds = [deed(1, 0, 1, append: ["a1": 1], .committed(revision: 2))]
+        var workloadEvents = [event(1, 0, 1, append: ["a1": 1], .committed(revision: 2))]
         for number in 2..<20 {
             let start = UInt64(number * 2)
-            deeds.append(deed(1, start, start + 1, append: ["a2": number], .committed(revision: Int64(number + 1))))
+            workloadEvents.append(
+                event(1, start, start + 1, append: ["a2": number], .committed(revision: Int64(number + 1))))
         }
         let lists = ["a1": [1], "a2": Array(2..<20)]
-        #expect(kinds(lists, deeds + [deed(2, 50, 51, read: ["a1": [1]], .committed(revision: 20))]) == [])
+        #expect(kinds(lists, workloadEvents + [event(2, 50, 51, read: ["a1": [1]], .committed(revision: 20))]) == [])
         // Its response contains the newest revision, so only the cycle shows the anomaly.
-        let stale = deed(2, 50, 51, read: ["a1": []], .committed(revision: 20))
-        let anomalies = WorkloadChecker.anomalies(in: history(lists, deeds + [stale]))
+        let stale = event(2, 50, 51, read: ["a1": []], .committed(revision: 20))
+        let anomalies = WorkloadChecker.anomalies(in: history(lists, workloadEvents + [stale]))
         #expect(anomalies.map(\.kind) == [.circleInTime])
-        #expect(anomalies.first?.deeds == [deeds[0], stale])
+        #expect(anomalies.first?.workloadEvents == [workloadEvents[0], stale])
     }
 
     @Test("answers whose revisions contradict what was read are noticed")
     func revisions() {
-        let deeds = [
-            deed(1, 0, 9, append: ["a1": 1], .committed(revision: 3)),
-            deed(2, 0, 9, read: ["a1": [1]], append: ["a1": 2], .committed(revision: 2)),
+        let workloadEvents = [
+            event(1, 0, 9, append: ["a1": 1], .committed(revision: 3)),
+            event(2, 0, 9, read: ["a1": [1]], append: ["a1": 2], .committed(revision: 2)),
         ]
-        #expect(kinds(["a1": [1, 2]], deeds) == [.timeTravel])
+        #expect(kinds(["a1": [1, 2]], workloadEvents) == [.timeTravel])
     }
 
     // MARK: Text format and generator
@@ -158,9 +159,10 @@ import ChaosCore
         let history = history(
             ["a1": [1]],
             [
-                deed(1, 0, 1, read: ["a1": [], "a b": [1, 2]], append: ["a1": 1, "a b": 5], .committed(revision: 3)),
-                deed(2, 0, 1, append: ["a1": 1], .conflicted), deed(2, 2, 3, .failed("no % way")),
-                deed(2, 4, 5, read: ["a1": [7]], .unknown("")),
+                event(
+                    1, 0, 1, read: ["a1": [], "a b": [1, 2]], append: ["a1": 1, "a b": 5], .committed(revision: 3)),
+                event(2, 0, 1, append: ["a1": 1], .conflicted), event(2, 2, 3, .failed("no % way")),
+                event(2, 4, 5, read: ["a1": [7]], .unknown("")),
             ])
         var text = ""
         history.write { text += $0 }

@@ -8,7 +8,7 @@ import ChaosCore
         var versions: [StoredVersion] = []
         var now: UInt64 = 0
 
-        mutating func tell(_ client: Int, _ kind: LockEvent.Kind, after milliseconds: UInt64 = 1) {
+        mutating func report(_ client: Int, _ kind: LockEvent.Kind, after milliseconds: UInt64 = 1) {
             now += milliseconds * 1_000_000
             events.append(LockEvent(client: client, time: now, kind))
         }
@@ -23,14 +23,14 @@ import ChaosCore
 
         mutating func count(_ client: Int, _ number: Int, _ token: Int64) {
             store(number, token)
-            tell(client, .counted(.store, number))
-            tell(client, .counted(.file, number))
+            report(client, .counted(.store, number))
+            report(client, .counted(.file, number))
         }
 
         mutating func hold(_ client: Int, _ number: Int, _ token: Int64) {
-            tell(client, .entered(token: token))
+            report(client, .entered(token: token))
             count(client, number, token)
-            tell(client, .left)
+            report(client, .left)
         }
 
         var history: History {
@@ -52,22 +52,22 @@ import ChaosCore
     private func outlived(awareAfter milliseconds: UInt64 = 5) -> Course {
         var course = Course()
         course.hold(1, 1, 5)
-        course.tell(2, .entered(token: 6))
-        course.tell(2, .stopped(milliseconds: 3_000))
-        course.tell(1, .entered(token: 7), after: 2_100)
+        course.report(2, .entered(token: 6))
+        course.report(2, .stopped(milliseconds: 3_000))
+        course.report(1, .entered(token: 7), after: 2_100)
         course.count(1, 2, 7)
-        course.tell(2, .resumed, after: 900)
-        course.tell(2, .cancelled, after: milliseconds)
-        course.tell(2, .rejected(.store, 2, reason: "STALE_TOKEN"))
-        course.tell(2, .left)
-        course.tell(1, .left)
+        course.report(2, .resumed, after: 900)
+        course.report(2, .cancelled, after: milliseconds)
+        course.report(2, .rejected(.store, 2, reason: "STALE_TOKEN"))
+        course.report(2, .left)
+        course.report(1, .left)
         return course
     }
 
     @Test("holders that take turns, and one that outlives its lock and changes nothing, are as they should be")
     func good() {
         #expect(outlived().kinds == [])
-        let summary = Verdict(outlived().history).holds
+        let summary = RunResult(outlived().history).holds
         #expect(summary?.holds == 3)
         #expect(summary?.outlived == 1)
         #expect(summary?.longestSuccession == 2_100_000_000)
@@ -78,10 +78,10 @@ import ChaosCore
     @Test("two holders that are awake are one too many, also when one goes on for too long after it woke")
     func twoHolders() {
         var course = Course()
-        course.tell(1, .entered(token: 5))
-        course.tell(2, .entered(token: 6))
-        course.tell(1, .left)
-        course.tell(2, .left)
+        course.report(1, .entered(token: 5))
+        course.report(2, .entered(token: 6))
+        course.report(1, .left)
+        course.report(2, .left)
         #expect(course.kinds == [.twoHolders])
         #expect(outlived(awareAfter: 300).kinds == [.twoHolders])
     }
@@ -89,9 +89,9 @@ import ChaosCore
     @Test("a token that two have is one too many, whenever they had it")
     func sameToken() {
         var course = Course()
-        course.tell(1, .entered(token: 5))
-        course.tell(1, .stopped(milliseconds: 10))
-        course.tell(2, .entered(token: 5))
+        course.report(1, .entered(token: 5))
+        course.report(1, .stopped(milliseconds: 10))
+        course.report(2, .entered(token: 5))
         #expect(course.kinds == [.twoHolders])
     }
 
@@ -104,38 +104,38 @@ import ChaosCore
         lost.store(2, 9)
         #expect(lost.kinds == [.lostUpdate])
         var file = outlived()
-        file.tell(1, .entered(token: 8))
-        file.tell(1, .counted(.file, 2))
+        file.report(1, .entered(token: 8))
+        file.report(1, .counted(.file, 2))
         #expect(file.kinds == [.lostUpdate])
     }
 
     @Test("what was acknowledged is there, and what was refused is not")
     func acknowledged() {
         var course = outlived()
-        course.tell(3, .entered(token: 9))
-        course.tell(3, .counted(.store, 3))
+        course.report(3, .entered(token: 9))
+        course.report(3, .counted(.store, 3))
         #expect(course.kinds == [.lostWrite])
         course = outlived()
-        course.tell(3, .entered(token: 9))
+        course.report(3, .entered(token: 9))
         course.store(3, 9)
-        course.tell(3, .rejected(.store, 3, reason: "busy"))
+        course.report(3, .rejected(.store, 3, reason: "busy"))
         #expect(course.kinds == [.appliedFailure])
     }
 
     @Test("a killed holder's time ends with it; what it wrote at last nobody need have told")
     func killed() {
         var course = Course()
-        course.tell(1, .entered(token: 5))
+        course.report(1, .entered(token: 5))
         course.store(1, 5)
-        course.tell(1, .died)
-        course.tell(2, .entered(token: 6), after: 2_000)
+        course.report(1, .died)
+        course.report(2, .entered(token: 6), after: 2_000)
         course.store(2, 6)
-        course.tell(2, .counted(.store, 2))
-        course.tell(2, .left)
+        course.report(2, .counted(.store, 2))
+        course.report(2, .left)
         #expect(course.kinds == [])
-        #expect(Verdict(course.history).holds?.killed == 1)
+        #expect(RunResult(course.history).holds?.killed == 1)
         #expect(
-            Verdict(course.history).complaints.contains {
+            RunResult(course.history).problems.contains {
                 $0.contains("no holder was paused until another client had the lock")
             })
     }
@@ -143,10 +143,10 @@ import ChaosCore
     @Test("a lock that stays with a dead holder for longer than its time to live is complained of")
     func late() {
         var course = outlived()
-        course.tell(1, .entered(token: 8))
-        course.tell(1, .died)
-        course.tell(2, .entered(token: 9), after: 4_000)
-        #expect(Verdict(course.history).complaints.contains { $0.contains("longer than its TTL") })
+        course.report(1, .entered(token: 8))
+        course.report(1, .died)
+        course.report(2, .entered(token: 9), after: 4_000)
+        #expect(RunResult(course.history).problems.contains { $0.contains("longer than its TTL") })
     }
 
     @Test("every event is read as it was written, and a line that is cut is not read")
@@ -171,19 +171,20 @@ import ChaosCore
 
     @Test("a client's plan is the same for the same seed, another after each death, and broken only when asked")
     func plans() {
-        func turns(seed: UInt64, life: Int, isBroken: Bool = false) -> [LockGenerator.Turn] {
-            var plan = LockGenerator(seed: seed, client: 1, life: life, isBroken: isBroken)
+        func turns(seed: UInt64, lifetime: Int, isBroken: Bool = false) -> [LockGenerator.Turn] {
+            var plan = LockGenerator(seed: seed, client: 1, lifetime: lifetime, isBroken: isBroken)
             return (0..<2_000).map { _ in plan.next() }
         }
-        #expect(turns(seed: 1, life: 0) == turns(seed: 1, life: 0))
-        #expect(turns(seed: 1, life: 0) != turns(seed: 1, life: 1))
-        #expect(Set(turns(seed: 1, life: 0).map(\.care)) == [.full, .deaf, .tokenOnly])
-        #expect(Set(turns(seed: 1, life: 0, isBroken: true).map(\.care)) == [.none])
-        let accidents = turns(seed: 1, life: 0).compactMap(\.accident)
-        #expect(accidents.contains(.kill))
-        #expect((10...60).contains(accidents.count))
+        #expect(turns(seed: 1, lifetime: 0) == turns(seed: 1, lifetime: 0))
+        #expect(turns(seed: 1, lifetime: 0) != turns(seed: 1, lifetime: 1))
+        #expect(Set(turns(seed: 1, lifetime: 0).map(\.care)) == [.full, .deaf, .tokenOnly])
+        #expect(Set(turns(seed: 1, lifetime: 0, isBroken: true).map(\.care)) == [.none])
+        let clientFaults = turns(seed: 1, lifetime: 0).compactMap(\.clientFault)
+        #expect(clientFaults.contains(.kill))
+        #expect((10...60).contains(clientFaults.count))
         let flags = HolderFlags(
-            client: 1, life: 2, seed: 3, origin: 4, period: 5, isBroken: true, file: "/a b", endpoints: ["c:1", "d:2"])
+            client: 1, lifetime: 2, seed: 3, origin: 4, period: 5, isBroken: true, file: "/a b",
+            endpoints: ["c:1", "d:2"])
         #expect(HolderFlags(flags.arguments) == flags)
         #expect(HolderFlags([]) == nil)
     }

@@ -18,7 +18,7 @@ import ChaosCore
         #expect(Set(runs.map(\.options.seed)).count == runs.count)
         for workload in Workload.allCases {
             let nemeses = runs.filter { $0.options.workload == workload }.flatMap(\.options.nemeses)
-            #expect(Set(nemeses) == Set(Nemesis.allCases.filter(workload.bears)))
+            #expect(Set(nemeses) == Set(Nemesis.allCases.filter(workload.tolerates)))
         }
         let first = runs.prefix(30).map(\.options)
         #expect(Set(first.flatMap(\.nemeses)) == Set(Nemesis.allCases))

@@ -19,7 +19,7 @@ import ChaosCore
     private let deletion = WorkloadEvent.Kind.deleted(key: "o/x", since: 3, revision: 5)
 
     private func history(
-        _ deeds: [(Int, WorkloadEvent.Kind)], versions: [StoredVersion]? = nil, state: [StoredVersion]? = nil
+        _ workloadEvents: [(Int, WorkloadEvent.Kind)], versions: [StoredVersion]? = nil, state: [StoredVersion]? = nil
     ) -> History {
         var options = RunOptions()
         options.workload = .mirror
@@ -28,8 +28,8 @@ import ChaosCore
             MemberEvidence(
                 member: $0, finalRevision: 10, versions: versions ?? [x1, x2, y1, z, y2], state: state ?? [y2, z])
         }
-        history.deeds = deeds.enumerated().map { number, deed in
-            WorkloadEvent(client: deed.0, start: UInt64(2 * number), end: UInt64(2 * number + 1), deed.1)
+        history.workloadEvents = workloadEvents.enumerated().map { number, event in
+            WorkloadEvent(client: event.0, start: UInt64(2 * number), end: UInt64(2 * number + 1), event.1)
         }
         return history
     }
@@ -40,10 +40,10 @@ import ChaosCore
     private func kinds(_ copies: [(Int64, [StoredVersion])], _ others: [(Int64, [StoredVersion])] = []) -> [Anomaly
         .Kind]
     {
-        func deeds(_ client: Int, _ copies: [(Int64, [StoredVersion])]) -> [(Int, WorkloadEvent.Kind)] {
+        func workloadEvents(_ client: Int, _ copies: [(Int64, [StoredVersion])]) -> [(Int, WorkloadEvent.Kind)] {
             copies.map { (client, .copied($0.1, revision: $0.0, isRead: false)) }
         }
-        return kinds(history([(1, deletion)] + deeds(2, copies) + deeds(4, others)))
+        return kinds(history([(1, deletion)] + workloadEvents(2, copies) + workloadEvents(4, others)))
     }
 
     @Test("copies that are what there was are as they should be, whenever an object vanished with its lease")

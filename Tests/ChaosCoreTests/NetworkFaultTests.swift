@@ -17,7 +17,7 @@ import ChaosCore
     func shapes() {
         for count in 3...9 {
             for member in 1...count {
-                func cuts(_ rift: NetworkPartitionShape) -> Set<NetworkLink> { rift.cuts(around: member, of: count) }
+                func cuts(_ shape: NetworkPartitionShape) -> Set<NetworkLink> { shape.cuts(around: member, of: count) }
                 #expect(cuts(.isolated).count == 2 * (count - 1))
                 #expect(cuts(.noInbound).allSatisfy { $0.to == member } && cuts(.noInbound).count == count - 1)
                 #expect(cuts(.noOutbound).allSatisfy { $0.from == member } && cuts(.noOutbound).count == count - 1)
@@ -45,24 +45,26 @@ import ChaosCore
 
     @Test("a storm lasts, or comes and goes; blows against processes are none")
     func storms() throws {
-        func storm(_ nemesis: Nemesis, _ target: PlannedFault.Target = .leader, choice: UInt64 = 0) -> NetworkFault? {
+        func networkFault(_ nemesis: Nemesis, _ target: PlannedFault.Target = .leader, choice: UInt64 = 0)
+            -> NetworkFault?
+        {
             NetworkFault(
                 PlannedFault(nemesis: nemesis, target: target, start: 0, duration: 9, choice: choice), against: 2, of: 3
             )
         }
-        for nemesis in Nemesis.allCases { #expect((storm(nemesis) != nil) == nemesis.isOfNetwork, "\(nemesis)") }
-        let alone = try #require(storm(.partition)).states(after: 0)
+        for nemesis in Nemesis.allCases { #expect((networkFault(nemesis) != nil) == nemesis.isOfNetwork, "\(nemesis)") }
+        let alone = try #require(networkFault(.partition)).states(after: 0)
         #expect(alone.count == 4 && alone.values.allSatisfy(\.isCut))
-        let flap = try #require(storm(.flap))
+        let flap = try #require(networkFault(.flap))
         #expect(flap.states(after: 0) == alone && flap.states(after: 100) == [:] && flap.states(after: 170) == alone)
-        let clients = (0..<4).compactMap { storm(.clients, choice: $0)?.states(after: 0) }
+        let clients = (0..<4).compactMap { networkFault(.clients, choice: $0)?.states(after: 0) }
         let (there, back) = (
             NetworkLink(from: NetworkLink.external, to: 2), NetworkLink(from: 2, to: NetworkLink.external)
         )
         #expect(clients.map { Set($0.keys) } == [[there], [back], [there, back], [there, back]])
         #expect(clients.map { $0.values.allSatisfy(\.isCut) } == [true, true, true, false])
-        #expect(storm(.clients, .all)?.states(after: 0).count == 3)
-        let slow = try #require(storm(.slow, .all)).states(after: 5)
+        #expect(networkFault(.clients, .all)?.states(after: 0).count == 3)
+        let slow = try #require(networkFault(.slow, .all)).states(after: 5)
         #expect(slow.count == 6 && slow.values.allSatisfy { !$0.isCut && $0.delay > .zero })
     }
 }

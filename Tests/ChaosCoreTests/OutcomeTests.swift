@@ -30,7 +30,7 @@ import ChaosCore
         #expect(isDefinite(CallError(.timedOut, reach: .unknown)) == false)
         #expect(isDefinite(CallError(.disconnected("reset"), reach: .notProcessed)) == true)
         #expect(isDefinite(CallError(.disconnected("reset"), reach: .unknown)) == false)
-        #expect(isDefinite(CallError(.malformedAnswer("?"), reach: .unknown)) == false)
+        #expect(isDefinite(CallError(.malformedResponse("?"), reach: .unknown)) == false)
     }
 
     @Test(
@@ -57,7 +57,7 @@ import ChaosCore
     }
 
     @Test("resources that are exhausted on the way back are unknown")
-    func answerTooLarge() {
+    func responseTooLarge() {
         let failure = CallError(
             .status(Status(.resourceExhausted, "message too large"), trailers: Metadata()), reach: .unknown)
         #expect(isDefinite(failure) == false)

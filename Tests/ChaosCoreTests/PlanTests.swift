@@ -30,10 +30,10 @@ import ChaosCore
         for seed in 0..<200 as Range<UInt64> {
             for lane in schedule(seed: seed).lanes {
                 var end = 0
-                for strike in lane {
-                    #expect(strike.start > end, "seed \(seed)")
-                    end = strike.start + strike.duration
-                    #expect(strike.duration > 0 || end == 60_000, "seed \(seed)")
+                for plannedFault in lane {
+                    #expect(plannedFault.start > end, "seed \(seed)")
+                    end = plannedFault.start + plannedFault.duration
+                    #expect(plannedFault.duration > 0 || end == 60_000, "seed \(seed)")
                 }
                 #expect(end <= 60_000, "seed \(seed)")
                 let targets = lane[0].nemesis.targets

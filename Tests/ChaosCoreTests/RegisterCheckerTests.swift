@@ -225,7 +225,7 @@ import ChaosCore
     }
 
     @Test("the anomaly that the fewest operations prove comes first, told with times, members and revisions")
-    func witness() throws {
+    func operationsShowing() throws {
         var story = beginning()
         story.add(.get(key: "r1"), .read(Reading(value: "a", modRevision: 2), revision: 4))
         story.store("r1", "f")

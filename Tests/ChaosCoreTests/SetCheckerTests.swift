@@ -3,7 +3,7 @@ import ChaosCore
 
 @Suite struct SetCheckerTests {
     /// The set contains the elements a, b and c, added at revisions 2, 3 and 5. Another set contains x, added at 4. Then the given events follow.
-    private func kinds(_ deeds: WorkloadEvent...) -> [Anomaly.Kind] {
+    private func kinds(_ workloadEvents: WorkloadEvent...) -> [Anomaly.Kind] {
         var options = RunOptions()
         options.workload = .set
         var history = History(options: options)
@@ -11,7 +11,7 @@ import ChaosCore
             StoredVersion(revision: $0.0, key: $0.1, value: $0.2, version: 1, createRevision: $0.0)
         }
         history.evidence = (1...3).map { MemberEvidence(member: $0, finalRevision: 5, versions: versions) }
-        history.deeds = deeds
+        history.workloadEvents = workloadEvents
         return WorkloadChecker.anomalies(in: history).map(\.kind)
     }
 
@@ -47,7 +47,7 @@ import ChaosCore
         var options = RunOptions()
         options.workload = .set
         var history = History(options: options)
-        history.deeds = [listed(["a", "b c", ""], at: 4), listed([], at: 1)]
+        history.workloadEvents = [listed(["a", "b c", ""], at: 4), listed([], at: 1)]
         var text = ""
         history.write { text += $0 }
         #expect(try History(text) == history)

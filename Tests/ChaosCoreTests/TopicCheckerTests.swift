@@ -7,7 +7,7 @@ import ChaosCore
 
     private func kinds(
         _ published: WorkloadEvent.Kind..., keeping stored: [(Int64, String)] = stored,
-        telling told: [(String, String, Int64)] = [("1", "a", 5), ("2", "b", 6), ("3", "end", 8)]
+        reporting reported: [(String, String, Int64)] = [("1", "a", 5), ("2", "b", 6), ("3", "end", 8)]
     ) -> [Anomaly.Kind] {
         var options = RunOptions()
         options.workload = .topic
@@ -19,9 +19,9 @@ import ChaosCore
                 createRevision: message.0)
         }
         history.evidence = (1...3).map { MemberEvidence(member: $0, finalRevision: 9, versions: versions) }
-        let kinds = published.map { (1, $0) } + told.map { (2, .told(key: $0.0, value: $0.1, revision: $0.2)) }
-        history.deeds = kinds.enumerated().map { time, deed in
-            WorkloadEvent(client: deed.0, start: UInt64(time), end: UInt64(time), deed.1)
+        let kinds = published.map { (1, $0) } + reported.map { (2, .reported(key: $0.0, value: $0.1, revision: $0.2)) }
+        history.workloadEvents = kinds.enumerated().map { time, event in
+            WorkloadEvent(client: event.0, start: UInt64(time), end: UInt64(time), event.1)
         }
         return WorkloadChecker.anomalies(in: history).map(\.kind)
     }
@@ -42,7 +42,7 @@ import ChaosCore
         #expect(kinds(.rejected(key: "t", value: "b", reason: "?")) == [.appliedFailure])
         let twice = kinds(
             .writeUnknown(key: "t", value: "a", reason: "?"), keeping: [(5, "a"), (6, "a")],
-            telling: [("1", "a", 5), ("2", "a", 6)])
+            reporting: [("1", "a", 5), ("2", "a", 6)])
         #expect(twice == [.duplicatedWrite])
     }
 
@@ -55,10 +55,10 @@ import ChaosCore
             as (
                 (String, String, Int64), (String, String, Int64), (String, String, Int64)
             )
-        for told in [
+        for reported in [
             [a, end], [a, b], [], [b, a, end], [a, a, b, end], [a, b, ("4", "end", 8)], [a, b, end, end],
         ] {
-            #expect(kinds(telling: told) == [.skippedChange], "\(told)")
+            #expect(kinds(reporting: reported) == [.skippedChange], "\(reported)")
         }
     }
 }

@@ -14,8 +14,8 @@ import ChaosCore
         options.clients = 2
         var history = History(options: options)
         history.evidence = (1...3).map { MemberEvidence(member: $0, finalRevision: 9, versions: versions) }
-        history.deeds = kinds.enumerated().map { number, deed in
-            WorkloadEvent(client: deed.0, start: UInt64(2 * number), end: UInt64(2 * number + 1), deed.1)
+        history.workloadEvents = kinds.enumerated().map { number, event in
+            WorkloadEvent(client: event.0, start: UInt64(2 * number), end: UInt64(2 * number + 1), event.1)
         }
         return history
     }
@@ -24,10 +24,10 @@ import ChaosCore
 
     private let versions = [(2, "w1", "a"), (3, "w2", "b"), (4, "w1", "c")] as [(Int64, String, String)]
 
-    private func watched(_ told: [(Int64, String, String)], _ others: WorkloadEvent.Kind...) -> History {
+    private func watched(_ reported: [(Int64, String, String)], _ others: WorkloadEvent.Kind...) -> History {
         history(
             .watch, versions.map { version($0.0, $0.1, $0.2) },
-            others.map { (1, $0) } + told.map { (2, .told(key: $0.1, value: $0.2, revision: $0.0)) })
+            others.map { (1, $0) } + reported.map { (2, .reported(key: $0.1, value: $0.2, revision: $0.0)) })
     }
 
     @Test("watchers that are told everything in its order, and writes that are there once, are as they should be")
@@ -40,10 +40,10 @@ import ChaosCore
     @Test("a change that is left out, told twice, too early or not at all is noticed")
     func watchers() {
         let (first, second, third) = (versions[0], versions[1], versions[2])
-        for told in [
+        for reported in [
             [first, third], [first, second, second, third], [second, first, third], [first, second], [],
             [first, second, third, (5, "w3", "d")],
-        ] { #expect(kinds(watched(told)) == [.skippedChange], "\(told)") }
+        ] { #expect(kinds(watched(reported)) == [.skippedChange], "\(reported)") }
     }
 
     @Test("writes that are lost, made twice, or made although they were refused are noticed")
@@ -54,8 +54,9 @@ import ChaosCore
         let twice = history(
             .watch, [version(2, "w1", "a"), version(3, "w1", "a")],
             [
-                (1, .writeUnknown(key: "w1", value: "a", reason: "?")), (2, .told(key: "w1", value: "a", revision: 2)),
-                (2, .told(key: "w1", value: "a", revision: 3)),
+                (1, .writeUnknown(key: "w1", value: "a", reason: "?")),
+                (2, .reported(key: "w1", value: "a", revision: 2)),
+                (2, .reported(key: "w1", value: "a", revision: 3)),
             ])
         #expect(kinds(twice) == [.duplicatedWrite])
     }
@@ -79,7 +80,7 @@ import ChaosCore
             [
                 (1, .wrote(key: "a b", value: "", revision: 3)),
                 (2, .rejected(key: "k", value: "v", reason: "no % way")),
-                (1, .writeUnknown(key: "k", value: "v", reason: "")), (2, .told(key: "k", value: "v", revision: 9)),
+                (1, .writeUnknown(key: "k", value: "v", reason: "")), (2, .reported(key: "k", value: "v", revision: 9)),
                 (1, .summed(-5, revision: 8)),
             ])
         var text = ""

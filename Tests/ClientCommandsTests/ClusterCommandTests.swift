@@ -6,92 +6,92 @@ import Testing
 
 extension ServedCommands {
     @Suite struct ClusterCommandTests {
-        @Test func `a cluster of one is well, and says what it is`() async throws {
+        @Test func `a cluster of one is well, and expectedText what it is`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                var members = await desk.run("member", "list").output
+                let shell = TestShell(endpoint: server.endpoint)
+                var members = await shell.run("member", "list").output
                 // A new member accepts requests before the others know its name.
                 for _ in 0..<1_000 where members.contains("unstarted") {
-                    members = await desk.run("member", "list").output
+                    members = await shell.run("member", "list").output
                 }
                 #expect(members.contains(", started, ") && members.hasSuffix(", false\n"))
-                let check = await desk.run("check")
+                let check = await shell.run("check")
                 #expect(check.code == 0 && check.output.hasPrefix("ok: 1 member, led by "))
                 #expect(
-                    await desk.run("endpoint", "health").output.hasPrefix(
+                    await shell.run("endpoint", "health").output.hasPrefix(
                         "\(server.endpoint) is healthy: successfully committed proposal: took = "))
-                let status = await desk.run(
+                let status = await shell.run(
                     "endpoint", "status", "--endpoints", "\(server.endpoint),127.0.0.1:1", "--timeout", "1s")
                 #expect(status.code == 1 && status.output.hasPrefix("\(server.endpoint), "))
                 #expect(status.errors.contains("127.0.0.1:1: no member can be reached"))
-                #expect(await desk.run("alarm", "list") == .init(code: 0, output: ""))
-                #expect(await desk.run("alarm", "disarm") == .init(code: 0, output: ""))
+                #expect(await shell.run("alarm", "list") == .init(code: 0, output: ""))
+                #expect(await shell.run("alarm", "disarm") == .init(code: 0, output: ""))
             }
         }
 
         @Test func `a member can be added and removed`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 let url = "http://127.0.0.1:9"
-                let added = await desk.run("member", "add", "m9", "--peer-urls", url, "--learner")
+                let added = await shell.run("member", "add", "m9", "--peer-urls", url, "--learner")
                 #expect(
                     added.code == 0
                         && added.output.contains("holdfast serve --name m9 --initial-cluster-state existing"))
                 #expect(added.output.contains("m9=\(url)"))
                 let id = String(added.output.split(separator: " ")[1])
-                let check = await desk.run("check")
+                let check = await shell.run("check")
                 #expect(check.code == 1 && check.output.contains("was added but never started"))
                 #expect(
-                    await desk.run("member", "remove", "nobody").errors.contains(
+                    await shell.run("member", "remove", "nobody").errors.contains(
                         "member nobody does not exist. Members: "))
-                #expect(await desk.run("member", "promote", id).errors.contains("Nothing was changed."))
-                let removed = await desk.run("member", "remove", id)
+                #expect(await shell.run("member", "promote", id).errors.contains("Nothing was changed."))
+                let removed = await shell.run("member", "remove", id)
                 #expect(removed.output.hasPrefix("Member \(id) removed from cluster "), "\(removed.errors)")
-                #expect(await desk.run("check").code == 0)
+                #expect(await shell.run("check").code == 0)
             }
         }
 
-        @Test func `a cluster of which nobody answers is in a critical state`() async {
-            let check = await Desk(endpoint: "127.0.0.1:1").run("check", "--timeout", "200ms")
+        @Test func `a cluster of which nobody results is in a critical state`() async {
+            let check = await TestShell(endpoint: "127.0.0.1:1").run("check", "--timeout", "200ms")
             #expect(check.code == 2 && check.output.hasPrefix("critical: no member responds: "))
         }
 
         @Test func `a lease takes its keys with it`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 #expect(
-                    await desk.run("lease", "grant", "60", "--id", "abc").output
+                    await shell.run("lease", "grant", "60", "--id", "abc").output
                         == "lease 0000000000000abc granted with TTL(60s)\n")
-                #expect(await desk.run("put", "k", "v", "--lease", "abc").code == 0)
+                #expect(await shell.run("put", "k", "v", "--lease", "abc").code == 0)
                 #expect(
-                    await desk.run("lease", "timetolive", "abc", "--keys").output.hasSuffix(
+                    await shell.run("lease", "timetolive", "abc", "--keys").output.hasSuffix(
                         "s), attached keys([k])\nk\n"))
                 #expect(
-                    await desk.run("lease", "keep-alive", "abc", "--once").output
+                    await shell.run("lease", "keep-alive", "abc", "--once").output
                         == "lease 0000000000000abc keepalived with TTL(60)\n")
-                #expect(await desk.run("lease", "list").output == "0000000000000abc\n")
-                #expect(await desk.run("lease", "revoke", "abc").code == 0)
-                #expect(await desk.run("get", "k").output.isEmpty)
-                let gone = await desk.run("lease", "timetolive", "abc")
+                #expect(await shell.run("lease", "list").output == "0000000000000abc\n")
+                #expect(await shell.run("lease", "revoke", "abc").code == 0)
+                #expect(await shell.run("get", "k").output.isEmpty)
+                let gone = await shell.run("lease", "timetolive", "abc")
                 #expect(gone.code == 1 && gone.errors.contains("lease abc does not exist"))
             }
         }
 
         @Test func `a measurement counts what it did, and leaves nothing behind`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 for workload in Workload.allCases {
-                    let result = await desk.run(
+                    let result = await shell.run(
                         "bench", workload.rawValue, "--total", "20", "--keys", "5", "--connections", "2")
                     #expect(result.code == 0 && result.output.hasPrefix("\(workload.rawValue): 20 done in "))
                 }
-                let compared = await desk.run(
+                let compared = await shell.run(
                     "bench", "compare", "put", "--with", server.endpoint, "--total", "20", "--json")
                 #expect(compared.code == 0 && compared.output.contains(#""ratios":{"a second":"#))
-                #expect(await desk.run("get", "", "--prefix", "--count-only").output == "0\n")
-                #expect(await desk.run("lease", "list").output.isEmpty)
-                #expect(await !desk.run("topic", "list").output.contains("holdfast-bench"))
-                #expect(await desk.run("unique", "list", Workload.namespace).output.isEmpty)
+                #expect(await shell.run("get", "", "--prefix", "--count-only").output == "0\n")
+                #expect(await shell.run("lease", "list").output.isEmpty)
+                #expect(await !shell.run("topic", "list").output.contains("holdfast-bench"))
+                #expect(await shell.run("unique", "list", Workload.namespace).output.isEmpty)
             }
         }
     }

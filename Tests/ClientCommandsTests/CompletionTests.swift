@@ -15,7 +15,7 @@ import Testing
             (["holdfast", "lease", "list", "--pre"], []), (["holdfast", "completion", "f"], ["fish"]),
         ])
     func `a shell completes what is typed`(_ shell: Shell, _ typed: (words: [String], choices: [String])) async throws {
-        let script = await Desk().run("completion", shell.rawValue).output
+        let script = await TestShell().run("completion", shell.rawValue).output
         let path = "/tmp/holdfast-test-\(String(SystemRandom.seed(), radix: 36))"
         let directory = try Directory.create(path)
         defer {
@@ -34,9 +34,9 @@ import Testing
     }
 
     @Test(arguments: Shell.allCases)
-    func `each shell is told every command and flag`(_ shell: Shell) async {
+    func `each shell is reported every command and flag`(_ shell: Shell) async {
         let table = CommandTable(others: [])
-        let script = await Desk().run("completion", shell.rawValue).output
+        let script = await TestShell().run("completion", shell.rawValue).output
         for row in CompletionRow.rows(of: table) {
             for flag in row.flags { #expect(script.contains(flag.name)) }
             for command in row.commands { #expect(script.contains(command.name)) }

@@ -5,76 +5,77 @@ import Testing
 
 extension ServedCommands {
     @Suite struct CoordinationCommandTests {
-        @Test func `a watch tells changes since a revision, and ends when nobody reads`() async throws {
+        @Test func `a watch reports changes since a revision, and ends when nobody reads`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint, linesMax: 5)
-                _ = await desk.run("put", "a/1", "x")
-                _ = await desk.run("put", "b", "y")
-                _ = await desk.run("del", "a/1")
-                _ = await desk.run("put", "a/2", "z")
+                let shell = TestShell(endpoint: server.endpoint, linesMax: 5)
+                _ = await shell.run("put", "a/1", "x")
+                _ = await shell.run("put", "b", "y")
+                _ = await shell.run("del", "a/1")
+                _ = await shell.run("put", "a/2", "z")
                 #expect(
-                    await desk.run("watch", "a/", "--prefix", "--rev", "1")
+                    await shell.run("watch", "a/", "--prefix", "--rev", "1")
                         == .init(code: 0, output: "PUT\na/1\nx\nDELETE\na/1\n\n"))
             }
         }
 
         @Test func `a watch runs a program for each change, until one fails`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                _ = await desk.run("put", "k", "first")
-                _ = await desk.run("put", "k", "second")
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("put", "k", "first")
+                _ = await shell.run("put", "k", "second")
                 let check =
                     #"test "$HOLDFAST_EVENT $HOLDFAST_KEY $HOLDFAST_VALUE $HOLDFAST_REVISION" = "PUT k first 2" || exit 9"#
-                let result = await desk.run("watch", "k", "--rev", "2", "--", "sh", "-c", check)
+                let result = await shell.run("watch", "k", "--rev", "2", "--", "sh", "-c", check)
                 #expect(result.code == 9 && result.errors.contains("sh exited with code 9. To continue, use --rev 3"))
             }
         }
 
         @Test func `a lock is held while a program runs, which knows its token`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 let check = #"test "$HOLDFAST_FENCE" = "held/l=$HOLDFAST_LOCK_TOKEN" && exit 7"#
-                #expect(await desk.run("lock", "l", "--", "sh", "-c", check) == .init(code: 7, output: ""))
-                #expect(await desk.run("lock", "l", "--", "sh", "-c", "kill -9 $$").code == 137)
-                #expect(await desk.run("lock", "l", "--", "nowhere").errors.contains("program not found: nowhere"))
+                #expect(await shell.run("lock", "l", "--", "sh", "-c", check) == .init(code: 7, output: ""))
+                #expect(await shell.run("lock", "l", "--", "sh", "-c", "kill -9 $$").code == 137)
+                #expect(await shell.run("lock", "l", "--", "nowhere").errors.contains("program not found: nowhere"))
                 try await HoldfastClient.connected(to: [server.endpoint]) { client in
                     try await client.withLock("l") { _ in
-                        let rejected = await desk.run("lock", "l", "--wait", "0s", "--", "true")
+                        let rejected = await shell.run("lock", "l", "--wait", "0s", "--", "true")
                         #expect(rejected.code == 75 && rejected.errors.contains("lock l is held by another process"))
-                        #expect(await desk.run("lock", "l", "--wait", "200ms", "--", "true") == rejected)
+                        #expect(await shell.run("lock", "l", "--wait", "200ms", "--", "true") == rejected)
                     }
                 }
-                #expect(await desk.run("lock", "l", "--wait", "0s", "--", "true").code == 0)
+                #expect(await shell.run("lock", "l", "--wait", "0s", "--", "true").code == 0)
             }
         }
 
         @Test func `what a program writes under a lock is refused once the lock is lost`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 try await HoldfastClient.connected(to: [server.endpoint]) { client in
                     let fence = try await client.withLock("l") { lock in
-                        let holder = Desk(endpoint: server.endpoint, environment: ["HOLDFAST_FENCE": "\(lock.token)"])
+                        let holder = TestShell(
+                            endpoint: server.endpoint, environment: ["HOLDFAST_FENCE": "\(lock.token)"])
                         #expect(await holder.run("put", "k", "in time").code == 0)
                         return "\(lock.token)"
                     }
-                    let holder = Desk(endpoint: server.endpoint, environment: ["HOLDFAST_FENCE": fence])
+                    let holder = TestShell(endpoint: server.endpoint, environment: ["HOLDFAST_FENCE": fence])
                     let late = await holder.run("put", "k", "late")
                     #expect(
                         late.code == 1 && late.errors.contains("STALE_TOKEN")
                             && late.errors.contains("Nothing was changed."))
                     #expect(await holder.run("get", "k", "--print-value-only").output == "in time\n")
-                    #expect(await desk.run("put", "k", "of somebody else").code == 0)
+                    #expect(await shell.run("put", "k", "of somebody else").code == 0)
                 }
             }
         }
 
         @Test func `a program is ended when its lock is lost, with all that it has started`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 try await HoldfastClient.connected(to: [server.endpoint]) { client in
                     let script = #"sleep 60 & echo $! > "$PID_FILE"; wait"#
                     let path = "/tmp/holdfast-test-\(server.endpoint.replacing(":", with: "-")).pid"
-                    let holder = Desk(endpoint: server.endpoint, environment: ["PID_FILE": path])
+                    let holder = TestShell(endpoint: server.endpoint, environment: ["PID_FILE": path])
                     async let run = holder.run("lock", "l", "--", "sh", "-c", script)
                     var text = ""
                     while !text.hasSuffix("\n") {
@@ -95,29 +96,29 @@ extension ServedCommands {
                     // The process may be a zombie.
                     let state = try? ProcessStatistics(pid: pid).state
                     #expect(state == nil || state == "Z")
-                    #expect(await desk.run("lock", "l", "--wait", "0s", "--", "true").code == 0)
+                    #expect(await shell.run("lock", "l", "--wait", "0s", "--", "true").code == 0)
                 }
             }
         }
 
         @Test func `one leads while its program runs, and others see who`() async throws {
             try await TestServer.run { server in
-                let observer = Desk(endpoint: server.endpoint, linesMax: 2)
+                let observer = TestShell(endpoint: server.endpoint, linesMax: 2)
                 async let seen = observer.run("elect", "--observe", "office")
-                let desk = Desk(endpoint: server.endpoint)
+                let shell = TestShell(endpoint: server.endpoint)
                 for name in ["ann", "bob", "cid"] {
                     let test = #"test "$HOLDFAST_FENCE" = "lock/office=$HOLDFAST_ELECTION_TOKEN" && sleep 0.3"#
-                    #expect(await desk.run("elect", "office", name, "--", "sh", "-c", test).code == 0)
+                    #expect(await shell.run("elect", "office", name, "--", "sh", "-c", test).code == 0)
                 }
                 let result = await seen
                 #expect(result.code == 0 && result.output == "ann\nbob\n")
             }
         }
 
-        @Test func `who cannot reach anybody says whom it tried, and that nothing was changed`() async {
-            let desk = Desk(endpoint: "127.0.0.1:1,127.0.0.1:2")
+        @Test func `who cannot reach unverified expectedText whom it tried, and that nothing was changed`() async {
+            let shell = TestShell(endpoint: "127.0.0.1:1,127.0.0.1:2")
             for line in [["put", "k", "v"], ["watch", "k"], ["lock", "l"], ["elect", "--observe", "e"]] {
-                let result = await desk.run(line + ["--timeout", "200ms"])
+                let result = await shell.run(line + ["--timeout", "200ms"])
                 #expect(result.code == 1 && result.output.isEmpty)
                 #expect(result.errors.contains("127.0.0.1:1: connection refused; 127.0.0.1:2: connection refused"))
                 #expect(result.errors.contains("Nothing was changed.") == (line[0] == "put"))

@@ -19,7 +19,7 @@ import Testing
             var member = Member(id: MemberID(UInt64(position) + 1))
             member.name = "m\(position + 1)"
             let silence = HoldfastError(.unavailable, .notApplied, "connection refused")
-            return .init(member: member, answer: status.map { .success($0) } ?? .failure(silence))
+            return .init(member: member, result: status.map { .success($0) } ?? .failure(silence))
         }
     }
 
@@ -38,7 +38,7 @@ import Testing
         #expect(found.count == 3 && found[0].hasPrefix("critical: no quorum: 1 of 3 voters responds, 2 are required"))
     }
 
-    @Test func `it is told apart whether nobody leads or one does not know who`() {
+    @Test func `it is reported apart whether nobody leads or one does not know who`() {
         let nobody = findings(visits { for member in 0..<3 { $0[member]?.leader = nil } })
         #expect(nobody.count == 1 && nobody[0].hasPrefix("critical: no leader"))
         #expect(
@@ -47,7 +47,7 @@ import Testing
             ])
     }
 
-    @Test func `lag, a full store, other versions and complaints are told with the member's name`() {
+    @Test func `lag, a full store, other versions and problems are reported with the member's name`() {
         #expect(
             findings(visits { $0[1]?.appliedIndex = 7_000 })
                 == ["warning: m2 is behind: it has applied 7000 of 9000 log entries"])
@@ -70,7 +70,7 @@ import Testing
         #expect(found[0].hasPrefix("warning: m2 does not catch up: it has applied 8999 of 9000 log entries"))
     }
 
-    @Test func `alarms come first, and say what to do`() {
+    @Test func `alarms come first, and emit what to do`() {
         let found = findings(
             visits { $0[2] = nil }, [Alarm(.noSpace, of: MemberID(2)), Alarm(.corrupt, of: MemberID(1))])
         #expect(

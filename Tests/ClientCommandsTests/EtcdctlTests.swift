@@ -8,9 +8,9 @@ extension ServedCommands {
     @Suite struct EtcdctlTests {
         @Test func `every form of output has etcdctl's fields`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                _ = await desk.run("put", "k", "one")
-                let fields = await desk.run("put", "k", "two\n\"x\"", "--prev-kv", "-w", "fields").output
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("put", "k", "one")
+                let fields = await shell.run("put", "k", "two\n\"x\"", "--prev-kv", "-w", "fields").output
                 #expect(fields.hasPrefix("\"ClusterID\" : ") && fields.contains("\n\"Revision\" : 3\n\"RaftTerm\" : "))
                 #expect(
                     fields.hasSuffix(
@@ -24,46 +24,46 @@ extension ServedCommands {
                         "PrevLease" : 0
 
                         """))
-                let got = await desk.run("get", "k", "-w", "fields").output
+                let got = await shell.run("get", "k", "-w", "fields").output
                 #expect(got.contains(#""Value" : "two\n\"x\"""#) && got.hasSuffix("\"More\" : false\n\"Count\" : 1\n"))
-                let protobuf = await desk.run("get", "k", "-w", "protobuf").output
+                let protobuf = await shell.run("get", "k", "-w", "protobuf").output
                 #expect(protobuf.hasPrefix("\n") && protobuf.contains("two\n"))
-                let granted = await desk.run("lease", "grant", "60", "--id", "abc", "-w", "json").output
+                let granted = await shell.run("lease", "grant", "60", "--id", "abc", "-w", "json").output
                 #expect(granted.contains(#""ID":2748,"TTL":60,"Error":"","id":2748"#))
             }
         }
 
         @Test func `keys are sorted, and keep their value or their lease`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                _ = await desk.run("lease", "grant", "60", "--id", "abc")
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("lease", "grant", "60", "--id", "abc")
                 for (key, value) in [("b", "1"), ("a", "3"), ("c", "2")] {
-                    _ = await desk.run("put", key, value, "--lease", "abc")
+                    _ = await shell.run("put", key, value, "--lease", "abc")
                 }
                 let newest = ["get", "", "--prefix", "--sort-by", "modify", "--order=descend", "--limit=1"]
-                #expect(await desk.run(newest).output == "c\n2\n")
-                #expect(await desk.run("get", "", "--prefix", "--sort-by=VALUE", "--keys-only").output == "b\nc\na\n")
-                #expect(await desk.run("put", "a", "4", "--ignore-lease").code == 0)
-                #expect(await desk.run("put", "b", "--ignore-value").code == 0)
-                let left = await desk.run("lease", "timetolive", "abc", "--keys").output
+                #expect(await shell.run(newest).output == "c\n2\n")
+                #expect(await shell.run("get", "", "--prefix", "--sort-by=VALUE", "--keys-only").output == "b\nc\na\n")
+                #expect(await shell.run("put", "a", "4", "--ignore-lease").code == 0)
+                #expect(await shell.run("put", "b", "--ignore-value").code == 0)
+                let left = await shell.run("lease", "timetolive", "abc", "--keys").output
                 #expect(left.contains(", attached keys([a c])\n") && left.hasSuffix("a\nc\n"))
-                #expect(await desk.run("get", "b", "--print-value-only").output == "1\n")
-                #expect(await desk.run("compaction", "5").output == "compacted revision 5\n")
-                #expect(await desk.run("get", "a", "--rev", "2").code == 1)
+                #expect(await shell.run("get", "b", "--print-value-only").output == "1\n")
+                #expect(await shell.run("compaction", "5").output == "compacted revision 5\n")
+                #expect(await shell.run("get", "a", "--rev", "2").code == 1)
             }
         }
 
         @Test func `nothing at all is no value`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                let rejected = await desk.run("put", "k")
+                let shell = TestShell(endpoint: server.endpoint)
+                let rejected = await shell.run("put", "k")
                 #expect(rejected.code == 2 && rejected.errors.contains("standard input is empty. Nothing was changed."))
-                #expect(await desk.run("put", "k", "").code == 0)
-                #expect(await desk.run("get", "k").output == "k\n\n")
+                #expect(await shell.run("put", "k", "").code == 0)
+                #expect(await shell.run("get", "k").output == "k\n\n")
             }
         }
 
-        @Test func `on a terminal text stays text, and keys can be told apart`() async throws {
+        @Test func `on a terminal text stays text, and keys can be reported apart`() async throws {
             try await TestServer.run { server in
                 let keys: [[UInt8]] = [
                     [0x1B, 0x5B, 0x32, 0x4A], Array(#"\x1b[2J"#.utf8), [0xFF], [0xFE], Array("\u{FFFD}".utf8),
@@ -73,7 +73,7 @@ extension ServedCommands {
                     Array("a\n".utf8), Array("käse".utf8),
                 ]
                 let (pipe, screen) = (
-                    Desk(endpoint: server.endpoint), Desk(endpoint: server.endpoint, isTerminal: true)
+                    TestShell(endpoint: server.endpoint), TestShell(endpoint: server.endpoint, isTerminal: true)
                 )
                 for key in keys {
                     let digits = ByteNotation.hex.text(key)
@@ -96,37 +96,37 @@ extension ServedCommands {
             try await TestServer.run { server in
                 let script =
                     "version(\"k\") = \"0\"\r\n\r\nput k 1 --prev-kv\r\n\r\nget k --rev 0\r\n\r\nnobody reads this"
-                let typist = Desk(endpoint: server.endpoint, input: Array(script.utf8))
+                let typist = TestShell(endpoint: server.endpoint, input: Array(script.utf8))
                 #expect(
                     await typist.run("txn", "-i").output
                         == "compares:\nsuccess requests (get, put, del):\nfailure requests (get, put, del):\nSUCCESS\n\nOK\n"
                 )
-                let watcher = Desk(endpoint: server.endpoint, input: Array("stop\nwatch k --rev 1 --prev-kv".utf8))
+                let watcher = TestShell(endpoint: server.endpoint, input: Array("stop\nwatch k --rev 1 --prev-kv".utf8))
                 let seen = await watcher.run("watch", "-i")
                 #expect(seen.code == 0 && seen.errors.contains("stop: use progress, or watch KEY"))
                 // The request comes before the watch has started.
-                let asker = Desk(
+                let requester = TestShell(
                     endpoint: server.endpoint, input: Array("watch k\nprogress".utf8),
                     keepingInputOpenUntil: "progress notify: 2\n")
                 // With 0 these times are the library's own.
                 let flags = ["--dial-timeout=0s", "--keepalive-time=0s", "--keepalive-timeout=0s"]
-                #expect(await asker.run(["watch", "-i"] + flags).output == "progress notify: 2\n")
-                let desk = Desk(endpoint: server.endpoint, environment: ["ETCDCTL_WATCH_KEY": "k"])
+                #expect(await requester.run(["watch", "-i"] + flags).output == "progress notify: 2\n")
+                let shell = TestShell(endpoint: server.endpoint, environment: ["ETCDCTL_WATCH_KEY": "k"])
                 let check = #"test "$ETCD_WATCH_EVENT_TYPE$ETCD_WATCH_KEY$ETCD_WATCH_VALUE" = '"PUT""k""1"' && exit 8"#
-                #expect(await desk.run("watch", "--rev", "1", "--", "sh", "-c", check).code == 8)
+                #expect(await shell.run("watch", "--rev", "1", "--", "sh", "-c", check).code == 8)
             }
         }
 
         @Test func `through a link of that name the program does as etcdctl`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint, dialect: .etcdctl)
-                _ = await desk.run("put", "k", "v")
-                #expect(await desk.run("get", "k", "--keys-only").output == "k\n\n")
-                #expect(await desk.run("get", "k", "--hex").output == "\\x6b\n\\x76\n")
-                _ = await desk.run("lease", "grant", "60")
-                #expect(await desk.run("lease", "list").output.hasPrefix("found 1 leases\n"))
+                let shell = TestShell(endpoint: server.endpoint, dialect: .etcdctl)
+                _ = await shell.run("put", "k", "v")
+                #expect(await shell.run("get", "k", "--keys-only").output == "k\n\n")
+                #expect(await shell.run("get", "k", "--hex").output == "\\x6b\n\\x76\n")
+                _ = await shell.run("lease", "grant", "60")
+                #expect(await shell.run("lease", "list").output.hasPrefix("found 1 leases\n"))
                 let check = #"test "$ETCD_LOCK_KEY" != "" && exit 6"#
-                #expect(await desk.run("lock", "l", "--ttl", "5", "--", "sh", "-c", check).code == 6)
+                #expect(await shell.run("lock", "l", "--ttl", "5", "--", "sh", "-c", check).code == 6)
                 #expect(Dialect(program: "/usr/bin/etcdctl") == .etcdctl && Dialect(program: "holdfast") == .holdfast)
             }
         }
@@ -144,15 +144,15 @@ extension ServedCommands {
             #expect(Dialect.holdfast.completing(words) == words)
         }
 
-        @Test func `members are asked one by one`() async throws {
+        @Test func `members are requested one by one`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                let hash = await desk.run("endpoint", "hashkv")
+                let shell = TestShell(endpoint: server.endpoint)
+                let hash = await shell.run("endpoint", "hashkv")
                 #expect(hash.code == 0 && hash.output.hasPrefix("\(server.endpoint), "))
-                #expect(await desk.run("defrag").output == "Finished defragmenting etcd member[\(server.endpoint)]\n")
-                let status = await desk.run("endpoint", "status", "-w", "fields").output
+                #expect(await shell.run("defrag").output == "Finished defragmenting etcd member[\(server.endpoint)]\n")
+                let status = await shell.run("endpoint", "status", "-w", "fields").output
                 #expect(status.contains("\"DBSize\" : ") && status.contains("\"Endpoint\" : \"\(server.endpoint)\""))
-                let health = await desk.run("endpoint", "health", "-w", "table")
+                let health = await shell.run("endpoint", "health", "-w", "table")
                 #expect(health.code == 0 && health.output.contains("| HEALTH |"))
             }
         }

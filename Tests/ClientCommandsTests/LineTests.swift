@@ -40,10 +40,10 @@ import Testing
         (["elect", "--observe", "a", "b"], "cannot be used with VALUE or a program"),
         (["--timeout", "1s", "serve"], "put the flags after the command"),
     ])
-    func `what is wrong is said in a line, with what is allowed`(_ arguments: [String], _ complaint: String) async {
-        let result = await Desk(endpoint: "127.0.0.1:1").run(arguments)
+    func `what is wrong is printed in a line, with what is allowed`(_ arguments: [String], _ problem: String) async {
+        let result = await TestShell(endpoint: "127.0.0.1:1").run(arguments)
         #expect(result.code == 2 && result.output.isEmpty)
-        #expect(result.errors.contains(complaint))
+        #expect(result.errors.contains(problem))
     }
 
     @Test func `what is wrong with an argument cannot control the terminal`() async {
@@ -79,10 +79,11 @@ import Testing
         #expect(line.options.notation == .base64)
         let own = try parse("get", "61", "--hex", "--endpoints", "c:3", environment: environment)
         #expect(own.options.endpoints == ["c:3"] && own.options.notation == .hex)
-        let fenced = await Desk(endpoint: "127.0.0.1:1", environment: ["HOLDFAST_FENCE": "mine"]).run("put", "k", "v")
+        let fenced = await TestShell(endpoint: "127.0.0.1:1", environment: ["HOLDFAST_FENCE": "mine"]).run(
+            "put", "k", "v")
         #expect(fenced.code == 2 && fenced.errors.contains("HOLDFAST_FENCE mine: use a token"))
         let error = #expect(throws: UsageError.self) { try parse("get", "a", environment: ["HOLDFAST_TIMEOUT": "x"]) }
-        #expect(error?.complaint.hasPrefix("HOLDFAST_TIMEOUT x: use") == true)
+        #expect(error?.problem.hasPrefix("HOLDFAST_TIMEOUT x: use") == true)
     }
 
     @Test func `variables of etcdctl count after ours, and where two differ both are named`() throws {
@@ -133,10 +134,10 @@ import Testing
     }
 
     @Test func `variables of clients, and of programs that they start, keep no member from starting`() {
-        let told = [
+        let reported = [
             "LOCK_NAME", "LOCK_TOKEN", "FENCE", "ELECTION_NAME", "ELECTION_TOKEN", "EVENT", "KEY", "VALUE", "REVISION",
         ]
-        for name in ClientOptions.flags.compactMap(\.variable) + told.map({ "HOLDFAST_\($0)" }) {
+        for name in ClientOptions.flags.compactMap(\.variable) + reported.map({ "HOLDFAST_\($0)" }) {
             let parsed = ServerSettings.parse(arguments: [], environment: [name: "1"])
             #expect(parsed == ServerSettings.parse(arguments: []), "\(name)")
         }
@@ -144,12 +145,12 @@ import Testing
 
     @Test func `help knows every command, and its examples can be read`() async throws {
         let table = CommandTable(others: [])
-        let overview = await Desk().run("help")
+        let overview = await TestShell().run("help")
         for entry in table.commands {
             #expect(overview.code == 0 && overview.output.contains("\n  \(entry.name) "))
             for path in entry.commands.isEmpty ? [[entry]] : entry.commands.map({ [entry, $0] }) {
                 let (names, examples) = (path.map(\.name), path[path.count - 1].examples)
-                let help = await Desk().run(["help"] + names)
+                let help = await TestShell().run(["help"] + names)
                 #expect(help.output.split(separator: "\n").allSatisfy { $0.count <= 100 })
                 #expect(help.output.hasPrefix("holdfast \(names.joined(separator: " "))") && !examples.isEmpty)
                 for example in examples {

@@ -11,7 +11,7 @@ extension ServedCommands {
         @Test func `a mirror has all keys, and follows every change`() async throws {
             try await TestServer.run { source in
                 try await TestServer.run { target in
-                    let (here, there) = (Desk(endpoint: source.endpoint), Desk(endpoint: target.endpoint))
+                    let (here, there) = (TestShell(endpoint: source.endpoint), TestShell(endpoint: target.endpoint))
                     try await HoldfastClient.connected(to: [source.endpoint]) { client in
                         // More than one page.
                         for first in stride(from: 0, to: 600, by: 100) {
@@ -22,7 +22,7 @@ extension ServedCommands {
                         try await client.put("other", "")
                     }
                     _ = await there.run("put", "b/own", "stays")
-                    let mirror = Desk(endpoint: source.endpoint)
+                    let mirror = TestShell(endpoint: source.endpoint)
                     let running = Task.onOwnThread {
                         await mirror.run("make-mirror", "--prefix", "a/", "--dest-prefix", "b/", target.endpoint)
                     }
@@ -45,31 +45,31 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a mirror that cannot go on says where to continue`() async throws {
+        @Test func `a mirror that cannot go on expectedText where to continue`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint, environment: ["HOLDFAST_TIMEOUT": "1s"])
-                _ = await desk.run("put", "a", "1")
-                let failed = await desk.run("make-mirror", "--rev", "2", "127.0.0.1:1")
+                let shell = TestShell(endpoint: server.endpoint, environment: ["HOLDFAST_TIMEOUT": "1s"])
+                _ = await shell.run("put", "a", "1")
+                let failed = await shell.run("make-mirror", "--rev", "2", "127.0.0.1:1")
                 #expect(failed.code == 1 && failed.errors.contains("continue with --rev 2"))
                 for wrong in [[], ["nowhere"], ["127.0.0.1:1", "--dest-prefix", "a", "--no-dest-prefix"]] {
-                    #expect(await desk.run(["make-mirror"] + wrong).code == 2)
+                    #expect(await shell.run(["make-mirror"] + wrong).code == 2)
                 }
             }
         }
 
         @Test func `check does not touch keys that are there, and reads the member's memory`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                _ = await desk.run("put", "a/1", "mine")
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("put", "a/1", "mine")
                 for kind in ["perf", "datascale"] {
-                    let rejected = await desk.run("check", kind, "--prefix", "a/")
+                    let rejected = await shell.run("check", kind, "--prefix", "a/")
                     #expect(rejected.code == 1 && rejected.errors.contains("has keys"))
-                    #expect(await desk.run("check", kind, "--prefix", "").code == 2)
-                    #expect(await desk.run("check", kind, "--load", "huge").code == 2)
+                    #expect(await shell.run("check", kind, "--prefix", "").code == 2)
+                    #expect(await shell.run("check", kind, "--load", "huge").code == 2)
                 }
                 #expect(
-                    await desk.run("check", "perf", "--load", "small", "--time", "1s").output.contains("Throughput"))
-                #expect(await desk.run("get", "a/1").output == "a/1\nmine\n")
+                    await shell.run("check", "perf", "--load", "small", "--time", "1s").output.contains("Throughput"))
+                #expect(await shell.run("get", "a/1").output == "a/1\nmine\n")
                 let page = try await HoldfastClient.connected(to: [server.endpoint]) { try await $0.page("/metrics") }
                 #expect(String(decoding: page, as: UTF8.self).contains("\nprocess_resident_memory_bytes "))
                 let missing = await #expect(throws: HoldfastError.self) {

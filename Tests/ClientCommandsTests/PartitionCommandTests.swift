@@ -24,9 +24,9 @@ extension ServedCommands {
             }
         }
 
-        private func wait(for text: String, _ desk: Desk, _ line: String...) async throws -> Desk.Result {
+        private func wait(for text: String, _ shell: TestShell, _ line: String...) async throws -> TestShell.Result {
             while true {
-                let result = await desk.run(line)
+                let result = await shell.run(line)
                 if result.output.contains(text) { return result }
                 try await Task.sleep(for: .milliseconds(20))
             }
@@ -34,50 +34,50 @@ extension ServedCommands {
 
         @Test func `a group is made, drawn and forgotten`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                let early = await desk.run("partition", "configure", "jobs", "--standbys", "1")
+                let shell = TestShell(endpoint: server.endpoint)
+                let early = await shell.run("partition", "configure", "jobs", "--standbys", "1")
                 #expect(early.code == 1 && early.errors.contains("add --partitions N"))
-                #expect(await desk.run("partition", "configure", "jobs", "--partitions", "4").output == "OK\n")
-                #expect(await desk.run("partition", "list").output == "jobs\n")
+                #expect(await shell.run("partition", "configure", "jobs", "--partitions", "4").output == "OK\n")
+                #expect(await shell.run("partition", "list").output == "jobs\n")
                 try await HoldfastClient.connected(to: [server.endpoint]) { client in
                     try await withMembers(["ann"], of: "jobs", client) {
-                        let table = try await wait(for: "ann  ████  4  0-3", desk, "partition", "table", "jobs")
+                        let table = try await wait(for: "ann  ████  4  0-3", shell, "partition", "table", "jobs")
                         #expect(table.output.hasPrefix("jobs: 4 partitions, 1 member, even\n"))
-                        let why = await desk.run("partition", "explain", "jobs", "--key", "customer/42")
+                        let why = await shell.run("partition", "explain", "jobs", "--key", "customer/42")
                         #expect(
                             why.output.hasPrefix("partition ") && why.output.contains(": owned by ann since revision "))
-                        #expect(await desk.run("partition", "members", "jobs").output == "ann, 4, 1, , \n")
-                        #expect(await desk.run("partition", "remove", "jobs").errors.contains("the group has members"))
+                        #expect(await shell.run("partition", "members", "jobs").output == "ann, 4, 1, , \n")
+                        #expect(await shell.run("partition", "remove", "jobs").errors.contains("the group has members"))
                     }
                 }
-                #expect(await desk.run("partition", "remove", "jobs").output == "group jobs removed\n")
-                #expect(await desk.run("partition", "table", "jobs").errors.contains("there is no partition group"))
+                #expect(await shell.run("partition", "remove", "jobs").output == "group jobs removed\n")
+                #expect(await shell.run("partition", "table", "jobs").errors.contains("there is no partition group"))
             }
         }
 
         @Test func `moves that need approval wait for it`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                _ = await desk.run("partition", "configure", "jobs", "--partitions", "4", "--approval", "rebalancing")
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("partition", "configure", "jobs", "--partitions", "4", "--approval", "rebalancing")
                 try await HoldfastClient.connected(to: [server.endpoint]) { client in
                     try await withMembers(["ann"], of: "jobs", client) {
-                        _ = try await wait(for: "ann  ████  4", desk, "partition", "table", "jobs")
+                        _ = try await wait(for: "ann  ████  4", shell, "partition", "table", "jobs")
                         try await withMembers(["bob"], of: "jobs", client) {
-                            let plan = try await wait(for: "ann → bob (balance)", desk, "partition", "plan", "jobs")
+                            let plan = try await wait(for: "ann → bob (balance)", shell, "partition", "plan", "jobs")
                             let id = String(plan.output.split(separator: " ").last?.dropLast() ?? "")
-                            let diff = await desk.run("partition", "diff", "jobs").output
+                            let diff = await shell.run("partition", "diff", "jobs").output
                             #expect(diff.contains("ann has 2 instead of 4\nbob has 2 instead of 0\n"))
-                            let stale = await desk.run("partition", "approve", "jobs", "1")
+                            let stale = await shell.run("partition", "approve", "jobs", "1")
                             #expect(stale.code == 1 && stale.errors.contains("STALE_PLAN"))
                             let since = try await client.status().revision
                             #expect(
-                                await desk.run("partition", "approve", "jobs", id, "--note", "now").output
+                                await shell.run("partition", "approve", "jobs", id, "--note", "now").output
                                     == "plan \(id) is approved\n")
-                            _ = try await wait(for: "members, even\n", desk, "partition", "table", "jobs")
-                            let changed = await desk.run("partition", "diff", "jobs", "--since", "\(since)").output
+                            _ = try await wait(for: "members, even\n", shell, "partition", "table", "jobs")
+                            let changed = await shell.run("partition", "diff", "jobs", "--since", "\(since)").output
                             #expect(changed.contains("bob has 2 instead of 0"))
                             #expect(
-                                await desk.run("partition", "show", "jobs").output
+                                await shell.run("partition", "show", "jobs").output
                                     == "partitions: 4\nassignor: sticky\napproval: rebalancing\nlast decision: approve \(id): now\n"
                             )
                         }

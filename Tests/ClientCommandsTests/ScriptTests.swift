@@ -41,13 +41,13 @@ import Testing
             try ScriptWords.split(#"  "\x23\043\u00e4\xc3\xa4" '\x23' "a\tb\"" "\q""#) == [
                 "##ää", "\\x23", "a\tb\"", "q",
             ])
-        for (text, complaint) in [
+        for (text, problem) in [
             (#""\xff""#, "not valid UTF-8"), (#""\x2""#, "2 hexadecimal digits"),
             (#""\ud800""#, "4 hexadecimal digits"),
             (#""a\"#, "missing closing quote"),
         ] {
             let mistake = #expect(throws: ScriptWords.Failure.self) { try ScriptWords.split(text[...]) }
-            #expect(mistake?.complaint.contains(complaint) == true)
+            #expect(mistake?.problem.contains(problem) == true)
         }
     }
 
@@ -58,18 +58,18 @@ import Testing
         ("\nget k --timeout 3s", 2, "get: --timeout is not supported in transactions"),
         ("\ndel k --prefx", 2, "del: unknown flag --prefx: did you mean --prefix?"),
     ])
-    func `a mistake is told with its line`(_ text: String, _ line: Int, _ complaint: String) {
+    func `a mistake is reported with its line`(_ text: String, _ line: Int, _ problem: String) {
         let mistake = #expect(throws: TransactionScript.Failure.self) { try TransactionScript(text, ClientOptions()) }
-        #expect(mistake?.line == line && mistake?.complaint.contains(complaint) == true)
+        #expect(mistake?.line == line && mistake?.problem.contains(problem) == true)
     }
 
     @Test func `a script is executed in one step, one way or the other`() async throws {
         try await TestServer.run { server in
             let script = "version(\"k\") = 0\n\nput k 1\nget k\n\nget k\ndel k\n"
-            let desk = Desk(endpoint: server.endpoint, input: Array(script.utf8))
-            #expect(await desk.run("txn") == .init(code: 0, output: "SUCCESS\n\nOK\n\nk\n1\n"))
-            #expect(await desk.run("txn") == .init(code: 0, output: "FAILURE\n\nk\n1\n\n1\n"))
-            #expect(await desk.run("get", "k").output.isEmpty)
+            let shell = TestShell(endpoint: server.endpoint, input: Array(script.utf8))
+            #expect(await shell.run("txn") == .init(code: 0, output: "SUCCESS\n\nOK\n\nk\n1\n"))
+            #expect(await shell.run("txn") == .init(code: 0, output: "FAILURE\n\nk\n1\n\n1\n"))
+            #expect(await shell.run("get", "k").output.isEmpty)
         }
     }
 }

@@ -19,8 +19,8 @@ extension ServedCommands {
             member = try EmbeddedMember(settings)
         }
 
-        private func desk(_ who: TestCertificate, believing authority: TestCertificate = .authority) -> Desk {
-            Desk(
+        private func shell(_ who: TestCertificate, trusting authority: TestCertificate = .authority) -> TestShell {
+            TestShell(
                 endpoint: "https://\(member.endpoint)",
                 environment: [
                     "HOLDFAST_CACERT": folder.certificate(authority), "HOLDFAST_CERT": folder.certificate(who),
@@ -29,7 +29,7 @@ extension ServedCommands {
         }
 
         @Test func `who has a certificate is served, and is the user whose name is in it`() async throws {
-            let ann = desk(.ann)
+            let ann = shell(.ann)
             #expect(await ann.run("put", "k", "1").output == "OK\n")
             #expect(await ann.run("user", "add", "root:secret").code == 0)
             #expect(await ann.run("user", "grant-role", "root", "root").code == 0)
@@ -45,11 +45,12 @@ extension ServedCommands {
         }
 
         @Test func `strangers are not served, and not believed`() async throws {
-            let mallory = await desk(.mallory).run("get", "k")
+            let mallory = await shell(.mallory).run("get", "k")
             #expect(mallory.code != 0 && mallory.errors.contains("TLS connection to the member failed"))
-            let sceptic = await desk(.ann, believing: .stranger).run("get", "k")
+            let sceptic = await shell(.ann, trusting: .stranger).run("get", "k")
             #expect(sceptic.code != 0 && sceptic.errors.contains("certificate verify failed"))
-            let lost = await Desk(endpoint: "https://\(member.endpoint)").run("get", "k", "--cacert", "/nowhere/ca.pem")
+            let lost = await TestShell(endpoint: "https://\(member.endpoint)").run(
+                "get", "k", "--cacert", "/nowhere/ca.pem")
             #expect(lost.code != 0 && lost.errors.contains("/nowhere/ca.pem"))
         }
     }

@@ -3,59 +3,60 @@ import Testing
 
 extension ServedCommands {
     @Suite struct TopicCommandTests {
-        @Test func `messages are published and told in their order`() async throws {
+        @Test func `messages are published and reported in their order`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint, input: Array("b\n\nc\n".utf8))
-                let early = await desk.run("topic", "publish", "events", "a")
+                let shell = TestShell(endpoint: server.endpoint, input: Array("b\n\nc\n".utf8))
+                let early = await shell.run("topic", "publish", "events", "a")
                 #expect(early.code == 1 && early.errors.contains("holdfast topic configure events"))
                 #expect(
-                    await desk.run("topic", "configure", "events", "--messages", "100").output
+                    await shell.run("topic", "configure", "events", "--messages", "100").output
                         == "topic events keeps at most 100 messages\n")
-                #expect(await desk.run("topic", "publish", "events", "a") == .init(code: 0, output: "1\n"))
-                #expect(await desk.run("topic", "publish", "events", "--lines") == .init(code: 0, output: "2\n"))
+                #expect(await shell.run("topic", "publish", "events", "a") == .init(code: 0, output: "1\n"))
+                #expect(await shell.run("topic", "publish", "events", "--lines") == .init(code: 0, output: "2\n"))
                 let all = ["topic", "subscribe", "events", "--no-follow", "--from"]
-                #expect(await desk.run(all + ["oldest"]) == .init(code: 0, output: "a\nb\n\nc\n"))
-                #expect(await desk.run(all + ["4"]).output == "c\n")
-                #expect(await desk.run(all + ["5"]) == .init(code: 0, output: ""))
+                #expect(await shell.run(all + ["oldest"]) == .init(code: 0, output: "a\nb\n\nc\n"))
+                #expect(await shell.run(all + ["4"]).output == "c\n")
+                #expect(await shell.run(all + ["5"]) == .init(code: 0, output: ""))
                 #expect(
-                    await desk.run("topic", "subscribe", "events", "--from", "4", "--limit", "1", "-w", "json").output
+                    await shell.run("topic", "subscribe", "events", "--from", "4", "--limit", "1", "-w", "json").output
                         .hasPrefix(#"{"topic":"events","offset":4,"revision":"#))
-                #expect(await desk.run("topic", "list").output.hasSuffix("events\n"))
-                #expect(await desk.run("topic", "delete", "events").code == 0)
-                #expect(await desk.run("topic", "list").output.contains("events") == false)
+                #expect(await shell.run("topic", "list").output.hasSuffix("events\n"))
+                #expect(await shell.run("topic", "delete", "events").code == 0)
+                #expect(await shell.run("topic", "list").output.contains("events") == false)
             }
         }
 
         @Test func `a consumer goes on where it was, also when its reader has gone`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                _ = await desk.run("topic", "configure", "events")
-                for message in ["a", "b", "c", "d"] { _ = await desk.run("topic", "publish", "events", message) }
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("topic", "configure", "events")
+                for message in ["a", "b", "c", "d"] { _ = await shell.run("topic", "publish", "events", message) }
                 let line = ["topic", "subscribe", "events", "--consumer", "mailer"]
                 #expect(
-                    await Desk(endpoint: server.endpoint, linesMax: 2).run(line) == .init(code: 0, output: "a\nb\n"))
+                    await TestShell(endpoint: server.endpoint, linesMax: 2).run(line)
+                        == .init(code: 0, output: "a\nb\n"))
                 #expect(
-                    await desk.run("topic", "info", "events").output.hasSuffix(
+                    await shell.run("topic", "info", "events").output.hasSuffix(
                         "\nconsumer mailer: next offset 3, 2 behind\n"))
-                #expect(await desk.run(line + ["--limit", "1"]) == .init(code: 0, output: "c\n"))
-                #expect(await desk.run(line + ["--no-follow"]) == .init(code: 0, output: "d\n"))
-                #expect(await desk.run(line + ["--no-follow"]) == .init(code: 0, output: ""))
+                #expect(await shell.run(line + ["--limit", "1"]) == .init(code: 0, output: "c\n"))
+                #expect(await shell.run(line + ["--no-follow"]) == .init(code: 0, output: "d\n"))
+                #expect(await shell.run(line + ["--no-follow"]) == .init(code: 0, output: ""))
                 #expect(
-                    await desk.run("topic", "info", "events").output.hasSuffix(
+                    await shell.run("topic", "info", "events").output.hasSuffix(
                         "\nconsumer mailer: next offset 5, 0 behind\n"))
             }
         }
 
-        @Test func `what is not said of a topic's bounds stays as it is`() async throws {
+        @Test func `what is not printed of a topic's bounds stays as it is`() async throws {
             try await TestServer.run { server in
-                let desk = Desk(endpoint: server.endpoint)
-                #expect(await desk.run("topic", "configure", "t").output == "topic t keeps everything\n")
-                _ = await desk.run("topic", "configure", "t", "--messages", "1", "--age", "7d")
+                let shell = TestShell(endpoint: server.endpoint)
+                #expect(await shell.run("topic", "configure", "t").output == "topic t keeps everything\n")
+                _ = await shell.run("topic", "configure", "t", "--messages", "1", "--age", "7d")
                 #expect(
-                    await desk.run("topic", "configure", "t", "--bytes", "5000").output
+                    await shell.run("topic", "configure", "t", "--bytes", "5000").output
                         == "topic t keeps at most 1 message, 5.00 kB, 7d\n")
                 #expect(
-                    await desk.run("topic", "configure", "t", "--messages", "0", "--age", "0s").output
+                    await shell.run("topic", "configure", "t", "--messages", "0", "--age", "0s").output
                         == "topic t keeps at most 5.00 kB\n")
             }
         }

@@ -6,7 +6,8 @@ import Testing
 
 @Suite struct CallEndTests {
     private static func end(
-        _ error: EtcdError, _ reach: ClientEvent.Reach = .unknown, says outcome: String? = nil, hasID: Bool = false
+        _ error: EtcdError, _ reach: ClientEvent.Reach = .unknown, expectedText outcome: String? = nil,
+        hasID: Bool = false
     ) -> CallEnd {
         var trailers = Metadata()
         if let outcome { trailers.append("holdfast-outcome", outcome) }
@@ -14,18 +15,18 @@ import Testing
         return CallEnd(Status(code, error.message), reach, trailers: trailers, hasID: hasID)
     }
 
-    @Test func `what a member says of a write counts more than what its status means`() {
-        #expect(Self.end(.timeout, says: "not-applied") == .failed(isPassing: true, .noneApplied))
-        #expect(Self.end(.noLeader, says: "unknown") == .failed(isPassing: true, .unknown))
-        #expect(Self.end(.noLeader, says: "perhaps") == .failed(isPassing: true, .unknown))
+    @Test func `what a member expectedText of a write counts more than what its status means`() {
+        #expect(Self.end(.timeout, expectedText: "not-applied") == .failed(isPassing: true, .noneApplied))
+        #expect(Self.end(.noLeader, expectedText: "unknown") == .failed(isPassing: true, .unknown))
+        #expect(Self.end(.noLeader, expectedText: "perhaps") == .failed(isPassing: true, .unknown))
         #expect(Self.end(.noLeader) == .failed(isPassing: true, .notApplied))
         #expect(Self.end(.leaderChanged) == .failed(isPassing: true, .unknown))
         #expect(Self.end(.emptyKey) == .failed(isPassing: false, .notApplied))
     }
 
-    @Test func `under an id unknown is said of all attempts, and one that was turned away was not applied`() {
-        #expect(Self.end(.noLeader, says: "unknown", hasID: true) == .failed(isPassing: true, .notApplied))
-        #expect(Self.end(.timeout, says: "unknown", hasID: true) == .failed(isPassing: true, .unknown))
+    @Test func `under an id unknown is printed of all attempts, and one that was peerRejection away was not applied`() {
+        #expect(Self.end(.noLeader, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .notApplied))
+        #expect(Self.end(.timeout, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .unknown))
     }
 
     @Test func `what a learner does not do another member may`() {
@@ -45,7 +46,7 @@ import Testing
         )
     }
 
-    @Test func `what a proxy ends says nothing of the request`() {
+    @Test func `what a proxy ends expectedText nothing of the request`() {
         for code in [StatusCode.internal, .cancelled, .resourceExhausted, .permissionDenied, .unavailable] {
             let status = Status(code, "stream terminated by RST_STREAM with error code: 2")
             #expect(CallEnd(status, .unknown, trailers: Metadata(), hasID: false) == .failed(isPassing: true, .unknown))

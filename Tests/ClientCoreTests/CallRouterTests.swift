@@ -30,7 +30,7 @@ import Testing
         let ticket = RoutedCallID(number: 1)
         #expect(router.step(.call(ticket, Self.plan()), at: Self.start) == [])
         #expect(router.step(.disconnected(Self.one, reason: "nobody listens"), at: Self.start) == [])
-        #expect(router.complaints.map(\.reason) == ["nobody listens"])
+        #expect(router.problems.map(\.reason) == ["nobody listens"])
         #expect(router.nextDue.map { $0 < Self.start + .seconds(1) } == true)
         let late = Self.start + .seconds(5)
         #expect(router.step(.tick, at: late) == [.connect(Self.one), .expire(ticket, mayBeApplied: false)])
@@ -59,11 +59,11 @@ import Testing
         let second = Self.target(
             router.step(.ended(ticket, .failed(isPassing: true, .unknown)), at: Self.start))
         #expect(first != nil && second != nil && first != second)
-        #expect(router.step(.ended(ticket, .answered), at: Self.start) == [.settle(ticket, mayBeApplied: false)])
+        #expect(router.step(.ended(ticket, .responded), at: Self.start) == [.settle(ticket, mayBeApplied: false)])
     }
 
     @Test func `a slow member is given more time with each attempt, and all there is if there is no other`() {
-        func patience(members: Int) -> [Duration] {
+        func timeLimit(members: Int) -> [Duration] {
             var router = Self.router(members: members)
             let (ticket, plan) = (
                 RoutedCallID(number: 1), CallPolicy(isRepeatable: true, deadline: Self.start + .seconds(60))
@@ -81,8 +81,8 @@ import Testing
             }
             return times
         }
-        #expect(patience(members: 2) == [.seconds(2), .seconds(4), .seconds(8)])
-        #expect(patience(members: 1) == [.seconds(60)])
+        #expect(timeLimit(members: 2) == [.seconds(2), .seconds(4), .seconds(8)])
+        #expect(timeLimit(members: 1) == [.seconds(60)])
     }
 
     @Test func `a write without an id is not sent again when it may have been applied`() {
@@ -151,7 +151,7 @@ import Testing
                 let call = underWay.remove(at: place)
                 let effect: CallEnd.Effect = random.next() % 2 == 0 ? .unknown : .notApplied
                 let end: CallEnd =
-                    random.next() % 3 == 0 ? .answered : .failed(isPassing: random.next() % 2 == 0, effect)
+                    random.next() % 3 == 0 ? .responded : .failed(isPassing: random.next() % 2 == 0, effect)
                 if case .failed(_, .unknown) = end { maybeApplied.insert(call.ticket) }
                 inputs.append(.ended(call.ticket, end))
             }

@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct ConnectionStateTrackerTests {
     /// Returns the reported states after these events.
-    private func told(_ events: [Event]) -> [ConnectionStateTracker.State] {
+    private func reported(_ events: [Event]) -> [ConnectionStateTracker.State] {
         var course = ConnectionStateTracker()
         return events.compactMap { event in
             switch event {
@@ -16,18 +16,18 @@ import Testing
 
     private enum Event { case reached, alone, sessionLost }
 
-    @Test func `each state is told once, as long as it lasts`() {
-        #expect(told([.alone, .alone]) == [])
+    @Test func `each state is reported once, as long as it lasts`() {
+        #expect(reported([.alone, .alone]) == [])
         #expect(
-            told([.alone, .reached, .reached, .alone, .alone, .reached]) == [.connected, .suspended, .reconnected])
+            reported([.alone, .reached, .reached, .alone, .alone, .reached]) == [.connected, .suspended, .reconnected])
     }
 
-    @Test func `sessions are lost while nobody answers, or while somebody does`() {
+    @Test func `sessions are lost while nobody results, or while somebody does`() {
         #expect(
-            told([.reached, .alone, .sessionLost, .sessionLost, .alone, .reached, .alone])
+            reported([.reached, .alone, .sessionLost, .sessionLost, .alone, .reached, .alone])
                 == [.connected, .suspended, .lost, .reconnected, .suspended])
         #expect(
-            told([.reached, .sessionLost, .reached, .sessionLost, .reached])
+            reported([.reached, .sessionLost, .reached, .sessionLost, .reached])
                 == [.connected, .lost, .reconnected, .lost, .reconnected])
     }
 }

@@ -18,12 +18,12 @@ import Testing
     @Test("an alarm is raised once and cleared once, and others stay")
     func changes() throws {
         var log = Log()
-        #expect(try log.add(raise(full)).answer == .success(.alarm(full)))
-        #expect(try log.add(raise(full, own: true)).answer == .success(.alarm(full)))
-        #expect(try log.add(raise(corrupt)).answer == .success(.alarm(corrupt)))
+        #expect(try log.add(raise(full)).result == .success(.alarm(full)))
+        #expect(try log.add(raise(full, own: true)).result == .success(.alarm(full)))
+        #expect(try log.add(raise(corrupt)).result == .success(.alarm(corrupt)))
         #expect(log.state.alarms.raised == [.init(alarm: full, isOwn: false), .init(alarm: corrupt, isOwn: false)])
-        #expect(try log.add(clear(full)).answer == .success(.alarm(full)))
-        #expect(try log.add(clear(full)).answer == .success(.alarm(nil)))
+        #expect(try log.add(clear(full)).result == .success(.alarm(full)))
+        #expect(try log.add(clear(full)).result == .success(.alarm(nil)))
         #expect(log.state.alarms.raised.map(\.alarm) == [corrupt])
         #expect(log.state.revision == Revision(1))
     }
@@ -41,7 +41,7 @@ import Testing
             .transaction(Transaction(success: [put])), .transaction(Transaction(failure: [put])),
             .transaction(Transaction(success: [.transaction(Transaction(failure: [put]))])),
         ] as [Command] {
-            #expect(try log.add(command).answer == .failure(.noSpace), "\(command)")
+            #expect(try log.add(command).result == .failure(.noSpace), "\(command)")
         }
         let delete = DeleteRangeOperation(KeyRange(key: [2]))
         for command in [
@@ -49,12 +49,12 @@ import Testing
             .renewLeases([LeaseID(1)]), .compact(Compaction(revision: Revision(3))), .revokeLease(LeaseID(1)),
             .deleteRange(delete), .stamp,
         ] as [Command] {
-            if case .failure(let error) = try log.add(command).answer {
+            if case .failure(let error) = try log.add(command).result {
                 Issue.record("\(command) is refused: \(error)")
             }
         }
         try log.add(clear(full))
-        #expect(try log.put(9).answer == .success(.put(PutResult())))
+        #expect(try log.put(9).result == .success(.put(PutResult())))
     }
 
     @Test("without space what belongs to somebody can be given up, and nothing new is taken")
@@ -86,13 +86,13 @@ import Testing
         var log = Log()
         try log.add(raise(full))
         for command in giveUp {
-            #expect(try log.add(.registry(command, nil)).answer != .failure(.noSpace), "\(command)")
-            #expect(try log.add(.registry(command, put)).answer == .failure(.noSpace), "\(command)")
+            #expect(try log.add(.registry(command, nil)).result != .failure(.noSpace), "\(command)")
+            #expect(try log.add(.registry(command, put)).result == .failure(.noSpace), "\(command)")
         }
         let once = Conditions(operation: .named([1], expires: 1_000_000_000_000))
         for command in take {
             let conditional = Command.conditional(once, .registry(command, nil))
-            #expect(try log.add(conditional).answer == .failure(.noSpace), "\(command)")
+            #expect(try log.add(conditional).result == .failure(.noSpace), "\(command)")
         }
     }
 
@@ -101,7 +101,7 @@ import Testing
         var log = Log()
         _ = try log.grant(1)
         try log.add(raise(corrupt))
-        #expect(try log.put(1).answer == .success(.put(PutResult())), "the others serve on")
+        #expect(try log.put(1).result == .success(.put(PutResult())), "the others serve on")
         #expect(log.state.alarms.isCorrupt(8) && !log.state.alarms.isCorrupt(7))
         try log.add(raise(Alarm(member: Alarm.everyone, kind: .corrupt)))
         #expect(log.state.alarms.isCorrupt(7))
@@ -111,9 +111,9 @@ import Testing
             .transaction(Transaction()), .compact(Compaction(revision: Revision(1))),
             .grantLease(LeaseID(2), TimeToLive(seconds: 5)), .revokeLease(LeaseID(1)),
         ] as [Command] {
-            #expect(try log.add(command).answer == .failure(.corrupt), "\(command)")
+            #expect(try log.add(command).result == .failure(.corrupt), "\(command)")
         }
-        if case .failure = try log.add(.renewLeases([LeaseID(1)])).answer { Issue.record("leases end") }
+        if case .failure = try log.add(.renewLeases([LeaseID(1)])).result { Issue.record("leases end") }
     }
 
     @Test("alarms are part of a snapshot")

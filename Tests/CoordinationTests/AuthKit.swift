@@ -19,8 +19,8 @@ struct AuthStory {
         let progress = state.apply(
             index: state.appliedIndex + 1, term: 1, stamp: stamp, payload: command.encode()[...])
         guard case .done(let outcome) = progress else { return .rejected(.keyNotFound) }
-        switch outcome.answer {
-        case .success(.auth(let answer)): return .ok(answer)
+        switch outcome.result {
+        case .success(.auth(let result)): return .ok(result)
         case .success(.denied(let rejection)): return .denied(rejection)
         case .success: return .applied
         case .failure(let error): return .rejected(error)

@@ -6,7 +6,7 @@ import Testing
 /// Checks random requests and policies against a simple model that knows only single keys.
 @Suite struct AuthPropertyTests {
     /// The permissions of a user without range arithmetic: every permission is checked for each key.
-    struct NaivePolicy {
+    struct ReferencePolicy {
         var permissions: [KeyPermission]
 
         private func may(_ key: [UInt8], _ wanted: KeyPermission.Access, ofRegistries: Bool = false) -> Bool {
@@ -77,7 +77,7 @@ import Testing
     func commands(seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: 16)
         let permissions = Self.policy(&requests)
-        let naive = NaivePolicy(permissions: permissions)
+        let reference = ReferencePolicy(permissions: permissions)
         var story = AuthStory.with("u", permissions)
         var permitted = 0
         for step in 0..<150 {
@@ -93,15 +93,20 @@ import Testing
                 Issue.record("\(progress)")
                 return
             }
-            let isDenied = outcome.answer == .success(.denied(.permissionDenied))
-            try #require(isDenied != naive.permits(command), "seed \(seed), step \(step): \(command) \(permissions)")
+            let isDenied = outcome.result == .success(.denied(.permissionDenied))
+            try #require(
+                isDenied != reference.permits(command), "seed \(seed), step \(step): \(command) \(permissions)")
             if isDenied {
                 #expect(outcome.changes.isEmpty)
                 continue
             }
             permitted += 1
-            for change in outcome.changes { #expect(naive.mayWrite(change.current.key), "seed \(seed), step \(step)") }
-            for key in Self.keysTold(outcome.answer) { #expect(naive.mayRead(key), "seed \(seed), step \(step)") }
+            for change in outcome.changes {
+                #expect(reference.mayWrite(change.current.key), "seed \(seed), step \(step)")
+            }
+            for key in Self.keysReported(outcome.result) {
+                #expect(reference.mayRead(key), "seed \(seed), step \(step)")
+            }
         }
         #expect(permissions.count < 4 || permitted > 0, "seed \(seed)")
     }
@@ -110,33 +115,33 @@ import Testing
     func ranges(seed: UInt64) {
         var requests = Requests(seed: seed &+ 1_000, keyCount: 12)
         let permissions = Self.policy(&requests)
-        let naive = NaivePolicy(permissions: permissions)
+        let reference = ReferencePolicy(permissions: permissions)
         let story = AuthStory.with("u", permissions)
         let user = story.principal("u")
         for _ in 0..<200 {
             let range = requests.range(from: requests.key())
             let query = Command.transaction(Transaction(success: [.range(RangeQuery(range))]))
             let isPermitted = story.state.auth.readError(range, user) == nil
-            #expect(isPermitted == naive.permits(query), "seed \(seed): \(range) \(permissions)")
+            #expect(isPermitted == reference.permits(query), "seed \(seed): \(range) \(permissions)")
         }
     }
 
-    private static func keysTold(_ answer: Result<Answer, StoreError>) -> [[UInt8]] {
-        switch answer {
+    private static func keysReported(_ response: Result<CommandResult, StoreError>) -> [[UInt8]] {
+        switch response {
         case .success(.put(let result)): result.previous.map { [$0.key] } ?? []
         case .success(.deleteRange(let result)): result.previous.map(\.key)
-        case .success(.transaction(let result)): keysTold(result)
+        case .success(.transaction(let result)): keysReported(result)
         case .success, .failure: []
         }
     }
 
-    private static func keysTold(_ result: TransactionResult) -> [[UInt8]] {
+    private static func keysReported(_ result: TransactionResult) -> [[UInt8]] {
         result.results.flatMap { step -> [[UInt8]] in
             switch step {
             case .range(let result, _): result.keyValues.map(\.key)
             case .put(let result, _): result.previous.map { [$0.key] } ?? []
             case .deleteRange(let result, _): result.previous.map(\.key)
-            case .transaction(let nested): keysTold(nested)
+            case .transaction(let nested): keysReported(nested)
             }
         }
     }

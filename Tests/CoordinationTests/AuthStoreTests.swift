@@ -162,7 +162,7 @@ import Testing
     }
 
     @Test("a token ends by itself, is extended by use, and not when it has ended")
-    func tokenLife() {
+    func tokenLifetime() {
         var story = AuthStory.with("u", [])
         story.stamp = 1_000
         story.change(Self.login(1, "u", at: story.state.auth.revision))

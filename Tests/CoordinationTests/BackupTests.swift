@@ -49,8 +49,8 @@ import Testing
         return Result { () throws(BackupError) in try reader.finish(checkingHash: checkingHash) }
     }
 
-    private func defect(_ result: Result<Backup, BackupError>) -> BackupError? {
-        if case .failure(let defect) = result { defect } else { nil }
+    private func decodingError(_ result: Result<Backup, BackupError>) -> BackupError? {
+        if case .failure(let failure) = result { failure } else { nil }
     }
 
     private func snapshot(_ state: CoordinationState) -> [UInt8] {
@@ -117,36 +117,36 @@ import Testing
         for index in file.indices {
             var damaged = file
             damaged[index] ^= 1 << (index % 8)
-            #expect(defect(read(damaged)) != nil, "byte \(index)")
+            #expect(decodingError(read(damaged)) != nil, "byte \(index)")
         }
         for count in stride(from: 0, to: file.count, by: 13) {
-            #expect(defect(read(Array(file.prefix(count)))) == .cutShort)
+            #expect(decodingError(read(Array(file.prefix(count)))) == .cutShort)
         }
-        #expect(defect(read(file + [0])) == .tooLong)
+        #expect(decodingError(read(file + [0])) == .tooLong)
     }
 
     @Test("each defect has its name")
-    func defects() throws {
+    func failures() throws {
         let file = makeFile(try makeState())
-        #expect(defect(read(Array("no backup at all".utf8) + [UInt8](repeating: 0, count: 600))) == .notABackup)
-        #expect(defect(read([0, 1])) == .notABackup)
+        #expect(decodingError(read(Array("no backup at all".utf8) + [UInt8](repeating: 0, count: 600))) == .notABackup)
+        #expect(decodingError(read([0, 1])) == .notABackup)
         var newer = file
         newer[19] = 2
-        #expect(defect(read(newer)) == .newerFormat(2))
+        #expect(decodingError(read(newer)) == .newerFormat(2))
         var header = file
         header[30] ^= 1
-        #expect(defect(read(header)) == .damagedHeader)
+        #expect(decodingError(read(header)) == .damagedHeader)
         var padding = file
         padding[file.count - 33] = 1
-        #expect(defect(read(padding)) == .hashMismatch)
-        #expect(defect(read(padding, checkingHash: false)) == .contradiction)
+        #expect(decodingError(read(padding)) == .hashMismatch)
+        #expect(decodingError(read(padding, checkingHash: false)) == .contradiction)
         var hash = file
         hash[file.count - 1] ^= 1
-        #expect(defect(read(hash)) == .hashMismatch)
+        #expect(decodingError(read(hash)) == .hashMismatch)
         #expect(throws: Never.self) { try read(hash, checkingHash: false).get() }
         var state = file
         state[BackupFormat.headerBytes] = 0xEE
-        #expect(defect(read(state, checkingHash: false)) == .state(.unknownFormat(0xEE)))
+        #expect(decodingError(read(state, checkingHash: false)) == .state(.unknownFormat(0xEE)))
     }
 
     @Test("a backup is refused that has a record of a registry which no registry can read")
@@ -156,7 +156,7 @@ import Testing
         try log.add(.registry(.topic(.configure(topic, TopicRetention())), nil))
         try log.add(.registry(.topic(.publish(topic, [Array("payload".utf8)])), nil))
         #expect(log.state.hasReadableRecords)
-        #expect(defect(read(makeFile(log.state))) == nil)
+        #expect(decodingError(read(makeFile(log.state))) == nil)
         // The length of the publisher's name precedes the payload. Here it points past the end of the value. The store's checksum is corrected.
         var bytes = snapshot(log.state)
         let payload = try #require(bytes.indices.first { bytes[$0...].starts(with: Array("payload".utf8)) })
@@ -170,7 +170,7 @@ import Testing
         _ = decoder.add(bytes)
         let state = try #require(decoder.state)
         #expect(!state.hasReadableRecords)
-        #expect(defect(read(makeFile(state))) == .state(.malformed))
+        #expect(decodingError(read(makeFile(state))) == .state(.malformed))
     }
 
     private func big(_ bytes: ArraySlice<UInt8>) -> UInt32 { bytes.reduce(0) { $0 << 8 | UInt32($1) } }

@@ -178,19 +178,19 @@ import Testing
         let put = Command.put(PutOperation(key: [1], value: []))
         let ann = Principal(UserName("ann"), at: AuthRevision(3))
         let next = Command.featureLevel + 1
-        for (vocabulary, level) in [(CommandSet.current, 1), (.newerInRehearsal, next), (.olderInRehearsal, next)] {
+        for (commandSet, level) in [(CommandSet.current, 1), (.newerInRehearsal, next), (.olderInRehearsal, next)] {
             for command in [grant, .authorised(ann, grant)] {
-                #expect(vocabulary.levelNeeded(by: command.encode()[...]) == level)
+                #expect(commandSet.levelNeeded(by: command.encode()[...]) == level)
             }
             let conditional = Command.conditional(Conditions(operation: .issued(client: 1, sequence: 1)), grant)
-            #expect(vocabulary.levelNeeded(by: Command.authorised(ann, conditional).encode()[...]) == max(2, level))
+            #expect(commandSet.levelNeeded(by: Command.authorised(ann, conditional).encode()[...]) == max(2, level))
             for command in [put, .authorised(ann, put)] {
-                #expect(vocabulary.levelNeeded(by: command.encode()[...]) == 1)
-                #expect(vocabulary.defect(of: command.encode()[...]) == nil)
+                #expect(commandSet.levelNeeded(by: command.encode()[...]) == 1)
+                #expect(commandSet.decodingError(of: command.encode()[...]) == nil)
             }
         }
-        #expect(CommandSet.newerInRehearsal.defect(of: grant.encode()[...]) == nil)
-        #expect(CommandSet.olderInRehearsal.defect(of: grant.encode()[...]) == .unknown(kind: 7, version: 1))
+        #expect(CommandSet.newerInRehearsal.decodingError(of: grant.encode()[...]) == nil)
+        #expect(CommandSet.olderInRehearsal.decodingError(of: grant.encode()[...]) == .unknown(kind: 7, version: 1))
         let pledge = Command.pledgeVote(VotePledge(member: 1, nanoseconds: 1))
         #expect(CommandSet.current.levelNeeded(by: pledge.encode()[...]) == 2)
         #expect(CommandSet.current.levelNeeded(by: []) == 0)

@@ -73,8 +73,8 @@ import Testing
                 #expect(left <= 0, "an entry stops when its budget is used up")
                 left = budget
                 progress = state.continueApply(budget: &left)
-            case .unknownCommand(let defect):
-                Issue.record("\(defect)")
+            case .unknownCommand(let failure):
+                Issue.record("\(failure)")
                 return nil
             }
         }
@@ -165,7 +165,7 @@ import Testing
         var state = CoordinationState()
         let put = Command.put(PutOperation(key: [1], value: [], lease: LeaseID(5)))
         let outcome = Self.apply(LogEntry(index: 1, term: 1, stamp: 9, kind: .command(put)), to: &state)
-        #expect(outcome == Outcome(answer: .failure(.leaseNotFound), revision: .initial))
+        #expect(outcome == Outcome(result: .failure(.leaseNotFound), revision: .initial))
         #expect(state.appliedIndex == 1 && state.time == 9)
     }
 
@@ -173,17 +173,17 @@ import Testing
     func validationAtApply() {
         var state = CoordinationState()
         var index: UInt64 = 0
-        func answer(_ command: Command) -> StoreError? {
+        func respond(_ command: Command) -> StoreError? {
             index += 1
             let entry = LogEntry(index: index, term: 1, stamp: 0, kind: .command(command))
-            guard case .failure(let error) = Self.apply(entry, to: &state)?.answer else { return nil }
+            guard case .failure(let error) = Self.apply(entry, to: &state)?.result else { return nil }
             return error
         }
         let put = PutOperation(key: [1], value: [])
-        #expect(answer(.put(PutOperation(key: [], value: []))) == .keyNotProvided)
-        #expect(answer(.put(PutOperation(key: SystemKeyspace.prefix, value: []))) == .reservedKey)
-        #expect(answer(.transaction(Transaction(success: [.put(put), .put(put)]))) == .duplicateKey)
-        #expect(answer(.deleteRange(DeleteRangeOperation(KeyRange(key: SystemKeyspace.prefix)))) == .reservedKey)
+        #expect(respond(.put(PutOperation(key: [], value: []))) == .keyNotProvided)
+        #expect(respond(.put(PutOperation(key: SystemKeyspace.prefix, value: []))) == .reservedKey)
+        #expect(respond(.transaction(Transaction(success: [.put(put), .put(put)]))) == .duplicateKey)
+        #expect(respond(.deleteRange(DeleteRangeOperation(KeyRange(key: SystemKeyspace.prefix)))) == .reservedKey)
         #expect(state.revision == .initial)
     }
 

@@ -14,7 +14,7 @@ import Testing
     ) throws -> EtcdLockAcquisition.Standing {
         let acquisition = EtcdLockAcquisition(aim, of: queue ?? self.queue, lease: LeaseID(lease))
         try acquisition.transaction.validate()
-        guard case .transaction(let result) = try log.add(.transaction(acquisition.transaction)).answer.get() else {
+        guard case .transaction(let result) = try log.add(.transaction(acquisition.transaction)).result.get() else {
             throw Log.NotUnderstood()
         }
         return acquisition.standing(in: result)
@@ -76,7 +76,7 @@ import Testing
     func leases() throws {
         var log = Log()
         let acquisition = EtcdLockAcquisition(.lock, of: queue, lease: LeaseID(9))
-        #expect(try log.add(.transaction(acquisition.transaction)).answer == .failure(.leaseNotFound))
+        #expect(try log.add(.transaction(acquisition.transaction)).result == .failure(.leaseNotFound))
         _ = try (log.grant(1, seconds: 10), log.grant(2, seconds: 100))
         let (first, second) = (try enter(&log, 1), try enter(&log, 2))
         log.seconds = 50
@@ -137,12 +137,12 @@ import Testing
         try log.add(.transaction(standing.place.proclaim([4], lease: .none)))
         #expect(value() == [4] && log.keys(of: 1) == [standing.place.key])
         try log.add(.revokeLease(LeaseID(1)))
-        let late = try log.add(.transaction(standing.place.proclaim([5], lease: .none))).answer
+        let late = try log.add(.transaction(standing.place.proclaim([5], lease: .none))).result
         #expect(late == .success(.transaction(TransactionResult(succeeded: false))) && value() == nil)
     }
 
     @Test("whoever may not read the queue and write the key does not enter")
-    func rights() throws {
+    func permissions() throws {
         let acquisition = EtcdLockAcquisition(.leadership(value: [1]), of: queue, lease: LeaseID(1))
         var reads: [KeyRange] = []
         var writes: [KeyRange] = []

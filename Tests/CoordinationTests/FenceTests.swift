@@ -8,7 +8,7 @@ import Testing
 
     private func write(_ fences: [Fence], _ log: inout Log) throws -> Bool {
         let put = Command.put(PutOperation(key: [9], value: []))
-        guard case .success(.put) = try log.add(.conditional(Conditions(fences: fences), put)).answer else {
+        guard case .success(.put) = try log.add(.conditional(Conditions(fences: fences), put)).result else {
             return false
         }
         return true
@@ -53,8 +53,8 @@ import Testing
     @Test("of a resource outside the store the highest token counts, and older ones are refused with it")
     func advance() throws {
         var log = Log()
-        func advance(_ token: Int64) throws -> Result<Answer, StoreError> {
-            try log.add(.registry(.fence(FenceAdvance(resource: [1], token: token)), nil)).answer
+        func advance(_ token: Int64) throws -> Result<CommandResult, StoreError> {
+            try log.add(.registry(.fence(FenceAdvance(resource: [1], token: token)), nil)).result
         }
         let before = log.state.revision
         #expect(try advance(5) == .success(.registry(RegistryResult(.fence(5)))))
@@ -75,15 +75,15 @@ import Testing
                 comparisons: [Comparison(KeyRange(key: [1]), .equal, .version(version))],
                 success: [.put(PutOperation(key: [1], value: []))], failure: [.range(RangeQuery(KeyRange(key: [1])))])
             let command = Command.registry(.fence(FenceAdvance(resource: [1], token: token)), transaction)
-            guard case .success(.registry(let result)) = try log.add(command).answer else { return nil }
+            guard case .success(.registry(let result)) = try log.add(command).result else { return nil }
             return result
         }
         let first = try #require(try advance(5, ifVersion: 0))
         #expect(
-            first.answer == .fence(5) && first.transaction?.succeeded == true && first.transaction?.results.count == 1)
+            first.result == .fence(5) && first.transaction?.succeeded == true && first.transaction?.results.count == 1)
         let second = try #require(try advance(8, ifVersion: 0))
         #expect(
-            second.answer == nil && second.transaction?.succeeded == false && second.transaction?.results.count == 1)
+            second.result == nil && second.transaction?.succeeded == false && second.transaction?.results.count == 1)
         #expect(log.state.view.get(FenceAdvance.key(of: [1])).map { FenceAdvance.token(in: $0.value) } == 5)
         #expect(try advance(4, ifVersion: 1) == nil)
         #expect(log.state.view.get([1])?.version == 1)

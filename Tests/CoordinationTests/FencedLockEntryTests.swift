@@ -17,16 +17,16 @@ import Testing
     ) throws -> (token: Int64, isHeld: Bool, behind: Int)? {
         let request = FencedLockRequest(
             queue, mode, lease: LeaseID(lease), mayWait: mayWait, delayMilliseconds: delay)
-        let answer = try log.add(.registry(.hold(.acquire(request)), nil)).answer
-        guard case .success(.registry(let result)) = answer,
-            case .hold(.placed(let token, let isHeld, let behind)) = result.answer
+        let response = try log.add(.registry(.hold(.acquire(request)), nil)).result
+        guard case .success(.registry(let result)) = response,
+            case .hold(.placed(let token, let isHeld, let behind)) = result.result
         else { return nil }
         return (token, isHeld, behind)
     }
 
     private func release(_ token: Int64, _ log: inout Log) throws -> Bool {
-        let answer = try log.add(.registry(.hold(.release(queue, token: token)), nil)).answer
-        return answer == .success(.registry(RegistryResult(.hold(.released))))
+        let result = try log.add(.registry(.hold(.release(queue, token: token)), nil)).result
+        return result == .success(.registry(RegistryResult(.hold(.released))))
     }
 
     private func holders(_ log: Log) -> [Int64] {
@@ -108,8 +108,8 @@ import Testing
         #expect(holders(log) == [next.token])
         let put = Command.put(PutOperation(key: [9], value: []))
         for (token, isGood) in [(lost.token, false), (next.token, true)] {
-            let answer = try log.add(.conditional(Conditions(fences: [Fence(.hold(queue), token: token)]), put)).answer
-            #expect(answer == .success(.put(PutResult())) ? isGood : !isGood)
+            let result = try log.add(.conditional(Conditions(fences: [Fence(.hold(queue), token: token)]), put)).result
+            #expect(result == .success(.put(PutResult())) ? isGood : !isGood)
         }
         #expect(try release(next.token, &log))
         #expect(try #require(try acquire(&log, 4)).isHeld)

@@ -37,10 +37,10 @@ import Testing
         }
 
         /// Expires the leases that are due now, as requested by a leader of `term`.
-        mutating func expire(term asked: UInt64? = nil) throws -> [LeaseID] {
+        mutating func expire(term requested: UInt64? = nil) throws -> [LeaseID] {
             let due = state.leasesDue(by: seconds * 1_000_000_000)
-            let expiry = LeaseExpiry(term: asked ?? term, grants: due.map(\.grant))
-            guard case .success(.expireLeases(let ended)) = try add(.expireLeases(expiry)).answer else { return [] }
+            let expiry = LeaseExpiry(term: requested ?? term, grants: due.map(\.grant))
+            guard case .success(.expireLeases(let ended)) = try add(.expireLeases(expiry)).result else { return [] }
             return ended
         }
 
@@ -63,24 +63,24 @@ import Testing
     @Test("a lease is granted once under its name, and each grant of a name has a higher generation")
     func grants() throws {
         var log = Log()
-        #expect(try log.grant(7).answer == .success(.grantLease(LeaseID(7), TimeToLive(seconds: 10))))
-        #expect(try log.grant(7).answer == .failure(.leaseExists))
+        #expect(try log.grant(7).result == .success(.grantLease(LeaseID(7), TimeToLive(seconds: 10))))
+        #expect(try log.grant(7).result == .failure(.leaseExists))
         var last = try #require(log.state.leases[LeaseID(7)]).generation
         for _ in 0..<50 {
-            #expect(try log.add(.revokeLease(LeaseID(7))).answer == .success(.revokeLease))
+            #expect(try log.add(.revokeLease(LeaseID(7))).result == .success(.revokeLease))
             _ = try log.grant(7)
             let next = try #require(log.state.leases[LeaseID(7)]).generation
             #expect(next > last)
             last = next
         }
-        #expect(try log.add(.revokeLease(LeaseID(8))).answer == .failure(.leaseNotFound))
+        #expect(try log.add(.revokeLease(LeaseID(8))).result == .failure(.leaseNotFound))
         #expect(log.state.revision == Revision(1), "leases alone make no revision")
     }
 
     @Test("a key is attached to one lease at most, and follows puts, moves, detaching and deletion")
     func attachment() throws {
         var log = Log()
-        #expect(try log.put(1, lease: 7).answer == .failure(.leaseNotFound))
+        #expect(try log.put(1, lease: 7).result == .failure(.leaseNotFound))
         _ = try log.grant(7)
         _ = try log.grant(8)
         for key in [3, 1, 2] as [UInt8] { try log.put(key, lease: 7) }
@@ -109,7 +109,7 @@ import Testing
         try log.put(99)
         let before = log.state.revision
         let outcome = try log.add(.revokeLease(LeaseID(7)), budget: budget)
-        #expect(outcome.answer == .success(.revokeLease) && outcome.revision == before.next)
+        #expect(outcome.result == .success(.revokeLease) && outcome.revision == before.next)
         #expect(outcome.changes.map(\.current.key) == (0..<20).map { [$0] })
         #expect(outcome.changes.allSatisfy { $0.kind == .delete && $0.previous?.lease == LeaseID(7) })
         #expect(log.state.leases[LeaseID(7)] == nil && log.keys(of: 7).isEmpty)
@@ -126,15 +126,15 @@ import Testing
         log.seconds = 9
         #expect(log.state.leasesDue(by: 9_000_000_000).isEmpty)
         let early = LeaseExpiry(term: 1, grants: [LeaseGrant(LeaseID(7), generation: 1)])
-        #expect(try log.add(.expireLeases(early)).answer == .success(.expireLeases([])))
+        #expect(try log.add(.expireLeases(early)).result == .success(.expireLeases([])))
         log.seconds = 11
         let due = log.state.leasesDue(by: 11_000_000_000).map(\.grant)
         #expect(Set(due.map(\.lease.rawValue)) == [7, 8])
         #expect(
-            try log.add(.renewLeases([LeaseID(8), LeaseID(9)])).answer
+            try log.add(.renewLeases([LeaseID(8), LeaseID(9)])).result
                 == .success(.renewLeases([TimeToLive(seconds: 10), nil])))
         #expect(
-            try log.add(.expireLeases(LeaseExpiry(term: 1, grants: due))).answer
+            try log.add(.expireLeases(LeaseExpiry(term: 1, grants: due))).result
                 == .success(.expireLeases([LeaseID(7)])))
         #expect(try !log.has(1) && log.has(2))
         log.seconds = 20
@@ -155,7 +155,7 @@ import Testing
         _ = try log.grant(7, seconds: 2)
         log.seconds = 9
         #expect(
-            try log.add(.expireLeases(LeaseExpiry(term: 1, grants: [first]))).answer == .success(.expireLeases([])))
+            try log.add(.expireLeases(LeaseExpiry(term: 1, grants: [first]))).result == .success(.expireLeases([])))
         #expect(try log.expire() == [LeaseID(7)])
     }
 

@@ -19,14 +19,14 @@ import Testing
     }
 
     private func open(_ log: inout Log) throws -> UInt64 {
-        guard case .success(.operation(.opened(let client))) = try log.add(.operation(.open)).answer else {
+        guard case .success(.operation(.opened(let client))) = try log.add(.operation(.open)).result else {
             throw Log.NotUnderstood()
         }
         return client
     }
 
     private func code(_ outcome: Outcome) -> RegistryError.Code? {
-        guard case .success(.rejected(let rejection)) = outcome.answer else { return nil }
+        guard case .success(.rejected(let rejection)) = outcome.result else { return nil }
         return rejection.code
     }
 
@@ -45,7 +45,7 @@ import Testing
         try log.put(9)
         for _ in 0..<3 {
             let again = try log.add(put(id))
-            #expect((again.answer, again.revision) == (first.answer, first.revision))
+            #expect((again.result, again.revision) == (first.result, first.revision))
             #expect(again.replay == .whole && again.changes.isEmpty)
             log.state = try reopened(log.state)
         }
@@ -94,7 +94,7 @@ import Testing
     func users() {
         var table = ClientRequestTable()
         let id = ClientRequestID.named([1], expires: 10)
-        let record = ClientRequestRecord(digest: 1, revision: .initial, answer: .whole([]))
+        let record = ClientRequestRecord(digest: 1, revision: .initial, result: .whole([]))
         table.remember(id, of: UserName("ann"), record)
         #expect(table.recall(id, of: UserName("ann"), at: 1) == .executed(record))
         #expect(table.recall(id, of: UserName("bob"), at: 1) == .unknown)
@@ -116,7 +116,7 @@ import Testing
         #expect(code(try log.add(put(.issued(client: idle, sequence: 1)))) == .operationForgotten)
         #expect(try log.add(put(.issued(client: busy, sequence: 1))).replay == .whole)
         #expect(log.state.operations.clientCount == 1)
-        #expect(try log.add(.operation(.close(client: busy))).answer == .success(.operation(.closed(true))))
+        #expect(try log.add(.operation(.close(client: busy))).result == .success(.operation(.closed(true))))
         #expect(log.state.operations.clientCount == 0 && log.state.operations.bytes == 0)
     }
 
@@ -129,10 +129,10 @@ import Testing
         )
         let first = try log.add(put(done))
         #expect(
-            try log.add(.operation(.settle(done))).answer
-                == .success(.operation(.settled(.applied(first.answer, revision: first.revision, isWhole: true)))))
+            try log.add(.operation(.settle(done))).result
+                == .success(.operation(.settled(.applied(first.result, revision: first.revision, isWhole: true)))))
         for _ in 0..<2 {
-            #expect(try log.add(.operation(.settle(lost))).answer == .success(.operation(.settled(.notApplied))))
+            #expect(try log.add(.operation(.settle(lost))).result == .success(.operation(.settled(.notApplied))))
         }
         #expect(code(try log.add(put(lost))) == .operationAbandoned)
         #expect(log.state.revision == first.revision)
@@ -144,29 +144,29 @@ import Testing
         let client = try open(&log)
         let command = Command.put(PutOperation(key: [1], value: [], ignoresValue: true))
         let missing = Command.conditional(Conditions(operation: .issued(client: client, sequence: 1)), command)
-        #expect(try log.add(missing).answer == .failure(.keyNotFound))
+        #expect(try log.add(missing).result == .failure(.keyNotFound))
         try log.put(1)
-        #expect(try log.add(missing).answer == .failure(.keyNotFound))
+        #expect(try log.add(missing).result == .failure(.keyNotFound))
         let alarm = Alarm(member: 1, kind: .noSpace)
         try log.add(.alarm(AlarmChange(alarm, isRaised: true, isOwn: true)))
         let write = put(.issued(client: client, sequence: 2))
-        #expect(try log.add(write).answer == .failure(.noSpace))
+        #expect(try log.add(write).result == .failure(.noSpace))
         try log.add(.alarm(AlarmChange(alarm, isRaised: false, isOwn: true)))
         #expect(try log.add(write).replay == .none)
         #expect(try log.add(write).replay == .whole)
     }
 
     @Test("a long answer is kept without the keys and values that were read")
-    func longAnswers() throws {
+    func longResponses() throws {
         var log = Log()
         let client = try open(&log)
-        let value = [UInt8](repeating: 1, count: ClientRequestLimits.answerBytesMax)
+        let value = [UInt8](repeating: 1, count: ClientRequestLimits.responseBytesMax)
         try log.add(.put(PutOperation(key: [9], value: value)))
         let id = ClientRequestID.issued(client: client, sequence: 1)
-        guard case .success(.put(let first)) = try log.add(put(id)).answer else { throw Log.NotUnderstood() }
+        guard case .success(.put(let first)) = try log.add(put(id)).result else { throw Log.NotUnderstood() }
         #expect(first.previous?.value == value)
         let again = try log.add(put(id))
-        #expect(again.answer == .success(.put(PutResult())) && again.replay == .shortened)
+        #expect(again.result == .success(.put(PutResult())) && again.replay == .shortened)
     }
 
     @Test("a write that is made in slices is remembered when it is done")
@@ -176,15 +176,15 @@ import Testing
         for key in 0..<100 as Range<UInt8> { try log.put(key) }
         let delete = Command.conditional(
             Conditions(operation: .issued(client: client, sequence: 1)), .deleteRange(DeleteRangeOperation(.all)))
-        #expect(try log.add(delete, budget: 7).answer == .success(.deleteRange(DeleteResult(deleted: 100))))
+        #expect(try log.add(delete, budget: 7).result == .success(.deleteRange(DeleteResult(deleted: 100))))
         try log.put(1)
         let again = try log.add(delete, budget: 7)
-        #expect(again.answer == .success(.deleteRange(DeleteResult(deleted: 100))) && again.replay == .whole)
+        #expect(again.result == .success(.deleteRange(DeleteResult(deleted: 100))) && again.replay == .whole)
         #expect(try log.has(1))
     }
 
     @Test("answers of every kind come back as they were", arguments: 0..<30)
-    func answers(_ seed: UInt64) throws {
+    func results(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: 10)
         var (once, log) = (Log(), Log())
         let client = try open(&log)
@@ -197,7 +197,7 @@ import Testing
             let first = try log.add(.conditional(conditions, command))
             #expect(first == plain)
             let again = try log.add(.conditional(conditions, command))
-            try #require(again.replay == .shortened || again.answer == first.answer, "seed \(seed), \(sequence)")
+            try #require(again.replay == .shortened || again.result == first.result, "seed \(seed), \(sequence)")
             #expect(again.revision == first.revision)
         }
         #expect(log.state.operations.bytes > 0)

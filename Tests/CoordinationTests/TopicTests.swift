@@ -82,7 +82,7 @@ import Testing
         let first = try log.add(command)
         _ = try log.ask(.publish(orders, [[2]]))
         let again = try log.add(command)
-        #expect((again.answer, again.revision) == (first.answer, first.revision))
+        #expect((again.result, again.revision) == (first.result, first.revision))
         #expect(try payloads([orders: .oldest], log) == [[1], [2]])
     }
 
@@ -151,13 +151,13 @@ import Testing
     }
 
     @Test("to publish, to commit and to configure are rights of their own, and all lie among the keys of the topic")
-    func rights() throws {
+    func permissions() throws {
         let commit = try #require(TopicCommit(orders, [7], offset: 1))
-        let asked: [(command: TopicCommand, key: [UInt8])] = [
+        let requested: [(command: TopicCommand, key: [UInt8])] = [
             (.publish(orders, [[1]]), orders.messages.key), (.commit(commit), orders.key(ofConsumer: [7])),
             (.configure(orders, TopicRetention()), orders.recordKey), (.delete(orders), orders.recordKey),
         ]
-        for (command, key) in asked {
+        for (command, key) in requested {
             var effects: [KeyAccess] = []
             _ = Command.registry(.topic(command), nil).allEffects { effect in
                 effects.append(effect)
@@ -201,14 +201,14 @@ import Testing
 
 extension LeaseTests.Log {
     mutating func ask(_ command: TopicCommand) throws -> TopicResult? {
-        guard case .success(.registry(let result)) = try add(.registry(.topic(command), nil)).answer,
-            case .topic(let answer) = result.answer
+        guard case .success(.registry(let result)) = try add(.registry(.topic(command), nil)).result,
+            case .topic(let response) = result.result
         else { return nil }
-        return answer
+        return response
     }
 
     mutating func rejection(_ command: TopicCommand) throws -> RegistryError? {
-        guard case .success(.rejected(let rejection)) = try add(.registry(.topic(command), nil)).answer else {
+        guard case .success(.rejected(let rejection)) = try add(.registry(.topic(command), nil)).result else {
             return nil
         }
         return rejection

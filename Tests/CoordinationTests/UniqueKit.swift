@@ -19,9 +19,9 @@ struct ClaimLog {
 
     /// Returns the registry's result, or throws its error.
     @discardableResult
-    mutating func ask(_ command: UniqueCommand, with transaction: Transaction? = nil) throws -> RegistryAnswer? {
-        switch try log.add(.registry(.unique(command), transaction)).answer.get() {
-        case .registry(let result): return result.answer
+    mutating func ask(_ command: UniqueCommand, with transaction: Transaction? = nil) throws -> RegistryOutput? {
+        switch try log.add(.registry(.unique(command), transaction)).result.get() {
+        case .registry(let result): return result.result
         case .rejected(let rejection): throw rejection
         default: throw LeaseTests.Log.NotUnderstood()
         }

@@ -53,13 +53,13 @@ import Testing
         func claim(_ step: ClaimStep) throws -> Outcome {
             try log.log.add(.conditional(conditions, .registry(.unique(.change([step])), nil)))
         }
-        guard case .success(.rejected(let rejection)) = try claim(old).answer else {
+        guard case .success(.rejected(let rejection)) = try claim(old).result else {
             throw LeaseTests.Log.NotUnderstood()
         }
         #expect((rejection.code, rejection.current) == (.stalePolicy, 2))
         let done = try claim(log.step("names/ann", "1"))
-        guard case .success(.registry) = done.answer else { throw LeaseTests.Log.NotUnderstood() }
-        #expect(try claim(old).answer == done.answer)
+        guard case .success(.registry) = done.result else { throw LeaseTests.Log.NotUnderstood() }
+        #expect(try claim(old).result == done.result)
     }
 
     @Test("another way of normalising needs claims that stand still, and gives them their new names at one revision")

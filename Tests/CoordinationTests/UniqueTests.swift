@@ -144,7 +144,7 @@ import Testing
         func write(_ token: Int64) throws -> Bool {
             let fence = Fence(.claim(ClaimName(Array("names".utf8), Array("ann".utf8))), token: token)
             let put = Command.put(PutOperation(key: [9], value: []))
-            guard case .success(.put) = try log.log.add(.conditional(Conditions(fences: [fence]), put)).answer else {
+            guard case .success(.put) = try log.log.add(.conditional(Conditions(fences: [fence]), put)).result else {
                 return false
             }
             return true

@@ -123,10 +123,10 @@ import Testing
     }
 
     @Test("of two questions in one request of reflection only the last one stays")
-    func secondQuestion() throws {
+    func secondQuery() throws {
         // list_services with an argument, then file_by_filename.
         let request = try ReflectionRequest(decoding: [0x3A, 1, 0x61, 0x1A, 1, 0x62])
-        #expect(request == ReflectionRequest(question: .fileByName("b")))
+        #expect(request == ReflectionRequest(query: .fileByName("b")))
         #expect(try ReflectionRequest(decoding: request.encoded()) == request)
     }
 }

@@ -56,16 +56,16 @@ import Testing
 
         var bytes: [UInt8] = []
         TxnResponse.encodeStart(header, succeeded: true, to: &bytes)
-        TxnResponse.encodeRange(to: &bytes) { answer in
-            RangeResponse.encodeHeader(own, to: &answer)
-            RangeResponse.encodeElement(kv, to: &answer)
-            RangeResponse.encodeEnd(more: false, count: 1, to: &answer)
+        TxnResponse.encodeRange(to: &bytes) { response in
+            RangeResponse.encodeHeader(own, to: &response)
+            RangeResponse.encodeElement(kv, to: &response)
+            RangeResponse.encodeEnd(more: false, count: 1, to: &response)
         }
         TxnResponse.encodePut(put, to: &bytes)
         TxnResponse.encodeDeleteRange(deleted, to: &bytes)
-        TxnResponse.encodeTxn(to: &bytes) { answer in
-            TxnResponse.encodeStart(own, succeeded: true, to: &answer)
-            TxnResponse.encodePut(put, to: &answer)
+        TxnResponse.encodeTxn(to: &bytes) { response in
+            TxnResponse.encodeStart(own, succeeded: true, to: &response)
+            TxnResponse.encodePut(put, to: &response)
         }
         let responses: [ResponseOp.Response] = [.range(range), .put(put), .deleteRange(deleted), .txn(inner)]
         let whole = TxnResponse(

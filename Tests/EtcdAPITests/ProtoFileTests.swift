@@ -31,9 +31,9 @@ import Testing
                 text += (service.isEmpty ? "" : "} ") + "service \(short(method.service)) { "
                 service = method.service
             }
-            let (sends, answers) = (method.streaming == .bidirectional, method.streaming != .unary)
+            let (sends, responses) = (method.streaming == .bidirectional, method.streaming != .unary)
             text += "rpc \(method.name)(\(sends ? "stream " : "")\(short(method.messages.request))) "
-            text += "returns (\(answers ? "stream " : "")\(short(method.messages.response))); "
+            text += "returns (\(responses ? "stream " : "")\(short(method.messages.response))); "
         }
         text += "} "
         for message in file.messages {

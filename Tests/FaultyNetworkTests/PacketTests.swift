@@ -59,20 +59,20 @@ import TimeTestKit
 
     // MARK: Network namespaces
 
-    private final class Answer<Value: Sendable>: Sendable { let value = Mutex<Value?>(nil) }
+    private final class Response<Value: Sendable>: Sendable { let value = Mutex<Value?>(nil) }
 
     /// Runs the body on a temporary thread, because it leaves the machine's network namespace. Returns nil if that is not permitted.
     private static func away<Value: Sendable>(
         _ body: @escaping @Sendable (PacketSwitch) throws -> Value
     ) -> Value? {
-        let answer = Answer<Value>()
+        let response = Response<Value>()
         let thread = try? SystemThread(name: "away") {
             guard let network = try? PacketSwitch(placeCount: 1) else { return }
             let value = try? body(network)
-            answer.value.withLock { $0 = value }
+            response.value.withLock { $0 = value }
         }
         thread?.join()
-        return answer.value.withLock { $0 }
+        return response.value.withLock { $0 }
     }
 
     private static func send(_ byte: UInt8, _ socket: borrowing Socket) throws {
@@ -80,7 +80,8 @@ import TimeTestKit
     }
 
     /// Whether the byte arrives in time.
-    private static func hears(_ byte: UInt8, _ socket: borrowing Socket, within milliseconds: UInt64) throws -> Bool {
+    private static func receives(_ byte: UInt8, _ socket: borrowing Socket, within milliseconds: UInt64) throws -> Bool
+    {
         let end = Clocks.monotonic() + milliseconds * 1_000_000
         var bytes = [UInt8](repeating: 0, count: 16)
         while Clocks.monotonic() < end {
@@ -98,32 +99,34 @@ import TimeTestKit
         "a way that is cut loses packets in its direction alone, and what was lost is sent again",
         .enabled(if: isAllowed, "networks are for root"))
     func cut() {
-        let heard = Self.away { network in
+        let received = Self.away { network in
             let address = SocketAddress(NamespaceAddress.front(of: 1), port: 7)
-            var door: Socket?
+            var route: Socket?
             try network.settle(at: 1) { () throws(SystemError) in
-                door = try Socket.listen(on: address)
+                route = try Socket.listen(on: address)
                 return ThisProcess.id
             }
-            guard let door = door.take() else { return [Bool]() }
+            guard let route = route.take() else { return [Bool]() }
             let here = try Socket.startConnecting(to: address)
             let end = Clocks.monotonic() + 10_000_000_000
             while Clocks.monotonic() < end {
-                guard let accepted = try door.accept() else {
+                guard let accepted = try route.accept() else {
                     Clocks.sleep(.milliseconds(1))
                     continue
                 }
                 try Self.send(1, here)
-                var heard = [try Self.hears(1, accepted.socket, within: 10_000)]
+                var received = [try Self.receives(1, accepted.socket, within: 10_000)]
                 network.set([NetworkLink(from: NetworkLink.external, to: 1): LinkCondition(isCut: true)])
                 try Self.send(2, here)
                 try Self.send(3, accepted.socket)
-                heard += [try Self.hears(2, accepted.socket, within: 300), try Self.hears(3, here, within: 10_000)]
+                received += [
+                    try Self.receives(2, accepted.socket, within: 300), try Self.receives(3, here, within: 10_000),
+                ]
                 network.set([:])
-                return heard + [try Self.hears(2, accepted.socket, within: 20_000)]
+                return received + [try Self.receives(2, accepted.socket, within: 20_000)]
             }
             return []
         }
-        #expect(heard == [true, false, true, true])
+        #expect(received == [true, false, true, true])
     }
 }

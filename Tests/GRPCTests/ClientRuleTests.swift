@@ -5,8 +5,8 @@ import Testing
 
 @Suite("gRPC over HTTP/2, the client's rules")
 struct ClientRuleTests {
-    /// Runs a server that consists only of the HTTP/2 layer. `answer` responds to the first call.
-    private func outcome(_ answer: (inout HTTP2.Connection, StreamID) -> Void) -> [String] {
+    /// Runs a server that consists only of the HTTP/2 layer. `result` responds to the first call.
+    private func outcome(_ response: (inout HTTP2.Connection, StreamID) -> Void) -> [String] {
         let client = ClientHarness()
         var server = HTTP2.Connection(role: .server, now: client.now)
         _ = client.call("hello")
@@ -14,7 +14,7 @@ struct ClientRuleTests {
             client.output().withUnsafeBytes { bytes in
                 var input = bytes
                 while let event = server.poll(&input, now: client.now) {
-                    if case .data(let stream, _, true) = event { answer(&server, stream) }
+                    if case .data(let stream, _, true) = event { respond(&server, stream) }
                 }
             }
             var bytes: [UInt8] = []

@@ -195,9 +195,9 @@ struct ClientServerTests {
                 let message = [UInt8](repeating: UInt8(round), count: Int.random(in: 0...3_000, using: &random))
                 up.append(message)
                 client.connection.send(call, message)
-                let answer = [UInt8](repeating: UInt8(round), count: Int.random(in: 0...3_000, using: &random))
-                down.append(answer)
-                server.connection.sendMessage(CallID(number: 1), answer)
+                let response = [UInt8](repeating: UInt8(round), count: Int.random(in: 0...3_000, using: &random))
+                down.append(response)
+                server.connection.sendMessage(CallID(number: 1), response)
             }
             if round == 0 { down.removeAll() }  // The server did not know the call yet.
             var cutter = random

@@ -114,7 +114,7 @@ struct ManyCallsTests {
         return .message(message.dropFirst().flatMap { [UInt8](repeating: $0, count: Int(times)) })
     }
 
-    private func answers(to messages: [([UInt8], UInt8)], path: String = "/etcdserverpb.KV/Range") -> [String] {
+    private func results(to messages: [([UInt8], UInt8)], path: String = "/etcdserverpb.KV/Range") -> [String] {
         var limits = GRPC.Limits()
         limits.messageBytesMax = 10
         let (client, server) = (RawClient(), ServerHarness(limits: limits, decompression: repeating))
@@ -132,13 +132,13 @@ struct ManyCallsTests {
     }
 
     @Test("A compressed request is read as what it was, and counts with its whole size") func compressed() {
-        #expect(answers(to: [([5, 65, 66], 1)]) == ["request 1 method 0 AAAAABBBBB"])
-        #expect(answers(to: [([65], 0)]) == ["request 1 method 0 A"])
+        #expect(results(to: [([5, 65, 66], 1)]) == ["request 1 method 0 AAAAABBBBB"])
+        #expect(results(to: [([65], 0)]) == ["request 1 method 0 A"])
         let tooLarge = "grpc: received message after decompression larger than max (10): the request was not applied"
-        #expect(answers(to: [([11, 65], 1)]).first?.hasSuffix("grpc-status: 8, grpc-message: \(tooLarge)") == true)
-        #expect(answers(to: [([0, 65], 1)]).first?.contains("grpc-status: 13") == true)
+        #expect(results(to: [([11, 65], 1)]).first?.hasSuffix("grpc-status: 8, grpc-message: \(tooLarge)") == true)
+        #expect(results(to: [([0, 65], 1)]).first?.contains("grpc-status: 13") == true)
         #expect(
-            answers(to: [([2, 65], 1), ([66], 0), ([3, 67], 1)], path: "/etcdserverpb.Watch/Watch")
+            results(to: [([2, 65], 1), ([66], 0), ([3, 67], 1)], path: "/etcdserverpb.Watch/Watch")
                 == ["call 1 method 1", "message 1 AA", "message 1 B", "message 1 CCC", "half-closed 1"])
     }
 

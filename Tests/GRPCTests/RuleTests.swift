@@ -6,7 +6,7 @@ import Testing
 @Suite("gRPC over HTTP/2, the server's rules")
 struct RuleTests {
     /// Returns the server's response to a request with these fields and body.
-    private func answer(_ fields: HeaderList, _ body: [UInt8]?, limits: GRPC.Limits = GRPC.Limits()) -> [String] {
+    private func respond(_ fields: HeaderList, _ body: [UInt8]?, limits: GRPC.Limits = GRPC.Limits()) -> [String] {
         let (client, server) = (RawClient(), ServerHarness(limits: limits))
         client.connect(to: server)
         guard let stream = client.connection.open(fields, endStream: body == nil) else { return ["not opened"] }
@@ -33,7 +33,7 @@ struct RuleTests {
 
     @Test("A method other than POST is answered with HTTP 405") func method() {
         #expect(
-            answer(post((":method", "GET")), nil)
+            respond(post((":method", "GET")), nil)
                 == only(
                     13, "Received a HEADERS frame with :method \"GET\" which should be POST", status: "405",
                     extra: "allow: POST, "))
@@ -44,7 +44,7 @@ struct RuleTests {
         arguments: ["application/json", "application/grpcx", ""])
     func contentType(type: String) {
         #expect(
-            answer(post(("content-type", type)), [])
+            respond(post(("content-type", type)), [])
                 == only(13, "invalid gRPC request content-type \"\(type)\"", status: "415"))
     }
 
@@ -52,20 +52,20 @@ struct RuleTests {
         "gRPC with a format or parameters is gRPC",
         arguments: ["application/grpc+proto", "application/grpc;charset=utf-8"])
     func contentTypes(type: String) {
-        #expect(answer(post(("content-type", type)), RawClient.framed([65])) == ["request 1 method 0 A"])
+        #expect(respond(post(("content-type", type)), RawClient.framed([65])) == ["request 1 method 0 A"])
     }
 
     @Test("Unknown paths are Unimplemented, in the Go implementation's words") func unknownPaths() {
         #expect(
-            answer(post(path: "/etcdserverpb.KV/Nope"), [])
+            respond(post(path: "/etcdserverpb.KV/Nope"), [])
                 == only(12, "unknown method Nope for service etcdserverpb.KV"))
-        #expect(answer(post(path: "/other.Service/Nope"), []) == only(12, "unknown service other.Service"))
-        #expect(answer(post(path: "nonsense"), []) == only(12, "malformed method name: \"nonsense\""))
+        #expect(respond(post(path: "/other.Service/Nope"), []) == only(12, "unknown service other.Service"))
+        #expect(respond(post(path: "nonsense"), []) == only(12, "malformed method name: \"nonsense\""))
     }
 
     @Test("a refusal repeats only the beginning of what the client sent") func longPath() throws {
-        let told = answer(post(path: "/" + String(repeating: "x", count: 4_000) + "/y"), [])
-        #expect(try #require(told.first).count < 400)
+        let reported = respond(post(path: "/" + String(repeating: "x", count: 4_000) + "/y"), [])
+        #expect(try #require(reported.first).count < 400)
     }
 
     @Test(
@@ -87,38 +87,38 @@ struct RuleTests {
         arguments: ["", "1", "S", "-1S", "1x", "1.5S", "123456789S", " 1S", "0x1S"])
     func malformedTimeouts(text: String) {
         #expect(
-            answer(post(("grpc-timeout", text)), RawClient.framed([]))
+            respond(post(("grpc-timeout", text)), RawClient.framed([]))
                 == only(13, "malformed grpc-timeout: \"\(text)\""))
     }
 
     @Test("A length beyond the limit is refused before the message comes, and nothing is allocated for it")
     func tooLarge() {
         #expect(
-            answer(post(), [0, 0xFF, 0xFF, 0xFF, 0xFF, 1, 2])
+            respond(post(), [0, 0xFF, 0xFF, 0xFF, 0xFF, 1, 2])
                 == only(
                     8, "grpc: received message larger than max (4294967295 vs. 2097152): the request was not applied"))
     }
 
     @Test("A compressed message is refused by the name of its encoding") func compressed() {
         #expect(
-            answer(post(), RawClient.framed([1], flag: 1))
+            respond(post(), RawClient.framed([1], flag: 1))
                 == only(13, "grpc: compressed flag set with identity or empty encoding"))
         #expect(
-            answer(post(("grpc-encoding", "gzip")), RawClient.framed([1], flag: 1))
+            respond(post(("grpc-encoding", "gzip")), RawClient.framed([1], flag: 1))
                 == [
                     "only :status: 200, content-type: application/grpc, grpc-status: 12, grpc-message: "
                         + "grpc: Decompressor is not installed for grpc-encoding \"gzip\", grpc-accept-encoding: identity"
                 ])
-        #expect(answer(post(("grpc-encoding", "gzip")), RawClient.framed([66])) == ["request 1 method 0 B"])
+        #expect(respond(post(("grpc-encoding", "gzip")), RawClient.framed([66])) == ["request 1 method 0 B"])
     }
 
     @Test("A unary call has exactly one whole message") func cardinality() {
-        #expect(answer(post(), nil) == only(13, "the request has no message"))
-        #expect(answer(post(), []) == only(13, "the request has no message"))
-        #expect(answer(post(), [0, 0, 0]) == only(13, "the request ends within a message"))
-        #expect(answer(post(), [0, 0, 0, 0, 9, 1]) == only(13, "the request ends within a message"))
+        #expect(respond(post(), nil) == only(13, "the request has no message"))
+        #expect(respond(post(), []) == only(13, "the request has no message"))
+        #expect(respond(post(), [0, 0, 0]) == only(13, "the request ends within a message"))
+        #expect(respond(post(), [0, 0, 0, 0, 9, 1]) == only(13, "the request ends within a message"))
         #expect(
-            answer(post(), RawClient.framed([1]) + RawClient.framed([2]))
+            respond(post(), RawClient.framed([1]) + RawClient.framed([2]))
                 == only(13, "more than one request on a call that takes one"))
     }
 
@@ -140,10 +140,10 @@ struct RuleTests {
         let fields = post(path: "/etcdserverpb.Watch/Watch")
         let body = RawClient.framed(Array("a".utf8)) + RawClient.framed([]) + RawClient.framed(Array("b".utf8))
         #expect(
-            answer(fields, body) == ["call 1 method 1", "message 1 a", "message 1 ", "message 1 b", "half-closed 1"])
-        #expect(answer(fields, nil) == ["call 1 method 1", "half-closed 1"])
+            respond(fields, body) == ["call 1 method 1", "message 1 a", "message 1 ", "message 1 b", "half-closed 1"])
+        #expect(respond(fields, nil) == ["call 1 method 1", "half-closed 1"])
         #expect(
-            answer(fields, RawClient.framed(Array("a".utf8)) + [0, 0]).suffix(3)
+            respond(fields, RawClient.framed(Array("a".utf8)) + [0, 0]).suffix(3)
                 == ["call 1 method 1", "message 1 a", "cancelled 1"])
     }
 
@@ -261,8 +261,8 @@ struct RuleTests {
                 }
             }
             // The recorded client must first receive a server preface.
-            let witness = ServerHarness()
-            recorder.receive(witness.output())
+            let evidence = ServerHarness()
+            recorder.receive(evidence.output())
             var bytes = recorder.output()
             for _ in 0..<Int.random(in: 0...5, using: &random) {
                 let position = Int.random(in: 24..<bytes.count, using: &random)

@@ -7,7 +7,7 @@ import Testing
 @Suite struct TranscodingWritingTests {
     @Test("a range's answer as etcd writes it")
     func range() throws {
-        let answer = RangeResponse(
+        let response = RangeResponse(
             header: ResponseHeader(clusterID: .max, memberID: 7, revision: -1, raftTerm: 2),
             kvs: [
                 KeyValue(key: [0xFB, 0xFF], createRevision: 2, modRevision: 3, version: 2, value: Array("x".utf8)),
@@ -15,7 +15,7 @@ import Testing
             ],
             more: true, count: 12)
         #expect(
-            try json("etcdserverpb.RangeResponse", answer.encoded())
+            try json("etcdserverpb.RangeResponse", response.encoded())
                 == #"{"header":{"cluster_id":"18446744073709551615","member_id":"7","revision":"-1","raft_term":"2"},"#
                 + #""kvs":[{"key":"+/8=","create_revision":"2","mod_revision":"3","version":"2","value":"eA=="},{}],"#
                 + #""more":true,"count":"12"}"#)

@@ -45,12 +45,12 @@ import Testing
             ("HTTP/1.9\r\nHost: a", false, false),
             ("HTTP/1.1\r\nHost: a\r\nConnection: keep-alive, close", true, false),
         ])
-    func persistence(rest: String, closes: Bool, saysSo: Bool) {
+    func persistence(rest: String, closes: Bool, hasHeader: Bool) {
         let exchange = HTTP1Exchange("GET / \(rest)\r\n\r\n")
         #expect(exchange.statuses == [200])
         #expect(exchange.isClosed == closes)
         #expect(exchange.text.contains("Connection: close\r\n") == closes)
-        #expect(exchange.text.contains("Connection: keep-alive\r\n") == saysSo)
+        #expect(exchange.text.contains("Connection: keep-alive\r\n") == hasHeader)
     }
 
     @Test("HEAD is answered with the length of a body that is left out, and a date is written where it is given")

@@ -7,10 +7,10 @@ import Testing
     @Test("the whole preface is HTTP/2, with or without more behind it, and any part of it is no answer yet")
     func http2() {
         for count in 0..<preface.count {
-            #expect(ProtocolSniffer.verdict(on: Array(preface[..<count])) == .needMoreBytes)
+            #expect(ProtocolSniffer.decision(on: Array(preface[..<count])) == .needMoreBytes)
         }
-        #expect(ProtocolSniffer.verdict(on: preface) == .http2)
-        #expect(ProtocolSniffer.verdict(on: preface + [0, 0, 0, 4]) == .http2)
+        #expect(ProtocolSniffer.decision(on: preface) == .http2)
+        #expect(ProtocolSniffer.decision(on: preface + [0, 0, 0, 4]) == .http2)
     }
 
     @Test(
@@ -19,19 +19,19 @@ import Testing
             "G", "GET / HTTP/1.1\r\n", "PO", "POST", "PUT /", "PROPFIND", "PRIX", "DELETE", "HEAD", "OPTIONS", "A",
         ])
     func http1(start: String) {
-        #expect(ProtocolSniffer.verdict(on: Array(start.utf8)) == .http1)
+        #expect(ProtocolSniffer.decision(on: Array(start.utf8)) == .http1)
     }
 
     @Test("anything else is refused, and TLS by name")
     func rejected() {
         for start in ["get / HTTP/1.1", "\r\n", "\u{0}", "PRI / HTTP/1.1", "PRI * HTTP/2.0\r\n\r\nSN", " GET"] {
-            guard case .reject = ProtocolSniffer.verdict(on: Array(start.utf8)) else {
+            guard case .reject = ProtocolSniffer.decision(on: Array(start.utf8)) else {
                 Issue.record("\(start)")
                 continue
             }
         }
         #expect(
-            ProtocolSniffer.verdict(on: [0x16, 0x03, 0x01])
+            ProtocolSniffer.decision(on: [0x16, 0x03, 0x01])
                 == .reject(reason: "the client uses TLS, but this port does not: use http:// in the client's endpoint"))
     }
 
@@ -42,11 +42,11 @@ import Testing
             "PATCH /aaaaaaaaaaaaaaaaaaaaaaaaaaa",
         ]
         for start in starts.map({ Array($0.utf8) }) + [preface + preface] {
-            var earlier = ProtocolSniffer.Verdict.needMoreBytes
+            var earlier = ProtocolSniffer.Decision.needMoreBytes
             for count in 0...start.count {
-                let verdict = ProtocolSniffer.verdict(on: Array(start[..<count]))
-                if earlier != .needMoreBytes { #expect(verdict == earlier) }
-                earlier = verdict
+                let decision = ProtocolSniffer.decision(on: Array(start[..<count]))
+                if earlier != .needMoreBytes { #expect(decision == earlier) }
+                earlier = decision
             }
             #expect(earlier != .needMoreBytes)
         }

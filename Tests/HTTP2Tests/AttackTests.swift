@@ -32,7 +32,7 @@ struct AttackTests {
             floods(machine, 1_000) { Frames.headers(UInt32($0 * 2 + 1), flags: 4) + Frames.reset(UInt32($0 * 2 + 1)) }
                 == 63)
         let other = Machine.server()
-        other.answers = true
+        other.results = true
         let calm = floods(other, 3_000) { number in
             if number % 50 == 0 { other.tick(1) }
             let stream = UInt32(number * 2 + 1)
@@ -56,7 +56,7 @@ struct AttackTests {
         #expect(machine.connection.tolerancePercentUsed(now: machine.now) == 0)
     }
 
-    @Test("An answer that has not left yet excuses no reset") func answeredTooLate() {
+    @Test("An answer that has not left yet excuses no reset") func respondedTooLate() {
         let machine = Machine.server()
         let end = floods(machine, 1_000) { number in
             let stream = UInt32(number * 2 + 1)
@@ -195,7 +195,7 @@ struct AttackTests {
 
     @Test("What real clients send beside their traffic is not a flood") func realClients() {
         let machine = Machine.server()
-        machine.answers = true
+        machine.results = true
         machine.receive(Frames.window(0, 1 << 30))
         for number in 0..<20_000 {
             let stream = UInt32(number * 2 + 1)

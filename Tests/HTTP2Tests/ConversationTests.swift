@@ -29,7 +29,7 @@ struct ConversationTests {
 
     @Test(
         "8.1: an answer before the request's end is followed by RST_STREAM NO_ERROR, and what is on its way is ignored")
-    func earlyAnswer() {
+    func earlyResponse() {
         let machine = Machine.server()
         machine.receive(Frames.headers(1, flags: 4))
         machine.connection.sendHeaders(StreamID(number: 1), HeaderList([":status": "200"]), endStream: true)

@@ -55,7 +55,7 @@ final class Machine {
     private(set) var bytesWritten = 0
     var consumes = true
     var releases = true
-    var answers = false
+    var results = false
 
     init(_ role: Connection.Role = .server, limits: Limits = Limits()) {
         connection = Connection(role: role, limits: limits, now: now)
@@ -120,11 +120,11 @@ final class Machine {
         switch event {
         case .headers(let stream, let end):
             events.append("headers \(stream.number)\(end ? " end" : "") \(fields)")
-            if answers, end { answer(stream) }
+            if results, end { respond(stream) }
         case .data(let stream, let bytes, let end):
             events.append("data \(stream.number)\(end ? " end" : "") \(String(decoding: bytes, as: UTF8.self))")
             if consumes { connection.consumed(stream, bytes: bytes.count) }
-            if answers, end { answer(stream) }
+            if results, end { respond(stream) }
         case .trailers(let stream): events.append("trailers \(stream.number) \(fields)")
         case .reset(let stream, let code):
             events.append("reset \(stream.number) \(code)")
@@ -137,7 +137,7 @@ final class Machine {
         }
     }
 
-    private func answer(_ stream: StreamID) {
+    private func respond(_ stream: StreamID) {
         connection.sendHeaders(stream, HeaderList([":status": "200"]), endStream: true)
     }
 

@@ -90,7 +90,7 @@ struct PropertyTests {
         let role: Connection.Role = seed % 3 == 0 ? .client : .server
         for _ in 0..<6 {
             let machine = Machine(role, limits: limits)
-            machine.answers = Bool.random(using: &random)
+            machine.results = Bool.random(using: &random)
             machine.releases = Bool.random(using: &random)
             var bytes = conversation(&random)
             if role == .client {

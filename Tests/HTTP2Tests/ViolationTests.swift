@@ -62,7 +62,7 @@ struct ViolationTests {
     @Test("end the connection", arguments: connectionErrors.indices) func connectionError(index: Int) {
         let (what, bytes, code) = Self.connectionErrors[index]
         let machine = Machine.server()
-        machine.answers = true
+        machine.results = true
         machine.receive(bytes)
         #expect(machine.events.last == "closed \(code)", "\(what)")
         #expect(machine.frames().last?.hasSuffix(" \(code)") == true, "\(what)")

@@ -56,11 +56,11 @@ import TimeTestKit
                     $0.put("b", "2")
                 }
             }
-            guard case .succeeded(let revision, let answers) = first else {
+            guard case .succeeded(let revision, let responses) = first else {
                 Issue.record("both were missing")
                 return
             }
-            #expect(answers == [.put, .put])
+            #expect(responses == [.put, .put])
             try await client.delete("a")
             // A key that was deleted in the meantime counts as changed.
             let second = try await client.transaction {
@@ -92,7 +92,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `an error says what it means for the data`() async throws {
+    @Test func `an error expectedText what it means for the data`() async throws {
         try await withTestServer { client in
             let revision = try await client.put("k", "1")
             try await client.put("k", "2")

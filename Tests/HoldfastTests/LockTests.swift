@@ -51,7 +51,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `who waits for itself is told so at once`() async throws {
+    @Test func `who waits for itself is reported so at once`() async throws {
         try await withTestServer { client in
             try await client.withLock("lock") { _ in
                 let error = await #expect(throws: HoldfastError.self) { try await client.withLock("lock") { _ in } }

@@ -4,7 +4,7 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct OutcomeTests {
-    @Test func `a write that was cancelled can be asked about`() async throws {
+    @Test func `a write that was cancelled can be requested about`() async throws {
         try await withTestServer { client in
             try await client.put("k", "0")
             var unknown = 0
@@ -35,7 +35,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `nobody there is said by name, in time, and nothing is applied`() async throws {
+    @Test func `nobody there is printed by name, in time, and nothing is applied`() async throws {
         var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])
         configuration.requestTimeout = .milliseconds(300)
         let client = HoldfastClient(configuration)
@@ -53,7 +53,7 @@ import TimeTestKit
         #expect(error?.code == .invalidArgument)
     }
 
-    @Test func `a client that has ended says so`() async throws {
+    @Test func `a client that has ended expectedText so`() async throws {
         try await withTestServer { client in
             let configuration = client.configuration
             let other = HoldfastClient(configuration)

@@ -64,8 +64,8 @@ import TimeTestKit
     @Test func `a cache follows, also over history that is gone`() async throws {
         try await withTestServer { client in
             try await client.put("config/a", "1")
-            let heard = Tally()
-            try await client.withCache(of: .prefix("config/"), onChange: { _ in heard.add() }) { cache in
+            let received = Tally()
+            try await client.withCache(of: .prefix("config/"), onChange: { _ in received.add() }) { cache in
                 let first = cache["config/a"]?.value
                 #expect(first == "1")
                 let revision = try await client.put("config/b", "2")
@@ -74,7 +74,7 @@ import TimeTestKit
                 let keys = cache.all.map(\.key)
                 #expect(keys == ["config/b"])
             }
-            #expect(heard.count >= 1)
+            #expect(received.count >= 1)
         }
     }
 

@@ -146,7 +146,7 @@ import TimeTestKit
     }
 
     /// Records the worker of each partition.
-    private final class Board: Sendable {
+    private final class SharedState: Sendable {
         let workers = Mutex<[Int: String]>([:])
 
         func begin(_ partition: Int, _ name: String) -> Bool {
@@ -167,15 +167,15 @@ import TimeTestKit
         try await withTestServer { client in
             let group = client.partitions(of: "jobs")
             try await group.configure(partitions: 12)
-            let board = Board()
+            let sharedState = SharedState()
             @Sendable func worker(_ name: String) -> Task<Void, any Error> {
                 Task.onOwnThread {
                     try await client.withSession { session in
                         try await session.withPartitions(of: group, as: PartitionMember(name, metadata: "host")) {
                             partition in
-                            let isAlone = board.begin(partition.number, name)
+                            let isAlone = sharedState.begin(partition.number, name)
                             #expect(isAlone)
-                            defer { board.end(partition.number) }
+                            defer { sharedState.end(partition.number) }
                             while !Task.isCancelled {
                                 try await client.put(Key("work/\(partition.number)"), Value(name))
                                 try? await Task.sleep(for: .milliseconds(10))
@@ -185,7 +185,7 @@ import TimeTestKit
                 }
             }
             func wait(for shares: [String: Int]) async throws {
-                while Dictionary(board.names.map { ($0, 1) }, uniquingKeysWith: +) != shares {
+                while Dictionary(sharedState.names.map { ($0, 1) }, uniquingKeysWith: +) != shares {
                     try await Task.sleep(for: .milliseconds(10))
                 }
             }
@@ -201,7 +201,7 @@ import TimeTestKit
             try await wait(for: ["bob": 12])
             bob.cancel()
             _ = await bob.result
-            #expect(board.names.isEmpty)
+            #expect(sharedState.names.isEmpty)
         }
     }
 }

@@ -62,7 +62,7 @@ import TimeTestKit
         }
     }
 
-    @Test(arguments: [true, false]) func `a client runs until it is asked to end, as a service is`(_ fails: Bool)
+    @Test(arguments: [true, false]) func `a client runs until it is requested to end, as a service is`(_ fails: Bool)
         async throws
     {
         try await TestServer.run { server in
@@ -80,7 +80,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a client that is never asked to end can be cancelled`() async throws {
+    @Test func `a client that is never requested to end can be cancelled`() async throws {
         let client = HoldfastClient(try .init(endpoints: ["127.0.0.1:1"])) {
             try await Task.sleep(for: .seconds(3_600))
         }

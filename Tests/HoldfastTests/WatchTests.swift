@@ -4,22 +4,22 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct WatchTests {
-    @Test func `changes are told from a revision on, each once`() async throws {
+    @Test func `changes are reported from a revision on, each once`() async throws {
         try await withTestServer { client in
             let start = try await client.put("k", "0")
             for number in 1...50 { try await client.put("k", Value("\(number)")) }
             try await client.delete("k")
             try await client.withWatch(of: "k", after: start, withPrevious: true) { changes in
-                var told: [String] = []
+                var reported: [String] = []
                 for try await batch in changes {
                     for change in batch.events {
                         switch change {
                         case .put(let keyValue, let previous):
-                            told.append("\(keyValue.value)")
-                            #expect(previous.flatMap { Int("\($0.value)") } == told.count - 1)
+                            reported.append("\(keyValue.value)")
+                            #expect(previous.flatMap { Int("\($0.value)") } == reported.count - 1)
                         case .deleted(let key, let revision, let previous):
                             #expect(key == "k" && revision == batch.revision && previous?.value == "50")
-                            #expect(told == (1...50).map { "\($0)" })
+                            #expect(reported == (1...50).map { "\($0)" })
                             return
                         }
                     }
@@ -42,7 +42,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `history that is gone is an error that says where to begin`() async throws {
+    @Test func `history that is gone is an error that expectedText where to begin`() async throws {
         try await withTestServer { client in
             let start = try await client.put("k", "0")
             for number in 1...5 { try await client.put("k", Value("\(number)")) }
@@ -57,7 +57,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a cancelled watch says so`() async throws {
+    @Test func `a cancelled watch expectedText so`() async throws {
         try await withTestServer { client in
             let task = Task.onOwnThread {
                 try await client.withWatch(of: .all) { changes in

@@ -73,11 +73,11 @@ import TimeTestKit
         let bell = try EventCounter(.blocking)
         bell.ring()
         bell.ring()
-        let heard = bell.take()
-        #expect(heard)
+        let received = bell.take()
+        #expect(received)
         let quiet = try EventCounter(.nonBlocking)
-        let heardNothing = quiet.take()
-        #expect(!heardNothing)
+        let receivedNothing = quiet.take()
+        #expect(!receivedNothing)
     }
 
     @Test("two seeds differ, and clocks do not go back")

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct ServiceTests {
     /// A response with a question, a CNAME, and two SRV records whose names point back into the message.
-    private static let answer: [UInt8] =
+    private static let result: [UInt8] =
         [0x12, 0x34, 0x81, 0x80, 0, 1, 0, 3, 0, 0, 0, 0]
         + [4] + Array("_srv".utf8) + [4] + Array("_tcp".utf8) + [7] + Array("example".utf8) + [0] + [0, 33, 0, 1]
         + [0xC0, 12, 0, 5, 0, 1, 0, 0, 0, 9, 0, 2, 0xC0, 22]
@@ -14,17 +14,17 @@ import Testing
     @Test("SRV records are read with their compressed names, and others are passed over")
     func records() {
         #expect(
-            ServiceRecord.read(Self.answer[...]) == [
+            ServiceRecord.read(Self.result[...]) == [
                 ServiceRecord(host: "m1.example", port: 2380), ServiceRecord(host: "m2", port: 80),
             ])
     }
 
     @Test("a message that is cut or changed anywhere gives records or none, and names that point in circles end")
     func malformed() {
-        for end in Self.answer.indices { #expect(ServiceRecord.read(Self.answer[..<end]) == nil) }
-        for place in Self.answer.indices {
+        for end in Self.result.indices { #expect(ServiceRecord.read(Self.result[..<end]) == nil) }
+        for place in Self.result.indices {
             for value in [0, 1, 12, 63, 64, 0xC0, 0xFF] as [UInt8] {
-                var changed = Self.answer
+                var changed = Self.result
                 changed[place] = value
                 _ = ServiceRecord.read(changed[...])
             }

@@ -13,8 +13,8 @@ import Testing
     @Test("an argument that is not understood cannot control the terminal")
     func controlCharacters() {
         for arguments in [["\u{1B}[2J"], ["kill", "\u{1B}[2J"], ["up", "\u{7}"]] {
-            let complaint = #expect(throws: CommandError.self) { try ClusterCommand(arguments) }
-            #expect(complaint?.description.unicodeScalars.contains { $0.value < 0x20 } == false)
+            let problem = #expect(throws: CommandError.self) { try ClusterCommand(arguments) }
+            #expect(problem?.description.unicodeScalars.contains { $0.value < 0x20 } == false)
         }
     }
 
@@ -86,9 +86,9 @@ import Testing
         #expect {
             try ClusterCommand(words)
         } throws: { error in
-            guard let complaint = error as? CommandError else { return false }
-            return complaint.exitCode == 2 && complaint.description.contains(text)
-                && !complaint.description.contains("\n")
+            guard let problem = error as? CommandError else { return false }
+            return problem.exitCode == 2 && problem.description.contains(text)
+                && !problem.description.contains("\n")
         }
     }
 

@@ -7,12 +7,12 @@ import Synchronization
 /// A gRPC server on a separate thread whose reaction to each call can be set.
 final class TestServer {
     enum Reply: Sendable {
-        case answer([UInt8])
+        case respond([UInt8])
         case failure(Status, trailing: Metadata)
         case silence
         case hangUp
         /// Responds, then closes the connection.
-        case answerAndHangUp([UInt8])
+        case respondAndClose([UInt8])
     }
 
     typealias Behaviour = @Sendable (_ method: String, _ message: [UInt8]) -> Reply
@@ -84,13 +84,13 @@ final class TestServer {
                 while let event = connection.poll(&input, now: Clocks.monotonic()) {
                     guard case .request(let call, let method, let message) = event else { continue }
                     switch behaviour(methods[method].name, [UInt8](message)) {
-                    case .answer(let answer): connection.respond(call, answer)
+                    case .respond(let response): connection.respond(call, response)
                     case .failure(let status, let trailing): connection.finish(call, status, trailing: trailing)
                     case .silence: continue
                     case .hangUp:
                         mustClose = true
-                    case .answerAndHangUp(let answer):
-                        connection.respond(call, answer)
+                    case .respondAndClose(let response):
+                        connection.respond(call, response)
                         mustClose = true
                     }
                 }

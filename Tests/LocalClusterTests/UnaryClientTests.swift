@@ -26,14 +26,15 @@ import TimeTestKit
     func calls() throws {
         try withServer { method, message in
             method == "Status"
-                ? .answer(StatusResponse(leader: 5, raftTerm: 3).encoded())
-                : .answer((try? RangeRequest(decoding: message)).map { RangeResponse(count: $0.limit).encoded() } ?? [])
+                ? .respond(StatusResponse(leader: 5, raftTerm: 3).encoded())
+                : .respond(
+                    (try? RangeRequest(decoding: message)).map { RangeResponse(count: $0.limit).encoded() } ?? [])
         } _: { server, client in
             #expect(!client.isConnected)
             #expect(try client.status(timeout: .seconds(5)).leader == 5)
             for limit in Int64(0)..<50 {
-                let answer = try client.range(RangeRequest(key: [1], limit: limit), timeout: .seconds(5))
-                #expect(answer.count == limit)
+                let response = try client.range(RangeRequest(key: [1], limit: limit), timeout: .seconds(5))
+                #expect(response.count == limit)
             }
             #expect(server.connectionCount == 1)
             client.disconnect()
@@ -45,14 +46,14 @@ import TimeTestKit
     @Test("large messages pass in both directions")
     func large() throws {
         let value = [UInt8](repeating: 7, count: 1_500_000)
-        let answer = RangeResponse(kvs: [KeyValue(key: [1], value: [UInt8](repeating: 9, count: 3_000_000))])
-        let encoded = answer.encoded()
+        let response = RangeResponse(kvs: [KeyValue(key: [1], value: [UInt8](repeating: 9, count: 3_000_000))])
+        let encoded = response.encoded()
         try withServer { _, message in
-            (try? PutRequest(decoding: message))?.value.count == 1_500_000 ? .answer(encoded) : .silence
+            (try? PutRequest(decoding: message))?.value.count == 1_500_000 ? .respond(encoded) : .silence
         } _: { _, client in
             let received: RangeResponse = try client.call(
                 .kvRange, PutRequest(key: [1], value: value), timeout: .seconds(20))
-            #expect(received == answer)
+            #expect(received == response)
         }
     }
 
@@ -96,7 +97,7 @@ import TimeTestKit
         let isSilent = Mutex(true)
         let silence = SilenceSwitch(isSilent)
         try withServer { _, _ in
-            silence.isOn.withLock { $0 } ? .silence : .answer(StatusResponse(leader: 1).encoded())
+            silence.isOn.withLock { $0 } ? .silence : .respond(StatusResponse(leader: 1).encoded())
         } _: { server, client in
             let start = Clocks.monotonic()
             let found = try #require(
@@ -133,7 +134,7 @@ import TimeTestKit
     @Test("a connection that ended between two calls costs neither of them")
     func closedBetween() throws {
         try withServer { _, _ in
-            .answerAndHangUp(StatusResponse(leader: 1).encoded())
+            .respondAndClose(StatusResponse(leader: 1).encoded())
         } _: { server, client in
             for _ in 0..<5 {
                 let leader = try client.status(timeout: .seconds(5)).leader
@@ -148,10 +149,10 @@ import TimeTestKit
     @Test("an answer that makes no sense is no answer")
     func malformed() throws {
         try withServer { _, _ in
-            .answer([0xFF])
+            .respond([0xFF])
         } _: { _, client in
             let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .seconds(5)) })
-            guard case .malformedAnswer = found.cause else {
+            guard case .malformedResponse = found.cause else {
                 Issue.record("\(found)")
                 return
             }
@@ -162,10 +163,10 @@ import TimeTestKit
     @Test("a watcher reports what its member says, and that it has stopped saying it")
     func watching() throws {
         let layout = try ClusterLayout(memberCount: 1)
-        let question = try MemberRequest(layout.members[0], timeout: .milliseconds(100))
-        #expect(question.wait().name == "m1")
+        let query = try MemberRequest(layout.members[0], timeout: .milliseconds(100))
+        #expect(query.wait().name == "m1")
         try withServer { method, _ in
-            method == "Status" ? .answer(StatusResponse(leader: 1).encoded()) : .answer([])
+            method == "Status" ? .respond(StatusResponse(leader: 1).encoded()) : .respond([])
         } _: { server, _ in
             let port = server.address.port
             let member = MemberSpec(number: 1, clientPort: port, peerPort: 1)

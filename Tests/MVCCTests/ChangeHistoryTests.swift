@@ -6,7 +6,7 @@ import Testing
 
 /// Changes read from the history must equal the changes reported when they were made.
 @Suite struct ChangeHistoryTests {
-    private struct Told {
+    private struct Reported {
         var changes: [Int64: [Change]] = [:]
         var store = VersionedStore()
 
@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    private func check(_ told: Told, _ view: StoreView, _ ranges: [KeyRange], _ comment: Comment) throws {
+    private func check(_ reported: Reported, _ view: StoreView, _ ranges: [KeyRange], _ comment: Comment) throws {
         for range in ranges {
             let floor = view.changesIntactFrom(ofKeysLike: range.key).number
             for revision in floor...max(floor, view.revision.number) {
@@ -38,7 +38,7 @@ import Testing
                     var budget = 1_000
                     let changes = view.changes(
                         at: Revision(revision), in: range, withPrevious: withPrevious, budget: &budget)
-                    let expected = told.expected(
+                    let expected = reported.expected(
                         at: revision, in: range, withPrevious: withPrevious, floor: floor)
                     try #require(changes == expected, comment)
                     #expect(budget < 1_000)
@@ -52,50 +52,50 @@ import Testing
     )
     func agrees(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: [3, 12, 60][Int(seed % 3)])
-        var told = Told()
+        var reported = Reported()
         var ranges = [KeyRange.all]
         for _ in 0..<120 {
-            told.apply(requests.write(around: told.store.revision.number))
-            if requests.random.oneIn(3) { told.store.sweep(budget: 1 + requests.random.below(9)) }
+            reported.apply(requests.write(around: reported.store.revision.number))
+            if requests.random.oneIn(3) { reported.store.sweep(budget: 1 + requests.random.below(9)) }
             if requests.random.oneIn(30) { ranges.append(requests.range(from: requests.key())) }
         }
-        try check(told, told.store.view, ranges, "seed \(seed)")
-        while !told.store.sweep(budget: 3) {}
-        try check(told, told.store.view, ranges, "seed \(seed), swept")
+        try check(reported, reported.store.view, ranges, "seed \(seed)")
+        while !reported.store.sweep(budget: 3) {}
+        try check(reported, reported.store.view, ranges, "seed \(seed), swept")
 
-        var encoder = SnapshotEncoder(told.store.view)
+        var encoder = SnapshotEncoder(reported.store.view)
         var decoder = SnapshotDecoder()
         while let bytes = encoder.next(bytesMax: 100) { _ = decoder.add(bytes) }
-        try check(told, #require(decoder.view), ranges, "seed \(seed), from a snapshot")
+        try check(reported, #require(decoder.view), ranges, "seed \(seed), from a snapshot")
     }
 
     @Test("a deletion at the compacted revision is told; one below it is forgotten")
     func deletionAtTheFloor() {
-        var told = Told()
-        told.apply(.put(PutOperation(key: [1], value: [1])))
-        told.apply(.deleteRange(DeleteRangeOperation(KeyRange(key: [1]))))
-        told.apply(.put(PutOperation(key: [2], value: [1])))
+        var reported = Reported()
+        reported.apply(.put(PutOperation(key: [1], value: [1])))
+        reported.apply(.deleteRange(DeleteRangeOperation(KeyRange(key: [1]))))
+        reported.apply(.put(PutOperation(key: [2], value: [1])))
         func deletions() -> [Change] {
             var budget = 1
-            return told.store.view.changes(at: Revision(3), in: .all, withPrevious: true, budget: &budget)
+            return reported.store.view.changes(at: Revision(3), in: .all, withPrevious: true, budget: &budget)
         }
-        told.apply(.compact(Compaction(revision: Revision(3))))
-        while !told.store.sweep(budget: 1) {}
+        reported.apply(.compact(Compaction(revision: Revision(3))))
+        while !reported.store.sweep(budget: 1) {}
         #expect(
             deletions() == [Change(kind: .delete, current: KeyValue(key: [1], modified: Revision(3)), previous: nil)])
-        told.apply(.compact(Compaction(revision: Revision(4))))
-        while !told.store.sweep(budget: 1) {}
+        reported.apply(.compact(Compaction(revision: Revision(4))))
+        while !reported.store.sweep(budget: 1) {}
         #expect(deletions().isEmpty)
     }
 
     @Test("many revisions: what is below the floor is let go of, what is above it is not")
     func forgets() {
-        var told = Told()
-        for number in 0..<2_000 { told.apply(.put(PutOperation(key: [UInt8(number % 7)], value: []))) }
-        told.apply(.compact(Compaction(revision: Revision(1_500))))
-        #expect(told.store.view.users.changes.changes(at: 1_000).count == 1)
-        told.store.sweep(budget: 1)
-        let log = told.store.view.users.changes
+        var reported = Reported()
+        for number in 0..<2_000 { reported.apply(.put(PutOperation(key: [UInt8(number % 7)], value: []))) }
+        reported.apply(.compact(Compaction(revision: Revision(1_500))))
+        #expect(reported.store.view.users.changes.changes(at: 1_000).count == 1)
+        reported.store.sweep(budget: 1)
+        let log = reported.store.view.users.changes
         #expect(
             log.changes(at: 1_000).isEmpty && log.changes(at: 1_500).count == 1 && log.changes(at: 2_001).count == 1)
     }

@@ -41,7 +41,7 @@ struct KV {
         if comparisons: [Comparison] = [], then success: [Operation] = [], else failure: [Operation] = []
     ) -> TransactionResult? {
         let transaction = Transaction(comparisons: comparisons, success: success, failure: failure)
-        guard case .success(.transaction(let result)) = apply(.transaction(transaction))?.answer else { return nil }
+        guard case .success(.transaction(let result)) = apply(.transaction(transaction))?.result else { return nil }
         return result
     }
 
@@ -49,7 +49,7 @@ struct KV {
     mutating func holds(_ comparison: Comparison) -> Bool? { transaction(if: [comparison])?.succeeded }
 
     mutating func rejection(_ request: WriteRequest, by author: WriteRequest.Author = .client) -> StoreError? {
-        guard case .failure(let error) = apply(request, by: author)?.answer else { return nil }
+        guard case .failure(let error) = apply(request, by: author)?.result else { return nil }
         return error
     }
 

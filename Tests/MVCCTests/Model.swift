@@ -34,10 +34,10 @@ struct Model {
     }
 
     func range(_ query: RangeQuery, in working: [Event]? = nil, now: Int64? = nil) throws(StoreError) -> RangeResult {
-        let asked = query.revision.number
-        if asked > revision { throw .futureRevision }
-        if asked > 0, asked < (isSystem(query.range.key) ? systemFloor : floor) { throw .compacted }
-        let all = state(query.range, at: asked > 0 ? asked : now ?? revision, in: working)
+        let requested = query.revision.number
+        if requested > revision { throw .futureRevision }
+        if requested > 0, requested < (isSystem(query.range.key) ? systemFloor : floor) { throw .compacted }
+        let all = state(query.range, at: requested > 0 ? requested : now ?? revision, in: working)
         let count = Int64(all.count)
         if query.countOnly { return RangeResult(count: count) }
         var kept = all.filter {
@@ -113,12 +113,12 @@ struct Model {
         events.last { $0.key == event.key && $0.revision < event.revision }?.keyValue
     }
 
-    func outcome(_ answer: WriteAnswer, _ changes: [Change]) -> WriteOutcome {
-        WriteOutcome(answer: .success(answer), revision: Revision(revision), changes: changes, changesHash: 0)
+    func outcome(_ result: WriteResult, _ changes: [Change]) -> WriteOutcome {
+        WriteOutcome(result: .success(result), revision: Revision(revision), changes: changes, changesHash: 0)
     }
 
     func rejection(_ error: StoreError) -> WriteOutcome {
-        WriteOutcome(answer: .failure(error), revision: Revision(revision), changesHash: 0)
+        WriteOutcome(result: .failure(error), revision: Revision(revision), changesHash: 0)
     }
 
     func holds(_ comparison: Comparison) -> Bool {

@@ -51,10 +51,10 @@ import Testing
             let outcome = original.apply(request, leaseExists: { _ in true })
             try #require(copy.apply(request, leaseExists: { _ in true }) == outcome, "seed \(seed): \(request)")
             let query = requests.query(around: original.revision.number)
-            let answers = [original, copy].map { store in
+            let results = [original, copy].map { store in
                 Result { () throws(StoreError) in try store.view.range(query) }
             }
-            try #require(answers[0] == answers[1], "seed \(seed): \(query)")
+            try #require(results[0] == results[1], "seed \(seed): \(query)")
             original.sweep(budget: 10)
         }
         #expect(Self.encode(original.view) == Self.encode(copy.view))

@@ -23,7 +23,7 @@ import Testing
 
             for _ in 0..<2 {
                 let query = requests.query(around: model.revision)
-                let (mine, expected) = (answer(query, store.view), answer(query, model))
+                let (mine, expected) = (respond(query, store.view), respond(query, model))
                 try #require(mine == expected, "seed \(seed), step \(step): \(query)")
             }
             if requests.random.oneIn(3) { store.sweep(budget: 1 + requests.random.below(9)) }
@@ -40,11 +40,11 @@ import Testing
         try checkAllRevisions(of: store, against: model, seed: seed)
     }
 
-    private func answer(_ query: RangeQuery, _ view: StoreView) -> Result<RangeResult, StoreError> {
+    private func respond(_ query: RangeQuery, _ view: StoreView) -> Result<RangeResult, StoreError> {
         Result { () throws(StoreError) in try view.range(query) }
     }
 
-    private func answer(_ query: RangeQuery, _ model: Model) -> Result<RangeResult, StoreError> {
+    private func respond(_ query: RangeQuery, _ model: Model) -> Result<RangeResult, StoreError> {
         Result { () throws(StoreError) in try model.range(query) }
     }
 

@@ -87,7 +87,7 @@ import Testing
             let expected = twin.apply(.transaction(Transaction(success: operations)), by: .registry)
             guard case .done(let outcome) = progress else { return }
             // Compares only whether the transaction was rejected, because the model may have no results.
-            #expect((try? outcome.answer.get()) == nil ? outcome == expected : (try? expected?.answer.get()) != nil)
+            #expect((try? outcome.result.get()) == nil ? outcome == expected : (try? expected?.result.get()) != nil)
             #expect(outcome.changes == expected?.changes && outcome.changesHash == expected?.changesHash)
             #expect(outcome.revision == expected?.revision)
         }

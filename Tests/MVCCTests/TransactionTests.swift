@@ -35,8 +35,8 @@ import Testing
                 (Comparison.Relation.equal, [false, true, false]), (.notEqual, [true, false, true]),
                 (.greater, [true, false, false]), (.less, [false, false, true]),
             ] {
-                let answers = [below, same, above].map { kv.holds(Comparison(KeyRange("a"), relation, $0)) }
-                #expect(answers == expected, "\(same) \(relation)")
+                let results = [below, same, above].map { kv.holds(Comparison(KeyRange("a"), relation, $0)) }
+                #expect(results == expected, "\(same) \(relation)")
             }
         }
     }
@@ -81,7 +81,7 @@ import Testing
             .get("a", "z"), .put("c", "3"), .get("c"), .delete("a"), .get("a", "z"), .delete("nothing"),
         ])
         let outcome = kv.apply(.transaction(transaction))
-        guard case .success(.transaction(let result)) = outcome?.answer else {
+        guard case .success(.transaction(let result)) = outcome?.result else {
             Issue.record("refused")
             return
         }

@@ -12,7 +12,7 @@ import Testing
     private struct Watched {
         var interest: WatchFilter
         var from: Revision
-        var told: [Event] = []
+        var reported: [Event] = []
         var isBehind: Bool
         var end: Revision?
     }
@@ -57,14 +57,14 @@ import Testing
 
         mutating func advance() {
             var budget = 1 + requests.random.below(20)
-            var told: [(WatcherID, Event)] = []
+            var reported: [(WatcherID, Event)] = []
             _ = hub.advance(on: store.view, budget: &budget) { id, revision, changes, places in
-                told += places.map { (id, Event(revision: revision, change: changes[$0])) }
+                reported += places.map { (id, Event(revision: revision, change: changes[$0])) }
             }
-            for (id, event) in told {
+            for (id, event) in reported {
                 var event = event
                 if watched[id]?.interest.wantsPrevious == false { event.change.previous = nil }
-                watched[id]?.told.append(event)
+                watched[id]?.reported.append(event)
             }
         }
 
@@ -75,7 +75,7 @@ import Testing
             case .compacted(let floor): watched[id]?.end = floor
             case .read(let pieces, let isSynced):
                 for piece in pieces {
-                    watched[id]?.told += piece.changes.map { Event(revision: piece.revision, change: $0) }
+                    watched[id]?.reported += piece.changes.map { Event(revision: piece.revision, change: $0) }
                 }
                 watched[id]?.isBehind = !isSynced
             }
@@ -105,12 +105,12 @@ import Testing
     private func check(_ world: World, isAtEnd: Bool, _ comment: Comment) throws {
         for (id, watcher) in world.watched {
             let expected = world.expected(watcher, below: world.store.revision.next)
-            let prefix = expected.prefix(watcher.told.count)
-            try #require(bare(watcher.told) == bare(Array(prefix)), comment)
-            for (told, change) in zip(watcher.told, prefix) where watcher.interest.wantsPrevious {
-                #expect(told.change.previous == nil || told.change.previous == change.change.previous, comment)
+            let prefix = expected.prefix(watcher.reported.count)
+            try #require(bare(watcher.reported) == bare(Array(prefix)), comment)
+            for (reported, change) in zip(watcher.reported, prefix) where watcher.interest.wantsPrevious {
+                #expect(reported.change.previous == nil || reported.change.previous == change.change.previous, comment)
             }
-            if isAtEnd, watcher.end == nil { #expect(watcher.told.count == expected.count, "\(comment), \(id)") }
+            if isAtEnd, watcher.end == nil { #expect(watcher.reported.count == expected.count, "\(comment), \(id)") }
             if let end = watcher.end { #expect(watcher.from < end, comment) }
         }
     }
@@ -141,7 +141,7 @@ import Testing
             }
         }
         try check(world, isAtEnd: true, "seed \(seed), at the end")
-        #expect(world.watched.values.contains { !$0.told.isEmpty })
+        #expect(world.watched.values.contains { !$0.reported.isEmpty })
     }
 
     @Test("who is synced when its history is compacted is told all of it")
@@ -153,14 +153,14 @@ import Testing
             _ = store.apply(.put(PutOperation(key: [1], value: [value])), leaseExists: { _ in true })
         }
         _ = store.apply(.compact(Compaction(revision: Revision(4))), leaseExists: { _ in true })
-        var told: [Change] = []
+        var reported: [Change] = []
         var budget = 100
         let isDone = hub.advance(on: store.view, budget: &budget) { watcher, _, changes, places in
             #expect(watcher == id)
-            told += places.map { changes[$0] }
+            reported += places.map { changes[$0] }
         }
-        #expect(isDone && told.map(\.current.value) == [[1], [2], [3]])
-        #expect(told.map { $0.previous?.value } == [nil, [1], [2]])
+        #expect(isDone && reported.map(\.current.value) == [[1], [2], [3]])
+        #expect(reported.map { $0.previous?.value } == [nil, [1], [2]])
         #expect(hub.syncedThrough(id) == Revision(4))
     }
 
@@ -177,9 +177,10 @@ import Testing
         let at = hub.add(WatchFilter(.all), from: Revision(4), on: store.view)
         var budget = 100
         #expect(hub.catchUp(below, on: store.view, budget: &budget, bytesMax: 100) == .compacted(Revision(4)))
-        var told: [WatcherID: Int] = [:]
-        _ = hub.advance(on: store.view, budget: &budget) { id, _, _, places in told[id, default: 0] += places.count }
-        #expect(told == [early: 3, at: 1])
+        var reported: [WatcherID: Int] = [:]
+        _ = hub.advance(on: store.view, budget: &budget) { id, _, _, places in reported[id, default: 0] += places.count
+        }
+        #expect(reported == [early: 3, at: 1])
     }
 
     @Test("a watcher of the future is told nothing before, and is synced only then")
@@ -187,21 +188,21 @@ import Testing
         var store = VersionedStore()
         var hub = WatchHub(after: store.view)
         let id = hub.add(WatchFilter(.all), from: Revision(4), on: store.view)
-        var told: [Revision] = []
+        var reported: [Revision] = []
         func advance() {
             var budget = 100
-            _ = hub.advance(on: store.view, budget: &budget) { _, revision, _, _ in told.append(revision) }
+            _ = hub.advance(on: store.view, budget: &budget) { _, revision, _, _ in reported.append(revision) }
         }
         for step in 1...4 {
             #expect((hub.syncedThrough(id) == nil) == (step <= 2))
             _ = store.apply(.put(PutOperation(key: [1], value: [])), leaseExists: { _ in true })
             advance()
         }
-        #expect(told == [Revision(4), Revision(5)])
+        #expect(reported == [Revision(4), Revision(5)])
         hub.remove(id)
         _ = store.apply(.put(PutOperation(key: [1], value: [])), leaseExists: { _ in true })
         advance()
-        #expect(told.count == 2 && hub.watcherCount == 0)
+        #expect(reported.count == 2 && hub.watcherCount == 0)
     }
 
     @Test("changes of one revision come together, for each watcher those that it wants")
@@ -212,14 +213,14 @@ import Testing
         let one = hub.add(WatchFilter(KeyRange(key: [2])), from: nil, on: store.view)
         let puts = (1...3).map { MVCC.Operation.put(PutOperation(key: [$0], value: [])) }
         _ = store.apply(.transaction(Transaction(success: puts)), leaseExists: { _ in true })
-        var told: [WatcherID: [[Int]]] = [:]
+        var reported: [WatcherID: [[Int]]] = [:]
         while hub.next <= store.revision {
             var budget = 1
             _ = hub.advance(on: store.view, budget: &budget) { id, _, _, places in
-                told[id, default: []].append(places)
+                reported[id, default: []].append(places)
             }
         }
-        #expect(told == [all: [[0, 1, 2]], one: [[1]]])
+        #expect(reported == [all: [[0, 1, 2]], one: [[1]]])
     }
 
     @Test(
@@ -242,13 +243,13 @@ import Testing
             while let bytes = encoder.next(bytesMax: 1_000) { _ = decoder.add(bytes) }
             let whole = try #require(decoder.view)
 
-            var told: [UInt8] = []
+            var reported: [UInt8] = []
             var budget = 100
             let isDone = hub.advance(on: whole, budget: &budget) { _, _, changes, places in
-                told += places.map { changes[$0].current.value[0] }
+                reported += places.map { changes[$0].current.value[0] }
             }
             #expect(isDone && hub.next == Revision(9))
-            #expect(told == (isCompacted ? [] : [3, 4, 5, 6, 7]))
+            #expect(reported == (isCompacted ? [] : [3, 4, 5, 6, 7]))
             #expect(hub.takeFallen() == (isCompacted ? [id] : []))
             #expect(
                 hub.catchUp(id, on: whole, budget: &budget, bytesMax: 100)

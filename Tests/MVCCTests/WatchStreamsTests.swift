@@ -3,7 +3,7 @@ import Testing
 
 /// The streams with clients of limited capacity: which events are delivered, to which watcher, and in which turn.
 @Suite struct WatchStreamsTests {
-    private enum Told: Equatable {
+    private enum Reported: Equatable {
         case revisions([Int64])
         case compacted(Int64)
         case progress(Int64)
@@ -12,7 +12,7 @@ import Testing
     /// Accepts as many responses of each stream as it has capacity for.
     private final class Clients: WatchEventSink {
         var room: [WatchStreamID: Int] = [:]
-        var told: [WatchStreamID: [Int64: [Told]]] = [:]
+        var reported: [WatchStreamID: [Int64: [Reported]]] = [:]
         /// Streams that were full when the board tried to deliver an event.
         var parked: [WatchStreamID] = []
         /// Revisions that do not fit into a response.
@@ -39,18 +39,18 @@ import Testing
             note(.progress(revision.number), watcher)
         }
 
-        private func note(_ told: Told, _ watcher: WatchAddress) {
-            self.told[watcher.stream, default: [:]][watcher.number, default: []].append(told)
+        private func note(_ reported: Reported, _ watcher: WatchAddress) {
+            self.reported[watcher.stream, default: [:]][watcher.number, default: []].append(reported)
             if let left = room[watcher.stream] { room[watcher.stream] = max(0, left - 1) }
         }
     }
 
     private struct Scene {
         var store = VersionedStore()
-        var board: WatchStreams
+        var watchStreams: WatchStreams
         let clients = Clients()
 
-        init(limits: WatchLimits = WatchLimits()) { board = WatchStreams(after: store.view, limits: limits) }
+        init(limits: WatchLimits = WatchLimits()) { watchStreams = WatchStreams(after: store.view, limits: limits) }
 
         mutating func put(_ count: Int = 1) {
             for _ in 0..<count {
@@ -65,43 +65,43 @@ import Testing
         mutating func watch(
             _ stream: WatchStreamID, as number: Int64, from first: Int64? = nil, wantsProgress: Bool = false
         ) {
-            board.add(
+            watchStreams.add(
                 WatchFilter(.all), from: first.map { Revision($0) }, as: number, to: stream,
                 wantsProgress: wantsProgress, wantsFragments: false, on: store.view)
         }
 
         @discardableResult
         mutating func turn() -> WatchStreams.Turn {
-            for stream in clients.parked where clients.mayReadOn(stream) { board.resume(stream) }
-            return board.advance(on: store.view, to: clients)
+            for stream in clients.parked where clients.mayReadOn(stream) { watchStreams.resume(stream) }
+            return watchStreams.advance(on: store.view, to: clients)
         }
     }
 
     @Test("a stream that is full is told nothing and misses nothing; others are told in the same turn")
     func slowStream() {
         var scene = Scene()
-        let (slow, quick) = (scene.board.open(), scene.board.open())
+        let (slow, quick) = (scene.watchStreams.open(), scene.watchStreams.open())
         scene.watch(slow, as: 1)
         scene.watch(slow, as: 2)
         scene.watch(quick, as: 1)
         scene.clients.room[slow] = 1
         scene.put(3)
         #expect(!scene.turn().wantsAnother)
-        #expect(scene.clients.told[slow] == [1: [.revisions([2])]])
-        #expect(scene.clients.told[quick] == [1: [.revisions([2]), .revisions([3]), .revisions([4])]])
+        #expect(scene.clients.reported[slow] == [1: [.revisions([2])]])
+        #expect(scene.clients.reported[quick] == [1: [.revisions([2]), .revisions([3]), .revisions([4])]])
         scene.clients.room[slow] = nil
         while scene.turn().wantsAnother {}
         #expect(
-            scene.clients.told[slow] == [1: [.revisions([2]), .revisions([3, 4])], 2: [.revisions([2, 3, 4])]])
+            scene.clients.reported[slow] == [1: [.revisions([2]), .revisions([3, 4])], 2: [.revisions([2, 3, 4])]])
         scene.put()
         scene.turn()
-        #expect(scene.clients.told[slow]?[2]?.last == .revisions([5]))
+        #expect(scene.clients.reported[slow]?[2]?.last == .revisions([5]))
     }
 
     @Test("a stream that is full gets no turns before it is resumed, and may be closed meanwhile")
     func parked() {
         var scene = Scene()
-        let (kept, closed) = (scene.board.open(), scene.board.open())
+        let (kept, closed) = (scene.watchStreams.open(), scene.watchStreams.open())
         for stream in [kept, closed] {
             scene.watch(stream, as: 1)
             scene.clients.room[stream] = 0
@@ -112,14 +112,14 @@ import Testing
         scene.clients.room = [:]
         scene.clients.parked = []
         scene.put()
-        #expect(!scene.turn().wantsAnother && scene.clients.told.isEmpty && scene.clients.parked.isEmpty)
-        #expect(scene.board.lag(on: scene.store.view) == (2, 2))
-        scene.board.close(closed)
-        let next = scene.board.open()
-        scene.board.resume(next)
-        scene.board.resume(kept)
+        #expect(!scene.turn().wantsAnother && scene.clients.reported.isEmpty && scene.clients.parked.isEmpty)
+        #expect(scene.watchStreams.lag(on: scene.store.view) == (2, 2))
+        scene.watchStreams.close(closed)
+        let next = scene.watchStreams.open()
+        scene.watchStreams.resume(next)
+        scene.watchStreams.resume(kept)
         scene.turn()
-        #expect(next == closed && scene.clients.told == [kept: [1: [.revisions([2, 3])]]])
+        #expect(next == closed && scene.clients.reported == [kept: [1: [.revisions([2, 3])]]])
     }
 
     @Test("what has not been told is named, so that it is not swept; with nobody watching nothing is")
@@ -127,17 +127,17 @@ import Testing
         var limits = WatchLimits()
         limits.changesPerTurn = 1
         var scene = Scene(limits: limits)
-        #expect(scene.board.watchedFrom == nil)
-        let stream = scene.board.open()
+        #expect(scene.watchStreams.watchedFrom == nil)
+        let stream = scene.watchStreams.open()
         scene.watch(stream, as: 7)
         scene.put(2)
-        #expect(scene.board.watchedFrom == Revision(2) && scene.board.isDue(on: scene.store.view))
+        #expect(scene.watchStreams.watchedFrom == Revision(2) && scene.watchStreams.isDue(on: scene.store.view))
         var named: [Revision?] = []
-        repeat { named.append(scene.board.watchedFrom) } while scene.turn().wantsAnother
+        repeat { named.append(scene.watchStreams.watchedFrom) } while scene.turn().wantsAnother
         // One turn to read each revision, and one to deliver it.
-        #expect(named == [2, 2, 3, 3].map { Revision($0) } && scene.board.watchedFrom == Revision(4))
-        #expect(scene.board.remove(7, of: stream) && !scene.board.remove(7, of: stream))
-        #expect(scene.board.watchedFrom == nil && scene.board.watcherCount == 0)
+        #expect(named == [2, 2, 3, 3].map { Revision($0) } && scene.watchStreams.watchedFrom == Revision(4))
+        #expect(scene.watchStreams.remove(7, of: stream) && !scene.watchStreams.remove(7, of: stream))
+        #expect(scene.watchStreams.watchedFrom == nil && scene.watchStreams.watcherCount == 0)
     }
 
     @Test(
@@ -148,35 +148,35 @@ import Testing
         limits.changesPerTurn = 3
         limits.historyPerTurn = 1
         var scene = Scene(limits: limits)
-        let (many, other) = (scene.board.open(), scene.board.open())
+        let (many, other) = (scene.watchStreams.open(), scene.watchStreams.open())
         for number in 1...8 as ClosedRange<Int64> { scene.watch(many, as: number) }
         scene.watch(other, as: 1)
         scene.put()
         #expect(scene.turn().wantsAnother)
         // One of the three changes per turn is used to read the revision.
-        #expect(scene.clients.told == [many: [1: [.revisions([2])], 2: [.revisions([2])]]])
-        #expect(scene.board.progress(of: other) == .ofAll(through: Revision(1)))
+        #expect(scene.clients.reported == [many: [1: [.revisions([2])], 2: [.revisions([2])]]])
+        #expect(scene.watchStreams.progress(of: other) == .ofAll(through: Revision(1)))
         let progress = (1...8).map { WatchStreams.Progress.Own($0, through: Revision($0 <= 2 ? 2 : 1)) }
-        #expect(scene.board.progress(of: many) == .ofEach(progress))
+        #expect(scene.watchStreams.progress(of: many) == .ofEach(progress))
 
-        scene.board.remove(8, of: many)
+        scene.watchStreams.remove(8, of: many)
         scene.watch(many, as: 9)
         scene.watch(many, as: 10, from: 2)
         scene.put()
-        #expect(scene.turn().wantsAnother && scene.board.watchedFrom == Revision(2))
+        #expect(scene.turn().wantsAnother && scene.watchStreams.watchedFrom == Revision(2))
         scene.clients.room[many] = 0
         scene.turn()
         scene.clients.room[many] = nil
         while scene.turn().wantsAnother {}
 
-        var heard: [Int64: [Int64]] = [:]
-        for (number, told) in scene.clients.told[many] ?? [:] {
-            for case .revisions(let revisions) in told { heard[number, default: []] += revisions }
+        var received: [Int64: [Int64]] = [:]
+        for (number, reported) in scene.clients.reported[many] ?? [:] {
+            for case .revisions(let revisions) in reported { received[number, default: []] += revisions }
         }
         var expected = Dictionary(uniqueKeysWithValues: (1...7).map { (Int64($0), [2, 3] as [Int64]) })
         (expected[9], expected[10]) = ([3], [2, 3])
-        #expect(heard == expected && scene.clients.told[other] == [1: [.revisions([2]), .revisions([3])]])
-        #expect(scene.board.progress(of: many) == .ofAll(through: Revision(3)))
+        #expect(received == expected && scene.clients.reported[other] == [1: [.revisions([2]), .revisions([3])]])
+        #expect(scene.watchStreams.progress(of: many) == .ofAll(through: Revision(3)))
     }
 
     @Test("a stream that is closed is told nothing more, and its watchers are removed a bounded number in a turn")
@@ -184,24 +184,24 @@ import Testing
         var limits = WatchLimits()
         limits.removalsPerTurn = 2
         var scene = Scene(limits: limits)
-        let (left, other) = (scene.board.open(), scene.board.open())
+        let (left, other) = (scene.watchStreams.open(), scene.watchStreams.open())
         for number in 1...5 { scene.watch(left, as: Int64(number)) }
         scene.watch(other, as: 1)
-        scene.board.close(left)
-        #expect(scene.board.watcherCount == 4 && scene.board.streamCount == 2)
+        scene.watchStreams.close(left)
+        #expect(scene.watchStreams.watcherCount == 4 && scene.watchStreams.streamCount == 2)
         // The ID is not reused while events for its watchers are pending.
-        #expect(scene.board.open() != left)
+        #expect(scene.watchStreams.open() != left)
         scene.put()
-        #expect(scene.turn().wantsAnother && scene.board.watcherCount == 2)
-        #expect(!scene.turn().wantsAnother && scene.board.watcherCount == 1)
-        #expect(scene.clients.told[left] == nil && scene.clients.told[other] == [1: [.revisions([2])]])
-        #expect(scene.board.open() == left)
+        #expect(scene.turn().wantsAnother && scene.watchStreams.watcherCount == 2)
+        #expect(!scene.turn().wantsAnother && scene.watchStreams.watcherCount == 1)
+        #expect(scene.clients.reported[left] == nil && scene.clients.reported[other] == [1: [.revisions([2])]])
+        #expect(scene.watchStreams.open() == left)
     }
 
     @Test("a slow watcher that lacks what is compacted ends with the floor, and its number is free again")
     func compacted() {
         var scene = Scene()
-        let stream = scene.board.open()
+        let stream = scene.watchStreams.open()
         scene.watch(stream, as: 5)
         scene.clients.room[stream] = 0
         scene.put(4)
@@ -209,8 +209,8 @@ import Testing
         scene.compact(4)
         scene.clients.room[stream] = nil
         scene.turn()
-        #expect(scene.clients.told[stream] == [5: [.compacted(4)]])
-        #expect(scene.board.number(for: 5, of: stream) == 5 && scene.board.watcherCount == 0)
+        #expect(scene.clients.reported[stream] == [5: [.compacted(4)]])
+        #expect(scene.watchStreams.number(for: 5, of: stream) == 5 && scene.watchStreams.watcherCount == 0)
     }
 
     @Test("progress is of the whole stream when all its watchers are synced, else of those that are")
@@ -218,52 +218,52 @@ import Testing
         var limits = WatchLimits()
         limits.historyPerTurn = 1
         var scene = Scene(limits: limits)
-        let stream = scene.board.open()
+        let stream = scene.watchStreams.open()
         scene.put(3)
         scene.turn()
         scene.watch(stream, as: 1)
         scene.watch(stream, as: 2, from: 2)
-        #expect(scene.board.progress(of: stream) == .ofEach([.init(1, through: Revision(4))]))
+        #expect(scene.watchStreams.progress(of: stream) == .ofEach([.init(1, through: Revision(4))]))
         while scene.turn().wantsAnother {}
-        #expect(scene.board.progress(of: stream) == .ofAll(through: Revision(4)))
-        #expect(scene.clients.told[stream] == [2: [.revisions([2]), .revisions([3]), .revisions([4])]])
+        #expect(scene.watchStreams.progress(of: stream) == .ofAll(through: Revision(4)))
+        #expect(scene.clients.reported[stream] == [2: [.revisions([2]), .revisions([3]), .revisions([4])]])
     }
 
     @Test("progress comes by itself to whoever wants it and was told nothing meanwhile")
     func idle() {
         var scene = Scene()
-        let stream = scene.board.open()
+        let stream = scene.watchStreams.open()
         scene.watch(stream, as: 1, wantsProgress: true)
         scene.watch(stream, as: 2)
         scene.put()
         scene.turn()
-        scene.board.tellProgressOfIdle(to: scene.clients)
-        #expect(scene.clients.told[stream]?[1] == [.revisions([2])])
-        scene.board.tellProgressOfIdle(to: scene.clients)
-        #expect(scene.clients.told[stream] == [1: [.revisions([2]), .progress(2)], 2: [.revisions([2])]])
+        scene.watchStreams.reportProgressOfIdle(to: scene.clients)
+        #expect(scene.clients.reported[stream]?[1] == [.revisions([2])])
+        scene.watchStreams.reportProgressOfIdle(to: scene.clients)
+        #expect(scene.clients.reported[stream] == [1: [.revisions([2]), .progress(2)], 2: [.revisions([2])]])
     }
 
     @Test("a stream that cannot be told of a revision is named, and its place is used again once it is closed")
     func overwhelmed() {
         var scene = Scene()
-        let stream = scene.board.open()
+        let stream = scene.watchStreams.open()
         scene.watch(stream, as: 1)
         scene.clients.tooLarge = [3]
         scene.put(2)
         let turn = scene.turn()
         #expect(turn.overwhelmed.map(\.stream) == [stream] && turn.overwhelmed.map(\.revision) == [Revision(3)])
-        scene.board.close(stream)
-        #expect(scene.board.watcherCount == 0 && scene.board.open() == stream)
-        #expect(scene.board.numbers(of: stream) == [])
+        scene.watchStreams.close(stream)
+        #expect(scene.watchStreams.watcherCount == 0 && scene.watchStreams.open() == stream)
+        #expect(scene.watchStreams.numbers(of: stream) == [])
     }
 
     @Test("numbers are given from 0 on, around those that the client has chosen")
     func numbers() {
         var scene = Scene()
-        let stream = scene.board.open()
+        let stream = scene.watchStreams.open()
         var given: [Int64?] = []
-        for asked in [1, 0, 0, 1] as [Int64] {
-            let number = scene.board.number(for: asked, of: stream)
+        for requested in [1, 0, 0, 1] as [Int64] {
+            let number = scene.watchStreams.number(for: requested, of: stream)
             given.append(number)
             if let number { scene.watch(stream, as: number) }
         }

@@ -60,10 +60,10 @@ import Testing
     @Test("a put returns the version it replaced when asked, and nothing when there was none")
     func previous() {
         var kv = KV()
-        #expect(kv.put("a", "1", previous: true)?.answer == .success(.put(PutResult())))
+        #expect(kv.put("a", "1", previous: true)?.result == .success(.put(PutResult())))
         let before = kv.get("a")
-        #expect(kv.put("a", "2", previous: true)?.answer == .success(.put(PutResult(previous: before))))
-        #expect(kv.put("a", "3")?.answer == .success(.put(PutResult())))
+        #expect(kv.put("a", "2", previous: true)?.result == .success(.put(PutResult(previous: before))))
+        #expect(kv.put("a", "3")?.result == .success(.put(PutResult())))
     }
 
     @Test("a change says what was and what is")
@@ -82,10 +82,10 @@ import Testing
         var kv = KV("a", "b", "c")
         let previous = [kv.get("a"), kv.get("b")].compactMap { $0 }
         let outcome = kv.delete("a", "c", previous: true)
-        #expect(outcome?.answer == .success(.deleteRange(DeleteResult(deleted: 2, previous: previous))))
+        #expect(outcome?.result == .success(.deleteRange(DeleteResult(deleted: 2, previous: previous))))
         #expect(outcome?.revision == Revision(5) && outcome?.changes.map(\.current.modified.number) == [5, 5])
         let none = kv.delete("a", "c", previous: true)
-        #expect(none?.answer == .success(.deleteRange(DeleteResult())) && none?.revision == Revision(5))
+        #expect(none?.result == .success(.deleteRange(DeleteResult())) && none?.revision == Revision(5))
         #expect(kv.rejection(.deleteRange(DeleteRangeOperation(KeyRange("", "z")))) == .keyNotProvided)
     }
 
@@ -94,7 +94,7 @@ import Testing
         var kv = KV("a", "b", "c")
         #expect(kv.rejection(.compact(Compaction(revision: Revision(-1)))) == .compacted)
         #expect(kv.rejection(.compact(Compaction(revision: Revision(5)))) == .futureRevision)
-        #expect(kv.compact(0)?.answer == .success(.compact))
+        #expect(kv.compact(0)?.result == .success(.compact))
         #expect(kv.compact(3)?.revision == Revision(4))
         #expect(kv.rejection(.compact(Compaction(revision: Revision(3)))) == .compacted)
         #expect(kv.rejection(.compact(Compaction(revision: Revision(2)))) == .compacted)

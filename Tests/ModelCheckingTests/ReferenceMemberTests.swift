@@ -320,39 +320,39 @@ import Testing
 
     @Test("only who has lost entries says so, and where its log ends now")
     func losses() {
-        func says(_ index: UInt64, from before: MemberFacts) -> String? {
+        func reports(_ index: UInt64, from before: MemberFacts) -> String? {
             let message = Message(term: Term(2), body: .logLost(end: LogEnd(Term(1), LogIndex(index))))
             return rejection(.tick, from: before, sent: [Envelope(to: Self.two, message: message)]) { _ in }
         }
-        #expect(says(2, from: damaged) == nil)
-        #expect(says(1, from: damaged) == "a loss is told that is not so")
-        #expect(says(2, from: facts) == "a loss is told that is not so")
+        #expect(reports(2, from: damaged) == nil)
+        #expect(reports(1, from: damaged) == "a loss is told that is not so")
+        #expect(reports(2, from: facts) == "a loss is told that is not so")
     }
 
     @Test("a message says only what is so")
     func messages() {
-        func says(_ body: Message.Body, term: UInt64 = 2, leads: Bool = false) -> String? {
+        func reports(_ body: Message.Body, term: UInt64 = 2, leads: Bool = false) -> String? {
             var before = facts
             if leads { leader(&before) }
             let envelope = Envelope(to: Self.two, message: Message(term: Term(term), body: body))
             return rejection(.tick, from: before, sent: [envelope]) { _ in }
         }
-        #expect(says(.voteReply(granted: true)) == "a vote is told that was not given")
-        #expect(says(.voteReply(granted: false)) == nil)
-        #expect(says(.voteReply(granted: false), term: 1) == "a message of another term")
+        #expect(reports(.voteReply(granted: true)) == "a vote is told that was not given")
+        #expect(reports(.voteReply(granted: false)) == nil)
+        #expect(reports(.voteReply(granted: false), term: 1) == "a message of another term")
         #expect(
-            says(.requestVote(lastIndex: LogIndex(2), lastTerm: Term(1), isTransfer: false))
+            reports(.requestVote(lastIndex: LogIndex(2), lastTerm: Term(1), isTransfer: false))
                 == "a request for votes that is not so")
-        #expect(says(append(after: 2, 1), leads: true) == nil)
-        #expect(says(append(after: 2, 1)) == "an append that is not of the sender's log")
-        #expect(says(append(after: 2, 2), leads: true) == "an append that is not of the sender's log")
-        #expect(says(append(after: 2, 1, [1]), leads: true) == "an append that is not of the sender's log")
-        #expect(says(append(after: 2, 1, commit: 2), leads: true) == "a commit index is told that is not so")
-        #expect(says(.appendAccepted(match: LogIndex(2))) == nil)
-        #expect(says(.appendAccepted(match: LogIndex(3))) == "an acknowledgement of what is not there")
+        #expect(reports(append(after: 2, 1), leads: true) == nil)
+        #expect(reports(append(after: 2, 1)) == "an append that is not of the sender's log")
+        #expect(reports(append(after: 2, 2), leads: true) == "an append that is not of the sender's log")
+        #expect(reports(append(after: 2, 1, [1]), leads: true) == "an append that is not of the sender's log")
+        #expect(reports(append(after: 2, 1, commit: 2), leads: true) == "a commit index is told that is not so")
+        #expect(reports(.appendAccepted(match: LogIndex(2))) == nil)
+        #expect(reports(.appendAccepted(match: LogIndex(3))) == "an acknowledgement of what is not there")
         #expect(
-            says(.heartbeat(commit: LogIndex(1), stamp: .zero, round: 0), leads: true)
+            reports(.heartbeat(commit: LogIndex(1), stamp: .zero, round: 0), leads: true)
                 == "a heartbeat names more than its receiver shares with the leader")
-        #expect(says(.heartbeat(commit: .zero, stamp: .zero, round: 0), leads: true) == nil)
+        #expect(reports(.heartbeat(commit: .zero, stamp: .zero, round: 0), leads: true) == nil)
     }
 }

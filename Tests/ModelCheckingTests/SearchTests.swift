@@ -7,7 +7,7 @@ import Testing
     @Test("a scope that is searched to its end holds every invariant", arguments: Scope.quick)
     func complete(_ scope: Scope) {
         let report = scope.search()
-        #expect(report.verdict == .holds, "\(report)")
+        #expect(report.conclusion == .holds, "\(report)")
         #expect(report.states > 1_000)
         #expect(report.depth > 10)
     }
@@ -23,7 +23,7 @@ import Testing
         let forgetful = scope.search()
         scope.network = .repeating
         let repeating = scope.search()
-        #expect(repeating.verdict == .holds)
+        #expect(repeating.conclusion == .holds)
         #expect(repeating.states > forgetful.states)
     }
 
@@ -33,7 +33,7 @@ import Testing
         let refined = scope.search()
         scope.isRefined = false
         let unrefined = scope.search()
-        #expect(unrefined.verdict == .holds)
+        #expect(unrefined.conclusion == .holds)
         #expect(unrefined.states <= refined.states)
     }
 
@@ -42,11 +42,11 @@ import Testing
         var scope = Scope.term
         scope.statesMax = 500
         let report = scope.search()
-        #expect(report.verdict == .unfinished)
+        #expect(report.conclusion == .unfinished)
         #expect(report.states < 1_000)
         var options = SearchOptions()
         options.isWanted = { false }
-        #expect(Scope.term.search(options).verdict == .unfinished)
+        #expect(Scope.term.search(options).conclusion == .unfinished)
     }
 
     @Test("a scope says what may happen in it")

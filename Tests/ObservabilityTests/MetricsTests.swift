@@ -11,7 +11,7 @@ import Testing
 
     @Test("families are told with their kind, and samples with their labels")
     func samples() {
-        let told = text {
+        let reported = text {
             $0.begin("a_total", .counter, "What it is.")
             $0.sample(7, [.init("x", "1"), .init("y", "a\\b\"c\nd")])
             $0.sample(UInt64.max)
@@ -21,7 +21,7 @@ import Testing
             $0.sample(nanoseconds: 20)
         }
         #expect(
-            told == """
+            reported == """
                 # HELP a_total What it is.
                 # TYPE a_total counter
                 a_total{x="1",y="a\\\\b\\"c\\nd"} 7
@@ -45,12 +45,12 @@ import Testing
         }
         #expect(histogram.counts == [2, 1, 1, 2])
         #expect(histogram.count == 6)
-        let told = text {
+        let reported = text {
             $0.begin("h_seconds", .histogram, "H.")
             $0.sample(histogram, [.init("l", "v")])
         }
         #expect(
-            told.split(separator: "\n").dropFirst(2) == [
+            reported.split(separator: "\n").dropFirst(2) == [
                 #"h_seconds_bucket{l="v",le="0.001"} 2"#, #"h_seconds_bucket{l="v",le="0.002"} 3"#,
                 #"h_seconds_bucket{l="v",le="0.004"} 4"#, #"h_seconds_bucket{l="v",le="+Inf"} 6"#,
                 #"h_seconds_sum{l="v"} 3.010000002"#, #"h_seconds_count{l="v"} 6"#,

@@ -42,7 +42,7 @@ private struct Crowd {
     func letDebtsPass() { clock.advance(by: .seconds(1)) }
 
     /// These clients send in this order, before the next turn reads.
-    func say(_ numbers: [Int], bytes count: Int = 1) throws {
+    func emit(_ numbers: [Int], bytes count: Int = 1) throws {
         reads.order = []
         reads.expected = numbers.count
         for number in numbers { pairs[number].client.write([UInt8](repeating: 1, count: count)) }
@@ -73,10 +73,10 @@ private struct Crowd {
     func lightFirst() throws {
         let crowd = try Crowd(3)
         for _ in 0..<5 {
-            try crowd.say([0, 1])
+            try crowd.emit([0, 1])
             _ = try crowd.readAll()
         }
-        try crowd.say([0, 1, 2])
+        try crowd.emit([0, 1, 2])
         #expect(try crowd.readAll().first == 2)
     }
 
@@ -88,15 +88,15 @@ private struct Crowd {
             let before = turns.reduce(0) { $0 + $1.count }
             if crowd.reads.order.count > before { turns.append(Array(crowd.reads.order.dropFirst(before))) }
         }
-        try crowd.say([0, 1, 2, 3], bytes: 60_000)
+        try crowd.emit([0, 1, 2, 3], bytes: 60_000)
         #expect(try crowd.readAll() == [0, 1, 2, 3])
         #expect(turns.count == 1)
         for _ in 0..<3 {
-            try crowd.say([0, 1, 2, 3], bytes: 60_000)
+            try crowd.emit([0, 1, 2, 3], bytes: 60_000)
             _ = try crowd.readAll()
         }
         turns = []
-        try crowd.say([0, 4, 1, 5, 2, 3])
+        try crowd.emit([0, 4, 1, 5, 2, 3])
         _ = try crowd.readAll()
         #expect(Set(turns.first ?? []) == [4, 5])
         #expect(turns.dropFirst().map(\.count) == [1, 1, 1, 1])
@@ -106,15 +106,15 @@ private struct Crowd {
     func forgiven() throws {
         let crowd = try Crowd(2)
         for _ in 0..<5 {
-            try crowd.say([0])
+            try crowd.emit([0])
             _ = try crowd.readAll()
         }
         crowd.letDebtsPass()
         // Both have no debt, so the one that was read longer ago comes first.
-        try crowd.say([1])
+        try crowd.emit([1])
         _ = try crowd.readAll()
         crowd.letDebtsPass()
-        try crowd.say([1, 0])
+        try crowd.emit([1, 0])
         #expect(try crowd.readAll() == [0, 1])
     }
 
@@ -122,7 +122,7 @@ private struct Crowd {
     func newcomersLast() throws {
         var crowd = try Crowd(1)
         try crowd.join()
-        try crowd.say([1, 0])
+        try crowd.emit([1, 0])
         #expect(try crowd.readAll() == [0, 1])
     }
 
@@ -130,11 +130,11 @@ private struct Crowd {
     func earlierNewcomerFirst() throws {
         var crowd = try Crowd(0)
         try crowd.join()
-        try crowd.say([0])
+        try crowd.emit([0])
         _ = try crowd.readAll()
         crowd.clock.advance(by: .milliseconds(1))
         try crowd.join()
-        try crowd.say([1, 0])
+        try crowd.emit([1, 0])
         #expect(try crowd.readAll() == [0, 1])
     }
 

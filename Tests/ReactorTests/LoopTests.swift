@@ -137,7 +137,7 @@ import TimeTestKit
     }
 
     @Test("before a late timer is judged, priority connections are read to the end")
-    func drainBeforeJudging() throws {
+    func drainBeforeTimeout() throws {
         let clock = ManualClock()
         var limits = LoopLimits()
         limits.readBytesMax = 1024
@@ -194,20 +194,20 @@ import TimeTestKit
         let loop = try EventLoop()
         let worker = try WorkerThread(name: "test-worker", for: loop)
         let loopThread = ThisProcess.threadID
-        var answers: [Int] = []
+        var responses: [Int] = []
         var threads: Set<Int32> = []
         for number in 0..<500 {
             worker.submit {
                 (number, ThisProcess.threadID)
             } then: { number, thread in
-                answers.append(number)
+                responses.append(number)
                 threads.insert(thread)
                 #expect(ThisProcess.threadID == loopThread)
             }
         }
         #expect(worker.outstanding == 500)
-        #expect(try loop.turn { answers.count == 500 })
-        #expect(answers == Array(0..<500))
+        #expect(try loop.turn { responses.count == 500 })
+        #expect(responses == Array(0..<500))
         #expect(threads.count == 1)
         #expect(!threads.contains(loopThread))
         #expect(worker.outstanding == 0)
@@ -218,19 +218,19 @@ import TimeTestKit
         let loop = try EventLoop()
         let worker = try WorkerThread(name: "test-worker", for: loop)
         let ran = Atomic<Int>(0)
-        var answers = 0
+        var responses = 0
         for _ in 0..<100 {
             worker.submit {
                 ran.add(1, ordering: .relaxed)
             } then: { _ in
-                answers += 1
+                responses += 1
             }
         }
         worker.stop()
         #expect(ran.load(ordering: .relaxed) == 100)
-        #expect(answers == 0)
+        #expect(responses == 0)
         try loop.turn(waitingAtMost: .zero)
-        #expect(answers == 100)
+        #expect(responses == 100)
     }
 
     @Test("a signal arrives as a call on the loop")

@@ -107,7 +107,7 @@ struct SecureConnectionTests {
 
     @Test("a client without TLS is told nothing and hears the end")
     func plainClient() throws {
-        let pair = try Pair(on: loop, serverTLS: TLSContext(folder.options(.server, as: .member, believing: nil)))
+        let pair = try Pair(on: loop, serverTLS: TLSContext(folder.options(.server, as: .member, trusting: nil)))
         pair.client.write(Array("GET /health HTTP/1.1\r\n\r\n".utf8))
         #expect(try loop.turn { !pair.clientSide.reasons.isEmpty && !pair.serverSide.reasons.isEmpty })
         guard case .insecure(let failure) = pair.serverSide.reasons.first else {
@@ -119,7 +119,7 @@ struct SecureConnectionTests {
 
     @Test("a port may take clients with TLS and without, and says to both what waited for them")
     func eitherKind() throws {
-        let server = try TLSContext(folder.options(.server, as: .member, believing: nil))
+        let server = try TLSContext(folder.options(.server, as: .member, trusting: nil))
         let client = try TLSContext(folder.options(.client, as: nil))
         let listener = try loop.listen(on: .loopback(port: 0), tls: server, allowsPlain: true) { connection in
             let recorder = Recorder()

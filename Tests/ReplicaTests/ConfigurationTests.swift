@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ConfigurationTests {
     @Test("a configuration is told when it is appended, and the one before when it is replaced")
-    func told() throws {
+    func reported() throws {
         var cluster = SimulatedCluster(members: 3, seed: 4)
         cluster.run(milliseconds: 15)
         let before = cluster.bootstrap
@@ -20,14 +20,14 @@ import Testing
                 MemberID(1),
                 .received([.raft(Message(term: term, body: .append(append)))], from: cluster.sender(leader)))
         }
-        var told: [Configuration] {
+        var reported: [Configuration] {
             cluster.events.compactMap {
                 if case .configurationChanged(let configuration) = $0.event { configuration } else { nil }
             }
         }
         append(.configuration, after.encoded, Term(5), from: MemberID(2))
-        #expect(told == [after])
+        #expect(reported == [after])
         append(.noOperation, [], Term(6), from: MemberID(3))
-        #expect(told == [after, before])
+        #expect(reported == [after, before])
     }
 }

@@ -11,15 +11,15 @@ import Testing
     private let grant = Request.Operation.write(
         command: Command.grantLease(LeaseID(7), TimeToLive(seconds: 60)).encode())
 
-    private func options(_ vocabulary: CommandSet) -> Replica.Options {
+    private func options(_ commandSet: CommandSet) -> Replica.Options {
         var options = SimulatedCluster.smallOptions
-        options.vocabulary = vocabulary
+        options.commandSet = commandSet
         return options
     }
 
     private func upgrade(_ id: MemberID, _ cluster: inout SimulatedCluster) {
         cluster.stop(id)
-        cluster.machine(id).vocabulary = .newerInRehearsal
+        cluster.machine(id).commandSet = .newerInRehearsal
         cluster.start(id)
     }
 
@@ -33,9 +33,9 @@ import Testing
     func newCluster(_ seed: UInt64) throws {
         var cluster = SimulatedCluster(members: 3, seed: seed, options: options(.newerInRehearsal))
         #expect(cluster.run(milliseconds: 1_000) { $0.isUp(MemberID(2)) })
-        let asked = cluster.operate(grant, at: MemberID(2), deadline: 3_000)
-        guard case .applied(let outcome) = cluster.settle(asked), case .success = outcome.answer else {
-            Issue.record("\(String(describing: cluster.replies[asked]))")
+        let requested = cluster.operate(grant, at: MemberID(2), deadline: 3_000)
+        guard case .applied(let outcome) = cluster.settle(requested), case .success = outcome.result else {
+            Issue.record("\(String(describing: cluster.replies[requested]))")
             return
         }
         #expect(cluster.run(milliseconds: 1_000) { levels($0) == [needed, needed, needed] })
@@ -52,9 +52,9 @@ import Testing
         #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
         cluster.run(milliseconds: 1_000)
         for id in cluster.ids {
-            let asked = cluster.operate(grant, at: id, deadline: 3_000)
-            guard case .rejected(let rejection) = cluster.settle(asked) else {
-                Issue.record("\(String(describing: cluster.replies[asked]))")
+            let requested = cluster.operate(grant, at: id, deadline: 3_000)
+            guard case .rejected(let rejection) = cluster.settle(requested) else {
+                Issue.record("\(String(describing: cluster.replies[requested]))")
                 return
             }
             #expect(rejection == .featureLevel(needed: needed, heldBackBy: [followers[1]]))
@@ -65,13 +65,13 @@ import Testing
         cluster.write(3, at: followers[1])
         upgrade(followers[1], &cluster)
         #expect(cluster.run(milliseconds: 3_000) { levels($0) == [needed, needed, needed] })
-        let asked = cluster.operate(grant, at: followers[1], deadline: 3_000)
-        guard case .applied(let outcome) = cluster.settle(asked) else {
-            Issue.record("\(String(describing: cluster.replies[asked]))")
+        let requested = cluster.operate(grant, at: followers[1], deadline: 3_000)
+        guard case .applied(let outcome) = cluster.settle(requested) else {
+            Issue.record("\(String(describing: cluster.replies[requested]))")
             return
         }
-        guard case .success(.grantLease) = outcome.answer else {
-            Issue.record("\(outcome.answer)")
+        guard case .success(.grantLease) = outcome.result else {
+            Issue.record("\(outcome.result)")
             return
         }
         #expect(cluster.ids.allSatisfy { cluster.machine($0).failure == nil })
@@ -88,7 +88,7 @@ import Testing
         cluster.becomesLevel()
         let older = followers[0]
         cluster.stop(older)
-        cluster.machine(older).vocabulary = .olderInRehearsal
+        cluster.machine(older).commandSet = .olderInRehearsal
         cluster.start(older)
         #expect(cluster.run(milliseconds: 2_000) { $0.machine(older).failure != nil })
         guard case .releaseTooOld(clusterLevel: needed)? = cluster.machine(older).failure else {

@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test("a cluster does not begin before all its members have been started, and says for whom it waits")
-    func founding() throws {
+    func bootstrapping() throws {
         var cluster = SimulatedCluster(members: 3, seed: 1)
         let three = MemberID(3)
         cluster.stop(three)
@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test("a cluster begins, whatever is lost and whoever restarts while it does")
-    func foundingUnderFaults() throws {
+    func bootstrapUnderFaults() throws {
         for seed in UInt64(0)..<40 {
             var cluster = SimulatedCluster(members: 3, seed: seed)
             var random = SplitMix64(seed: seed)
@@ -224,8 +224,8 @@ import Testing
         cluster.heal()
         #expect(cluster.run(milliseconds: 3_000) { $0.machine(away).isClosed })
         #expect(cluster[leader]?.raft.term == term)
-        let told = cluster.count({ if case .removed = $0 { true } else { false } }, at: away)
-        #expect(told == 1)
+        let reported = cluster.count({ if case .removed = $0 { true } else { false } }, at: away)
+        #expect(reported == 1)
         // The same applies at its next start.
         cluster.start(away)
         cluster.run(milliseconds: 100)
@@ -238,14 +238,14 @@ import Testing
         var (cluster, leader, _) = try SimulatedCluster.led(members: 5)
         #expect(cluster.run(milliseconds: 3_000) { isRecorded($0) })
         let gone = [leader, cluster.ids.first { $0 != leader } ?? leader]
-        let asked = cluster.ids.first { !gone.contains($0) } ?? leader
-        #expect(cluster.change(gone.map { .remove($0) }, at: asked)?.voters.count == 3)
+        let requested = cluster.ids.first { !gone.contains($0) } ?? leader
+        #expect(cluster.change(gone.map { .remove($0) }, at: requested)?.voters.count == 3)
         #expect(cluster.run(milliseconds: 5_000) { cluster in gone.allSatisfy { cluster.machine($0).isClosed } })
         #expect(cluster.run(milliseconds: 3_000) { $0.leader != nil })
         let term = cluster.leader.flatMap { cluster[$0] }?.raft.term
         cluster.run(milliseconds: 3_000)
         #expect(cluster.leader.flatMap { cluster[$0] }?.raft.term == term)
-        cluster.write(2, at: asked)
+        cluster.write(2, at: requested)
     }
 
     @Test("an emptied joiner is told so as well")
@@ -269,9 +269,9 @@ import Testing
             .registration(MemberRegistration(attributes, isFresh: true)),
             .registration(MemberRegistration(attributes, isFresh: false)),
             .registration(MemberRegistration(attributes, isFresh: true, restoredState: 0x0102_0304_0506_0708)),
-            .registrationReply(RegistrationReply(storeID: 9, verdict: .blank)),
-            .registrationReply(RegistrationReply(storeID: 9, verdict: .recorded(Term(4)))),
-            .registrationReply(RegistrationReply(storeID: 9, verdict: .unknown)),
+            .registrationReply(RegistrationReply(storeID: 9, decision: .blank)),
+            .registrationReply(RegistrationReply(storeID: 9, decision: .recorded(Term(4)))),
+            .registrationReply(RegistrationReply(storeID: 9, decision: .unknown)),
         ]
         for message in messages {
             var bytes: [UInt8] = []

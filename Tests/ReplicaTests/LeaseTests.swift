@@ -27,12 +27,12 @@ import Testing
     ) throws -> Outcome {
         let number = cluster.operate(operation, at: member, deadline: 3_000)
         guard case .applied(let outcome)? = cluster.settle(number) else {
-            throw Unanswered(reply: cluster.replies[number])
+            throw NoResponse(reply: cluster.replies[number])
         }
         return outcome
     }
 
-    private struct Unanswered: Error { var reply: Reply? }
+    private struct NoResponse: Error { var reply: Reply? }
 
     private func incarnations(_ lease: Int64, _ cluster: SimulatedCluster) -> Bool {
         let nodes = cluster.ids.compactMap { cluster[$0] }
@@ -55,11 +55,11 @@ import Testing
     @Test("a lease ends with its keys, on every member at the same revision, when its time is over", arguments: 1...5)
     func ends(_ seed: UInt64) throws {
         var (cluster, _, followers) = try SimulatedCluster.led(seed: seed)
-        let asked = cluster.now
+        let requested = cluster.now
         try outcome(grant(7, seconds: 2), at: followers[0], &cluster)
         try outcome(put("a", lease: 7), at: followers[1], &cluster)
         _ = try ending(7, within: 3_000, &cluster)
-        let lived = cluster.now.nanosecondsSince(asked) / 1_000_000
+        let lived = cluster.now.nanosecondsSince(requested) / 1_000_000
         // Clocks run up to one percent too fast or too slow.
         #expect(lived >= 1_980 && lived <= 2_020 + grace + 100, "lived \(lived) ms")
         cluster.becomesLevel()
@@ -80,8 +80,8 @@ import Testing
             cluster.run(milliseconds: 300)
             #expect(incarnations(7, cluster), "round \(round)")
             let member = cluster.ids.filter { cluster.isUp($0) && $0 != leader || round < 6 }[round % 2]
-            let answer = try outcome(renew(7), at: member, &cluster).answer
-            #expect(answer == .success(.renewLeases([TimeToLive(seconds: 1)])), "round \(round)")
+            let result = try outcome(renew(7), at: member, &cluster).result
+            #expect(result == .success(.renewLeases([TimeToLive(seconds: 1)])), "round \(round)")
         }
         _ = try ending(7, within: 2_000, &cluster)
     }
@@ -89,7 +89,7 @@ import Testing
     @Test("a new leader goes on where the old one stopped: no lease starts its time anew", arguments: 1...10)
     func leaderLost(_ seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
-        let asked = cluster.now
+        let requested = cluster.now
         try outcome(grant(7, seconds: 4), at: followers[0], &cluster)
         cluster.run(milliseconds: 1_000)
         for _ in 0..<2 {
@@ -100,7 +100,7 @@ import Testing
             cluster.run(milliseconds: 600)
         }
         _ = try ending(7, within: 3_000, &cluster)
-        let lived = cluster.now.nanosecondsSince(asked) / 1_000_000
+        let lived = cluster.now.nanosecondsSince(requested) / 1_000_000
         // Estimates of the cluster time run one percent slower while there is no leader.
         #expect(lived >= 3_960 && lived <= 4_040 + 400 + grace, "lived \(lived) ms")
     }

@@ -12,10 +12,10 @@ import Testing
     private static let older = CommandSet.withoutLongCommands(shortCommandBytesMax: shortBytesMax)
     private static let newer = CommandSet.current(shortCommandBytesMax: shortBytesMax)
 
-    private func cluster(_ vocabulary: CommandSet, seed: UInt64 = 1) throws -> (SimulatedCluster, MemberID, [MemberID])
+    private func cluster(_ commandSet: CommandSet, seed: UInt64 = 1) throws -> (SimulatedCluster, MemberID, [MemberID])
     {
         var options = SimulatedCluster.smallOptions
-        options.vocabulary = vocabulary
+        options.commandSet = commandSet
         var storage = SimulatedCluster.smallStorage
         storage.longEntryBytesMax = 100_000
         var (cluster, leader, followers) = try SimulatedCluster.led(
@@ -33,7 +33,7 @@ import Testing
     }
 
     private func isApplied(_ reply: Reply?) -> Bool {
-        if case .applied(let outcome) = reply, case .success = outcome.answer { true } else { false }
+        if case .applied(let outcome) = reply, case .success = outcome.result { true } else { false }
     }
 
     @Test("the cluster keeps the older level until somebody writes a long command, at any member", arguments: 0...2)
@@ -55,15 +55,15 @@ import Testing
         var (cluster, leader, followers) = try cluster(Self.older)
         for id in [followers[0], leader] {
             cluster.stop(id)
-            cluster.machine(id).vocabulary = Self.newer
+            cluster.machine(id).commandSet = Self.newer
             cluster.start(id)
             #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
             cluster.run(milliseconds: 1_000)
         }
         for id in [followers[0], leader] {
-            let asked = cluster.operate(put(600), at: id, deadline: 3_000)
-            guard case .rejected(let rejection) = cluster.settle(asked) else {
-                Issue.record("\(String(describing: cluster.replies[asked]))")
+            let requested = cluster.operate(put(600), at: id, deadline: 3_000)
+            guard case .rejected(let rejection) = cluster.settle(requested) else {
+                Issue.record("\(String(describing: cluster.replies[requested]))")
                 return
             }
             #expect(rejection == .featureLevel(needed: Self.newer.level, heldBackBy: [followers[1]]))
@@ -72,13 +72,13 @@ import Testing
             #expect(isApplied(cluster.settle(short)))
         }
         cluster.stop(followers[1])
-        cluster.machine(followers[1]).vocabulary = Self.newer
+        cluster.machine(followers[1]).commandSet = Self.newer
         cluster.start(followers[1])
         #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
         cluster.run(milliseconds: 1_000)
         #expect(levels(cluster) == [Self.older.level])
-        let asked = cluster.operate(put(600), at: leader, deadline: 3_000)
-        #expect(isApplied(cluster.settle(asked)))
+        let requested = cluster.operate(put(600), at: leader, deadline: 3_000)
+        #expect(isApplied(cluster.settle(requested)))
     }
 
     @Test(
@@ -89,8 +89,8 @@ import Testing
         let late = followers[0]
         cluster.stop(late)
         for number in 0..<writes {
-            let asked = cluster.operate(put(number == 1 ? 90_000 : 600), at: leader, deadline: 3_000)
-            #expect(isApplied(cluster.settle(asked)))
+            let requested = cluster.operate(put(number == 1 ? 90_000 : 600), at: leader, deadline: 3_000)
+            #expect(isApplied(cluster.settle(requested)))
         }
         cluster.start(late)
         cluster.becomesLevel()

@@ -25,8 +25,8 @@ import Testing
     func addVoter() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(spares: 1)
         cluster.write(30, at: leader)
-        let answer = cluster.change([Self.add(four)], at: followers[0])
-        let added = try #require(answer)
+        let result = cluster.change([Self.add(four)], at: followers[0])
+        let added = try #require(result)
         #expect(added.pendingVoters == [four])
         #expect(added.voters.count == 3)
         cluster.run(milliseconds: 1_000)
@@ -184,7 +184,7 @@ import Testing
             #expect(isQuiet, "seed \(seed)")
             let voters = configuration(cluster)?.voters.count
             switch cluster.replies[change] {
-            case .configuration(let told): #expect(told.voters.count == voters && voters == 2, "seed \(seed)")
+            case .configuration(let reported): #expect(reported.voters.count == voters && voters == 2, "seed \(seed)")
             case .rejected(let rejection): #expect(!rejection.isDefinite || voters == 3, "seed \(seed)")
             default: Issue.record("seed \(seed): \(String(describing: cluster.replies[change]))")
             }
@@ -215,9 +215,9 @@ import Testing
     @Test("leadership goes to the member that was asked for, or to any, through every member")
     func transfer() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
-        let asked = cluster.operate(.transferLeadership(to: followers[1]), at: followers[0])
-        guard case .leader(followers[1]) = cluster.settle(asked) else {
-            Issue.record("\(String(describing: cluster.replies[asked]))")
+        let requested = cluster.operate(.transferLeadership(to: followers[1]), at: followers[0])
+        guard case .leader(followers[1]) = cluster.settle(requested) else {
+            Issue.record("\(String(describing: cluster.replies[requested]))")
             return
         }
         let any = cluster.operate(.transferLeadership(to: nil), at: followers[1])
@@ -241,8 +241,8 @@ import Testing
         cluster.start(four)
         cluster.run(milliseconds: 300)
         func outcome(_ target: MemberID, at member: MemberID) -> MembershipError? {
-            let asked = cluster.operate(.transferLeadership(to: target), at: member)
-            guard case .rejected(.membership(let rejection)) = cluster.settle(asked) else { return nil }
+            let requested = cluster.operate(.transferLeadership(to: target), at: member)
+            guard case .rejected(.membership(let rejection)) = cluster.settle(requested) else { return nil }
             return rejection
         }
         #expect(outcome(four, at: followers[0]) == .notVoter(four))

@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test("questions that nobody can answer do not pile up")
-    func unanswered() throws {
+    func withoutResponse() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.network.loss = 100
         for id in cluster.ids { for _ in 0..<10 { cluster.get("a", at: id, deadline: 400) } }

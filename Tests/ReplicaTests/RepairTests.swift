@@ -184,8 +184,8 @@ import Testing
                     [Entry(index: LogIndex(5), term: Term(term), stamp: .zero, kind: .command, payload: [1])]))
         }
         var repair = LogRepair(promised: LogEnd(Term(1), LogIndex(5)), fragments: EntryPool())
-        let asked = repair.nextPeer(among: [MemberID(2)], at: 0, patience: 5)
-        #expect(asked == MemberID(2))
+        let requested = repair.nextPeer(among: [MemberID(2)], at: 0, timeLimit: 5)
+        #expect(requested == MemberID(2))
         // A wrong term; an unrequested entry; entries with a gap; a correct reply; a correct reply that is too late.
         let replies: [(RepairReply, UInt64)] = [
             (run(2, after: 4), 2), (run(1, after: 4), 3), (run(1, after: 3), 2), (run(1, after: 4), 2),
@@ -200,13 +200,13 @@ import Testing
     func rotation() {
         var repair = LogRepair(promised: LogEnd(Term(1), LogIndex(5)), fragments: EntryPool())
         func ask(_ tick: UInt64) -> UInt64? {
-            repair.nextPeer(among: [MemberID(1), MemberID(2)], at: tick, patience: 5)?.rawValue
+            repair.nextPeer(among: [MemberID(1), MemberID(2)], at: tick, timeLimit: 5)?.rawValue
         }
-        var asked = [ask(0), ask(4)]
+        var requested = [ask(0), ask(4)]
         let isTaken = repair.take(.unknown(LogEnd(Term(1), LogIndex(5))), from: MemberID(1), at: 4)
-        asked += [ask(4), ask(9), ask(13), ask(14)]
+        requested += [ask(4), ask(9), ask(13), ask(14)]
         #expect(!isTaken)
-        #expect(asked == [1, nil, 2, nil, nil, 1])
+        #expect(requested == [1, nil, 2, nil, nil, 1])
         #expect(repair.rounds == 1)
     }
 

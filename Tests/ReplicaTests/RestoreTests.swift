@@ -28,14 +28,14 @@ import Testing
         let machine = cluster.machine(id)
         machine.disk = SimulatedDisk()
         let identity = Identity(clusterID: 0xC0, memberID: id, storeID: storeID + id.rawValue)
-        var founding = InitialLogBuilder(
+        var bootstrapping = InitialLogBuilder(
             storage: DurableLog(options: SimulatedCluster.smallStorage, identity: identity), state: state,
             configuration: cluster.bootstrap)
-        var progress = founding.begin()
+        var progress = bootstrapping.begin()
         for _ in 0..<100_000 {
             guard case .working(let operations) = progress else { break }
             try #require(!operations.isEmpty)
-            progress = founding.completed(operations.map { machine.disk.perform($0) })
+            progress = bootstrapping.completed(operations.map { machine.disk.perform($0) })
         }
         guard case .founded = progress else {
             Issue.record("not founded: \(progress)")
@@ -120,14 +120,14 @@ import Testing
             cluster.run(milliseconds: 5_000)
             #expect(cluster.leader == nil)
             #expect(cluster.members.allSatisfy { $0.node?.isAdmitted == false })
-            let told = cluster.events.compactMap { event -> MemberID? in
+            let reported = cluster.events.compactMap { event -> MemberID? in
                 if event.member == MemberID(1), case .initialStateDiffers(let member) = event.event {
                     member
                 } else {
                     nil
                 }
             }
-            #expect(told == [three])
+            #expect(reported == [three])
         }
     }
 
@@ -160,17 +160,17 @@ import Testing
         let state = try restoredState(keys: 50)
         var rejected = 0
         for limit in [0, 3, 8] {
-            var founding = InitialLogBuilder(
+            var bootstrapping = InitialLogBuilder(
                 storage: DurableLog(
                     options: SimulatedCluster.smallStorage,
                     identity: Identity(clusterID: 1, memberID: MemberID(1), storeID: 1)),
                 state: state, configuration: Configuration(voters: [MemberID(1)]))
             var disk = SimulatedDisk()
             var count = 0
-            var progress = founding.begin()
+            var progress = bootstrapping.begin()
             for _ in 0..<10_000 {
                 guard case .working(let operations) = progress else { break }
-                progress = founding.completed(
+                progress = bootstrapping.completed(
                     operations.map { operation in
                         count += 1
                         guard count > limit, case .write = operation else { return disk.perform(operation) }

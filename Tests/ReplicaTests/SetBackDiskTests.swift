@@ -205,12 +205,12 @@ import Testing
     func inUse() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let id = followers[0]
-        cluster.step(id, .turnedAway(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
+        cluster.step(id, .rejectedByPeer(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
         cluster.run(milliseconds: 12_000)
         #expect(cluster.isUp(id))
         cluster.isolate(id)
         cluster.run(milliseconds: 1_000)
-        cluster.step(id, .turnedAway(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
+        cluster.step(id, .rejectedByPeer(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
         #expect(cluster.run(milliseconds: 12_000) { !$0.isUp(id) })
         let isInUse = if case .memberInUse = cluster.machine(id).failure { true } else { false }
         #expect(isInUse)
@@ -228,9 +228,9 @@ import Testing
         cluster.step(
             leader,
             .received([.raft(Message(term: term, body: .preVote(lastIndex: LogIndex(9), lastTerm: term)))], from: copy))
-        #expect(cluster[leader]?.objection(to: own) == nil)
+        #expect(cluster[leader]?.rejectionReason(to: own) == nil)
         cluster.step(
             leader, .received([.raft(Message(term: term, body: .appendAccepted(match: LogIndex(1))))], from: copy))
-        #expect(cluster[leader]?.objection(to: own) == .staleIncarnation)
+        #expect(cluster[leader]?.rejectionReason(to: own) == .staleIncarnation)
     }
 }

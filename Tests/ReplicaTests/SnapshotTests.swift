@@ -19,9 +19,10 @@ import Testing
         var progress = FollowerProgress()
         func isMoving(_ flow: MemberStatus.Flow, at tick: UInt64) -> Bool {
             let status = MemberStatus(
-                member: MemberID(2), match: .zero, next: LogIndex(1), flow: flow, isHeard: true, isCaughtUp: false)
+                member: MemberID(2), match: .zero, next: LogIndex(1), flow: flow, isRecentlyActive: true,
+                isCaughtUp: false)
             progress.note([status], at: tick)
-            return progress.isMoving(MemberID(2), at: tick, patience: 10)
+            return progress.isMoving(MemberID(2), at: tick, timeLimit: 10)
         }
         #expect(isMoving(.probe, at: 1))
         #expect(!isMoving(.probe, at: 100))

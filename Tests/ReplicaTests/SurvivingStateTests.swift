@@ -51,20 +51,20 @@ import Testing
         let last = cluster.put("acknowledged", at: leader)
         #expect(cluster.run(milliseconds: 1_000) { $0.isApplied(last) })
         let end = try #require(cluster[leader]).raft.lastIndex
-        let survivor = try #require(followers.first { cluster.lastRecord(of: $0) == end.position })
-        #expect(try #require(cluster[survivor]).appliedIndex < end)
+        let survivingState = try #require(followers.first { cluster.lastRecord(of: $0) == end.position })
+        #expect(try #require(cluster[survivingState]).appliedIndex < end)
         for id in cluster.ids { cluster.crash(id, .keepsAll) }
 
-        let (node, recovered) = try open(survivor, cluster)
+        let (node, recovered) = try open(survivingState, cluster)
         let key = Array("acknowledged".utf8)
         #expect(node.state.view.get(key) == nil)
         let found = try SurvivingState(node, recovered)
         #expect(found.last == end && found.state.appliedIndex == end.position)
         #expect(found.state.view.get(key) != nil)
-        let founding = try found.founding(7)
-        #expect(founding.view.get(key) != nil)
-        #expect(founding.revision.number == found.state.revision.number + 1 << 40)
-        #expect(founding.appliedIndex == 1)
+        let bootstrapping = try found.bootstrapping(7)
+        #expect(bootstrapping.view.get(key) != nil)
+        #expect(bootstrapping.revision.number == found.state.revision.number + 1 << 40)
+        #expect(bootstrapping.appliedIndex == 1)
     }
 
     @Test("a log that has lost an entry is refused, by name; one that lost nothing is taken")
@@ -76,9 +76,9 @@ import Testing
         let end = cluster.lastRecord(of: followers[0])
         cluster.flip(end - 20, of: followers[0])
         let (damaged, recovered) = try open(followers[0], cluster)
-        let defect = #expect(throws: SurvivingState.Defect.self) { try SurvivingState(damaged, recovered) }
-        guard case .entriesLost(let last, let promised) = defect else {
-            Issue.record("\(String(describing: defect))")
+        let failure = #expect(throws: SurvivingState.Failure.self) { try SurvivingState(damaged, recovered) }
+        guard case .entriesLost(let last, let promised) = failure else {
+            Issue.record("\(String(describing: failure))")
             return
         }
         #expect(last.position < end - 20 + 1 && promised.position == end)
@@ -93,9 +93,9 @@ import Testing
         cluster.run(milliseconds: 200)
         for id in cluster.ids { cluster.crash(id, .keepsAll) }
         let (removed, log) = try open(followers[0], cluster)
-        #expect(throws: SurvivingState.Defect.notAMember) { try SurvivingState(removed, log) }
+        #expect(throws: SurvivingState.Failure.notAMember) { try SurvivingState(removed, log) }
         cluster.machine(followers[1]).disk = SimulatedDisk()
         let (empty, nothing) = try open(followers[1], cluster)
-        #expect(throws: SurvivingState.Defect.empty) { try SurvivingState(empty, nothing) }
+        #expect(throws: SurvivingState.Failure.empty) { try SurvivingState(empty, nothing) }
     }
 }

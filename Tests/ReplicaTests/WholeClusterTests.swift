@@ -19,8 +19,8 @@ import Testing
             let violations = try run.violations()
             if Self.environment["HOLDFAST_STATISTICS"] != nil { print(run.statistics) }
             if !violations.isEmpty {
-                let told = violations.prefix(3).joined(separator: "; ")
-                Issue.record("\(told): HOLDFAST_SEED=\(seed) swift test --filter WholeClusterTests")
+                let reported = violations.prefix(3).joined(separator: "; ")
+                Issue.record("\(reported): HOLDFAST_SEED=\(seed) swift test --filter WholeClusterTests")
                 return
             }
         }

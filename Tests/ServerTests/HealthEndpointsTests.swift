@@ -13,8 +13,8 @@ import Testing
         return facts
     }
 
-    private func answer(_ target: String, _ facts: HealthFacts = well, method: String = "GET") -> (Int, String) {
-        let response = HealthEndpoints.answer(request(target, method), given: facts, versions: Self.versions)
+    private func respond(_ target: String, _ facts: HealthFacts = well, method: String = "GET") -> (Int, String) {
+        let response = HealthEndpoints.respond(request(target, method), given: facts, versions: Self.versions)
         return (response.status, String(decoding: response.body, as: UTF8.self))
     }
 
@@ -68,7 +68,7 @@ import Testing
             ),
         ])
     func health(target: String, facts: HealthFacts, status: Int, body: String) {
-        #expect(answer(target, facts) == (status, body))
+        #expect(respond(target, facts) == (status, body))
     }
 
     @Test(
@@ -116,7 +116,7 @@ import Testing
             ("/livez/non_learner", well, 404, "404 page not found\n"), ("/livez/", well, 404, "404 page not found\n"),
         ])
     func checks(target: String, facts: HealthFacts, status: Int, body: String) {
-        #expect(answer(target, facts) == (status, body))
+        #expect(respond(target, facts) == (status, body))
     }
 
     @Test(
@@ -138,19 +138,19 @@ import Testing
     @Test("other methods are refused with those that are allowed, and other paths are not found")
     func others() {
         for path in ["/health", "/livez", "/readyz", "/readyz/non_learner", "/version"] {
-            let response = HealthEndpoints.answer(request(path, "POST"), given: Self.well, versions: Self.versions)
+            let response = HealthEndpoints.respond(request(path, "POST"), given: Self.well, versions: Self.versions)
             #expect(response.status == 405)
             #expect(response.fields.contains(HTTP1Field("Allow", "GET, HEAD")))
-            #expect(answer(path, method: "HEAD").0 == 200)
+            #expect(respond(path, method: "HEAD").0 == 200)
         }
-        #expect(answer("/nothing", method: "POST") == (404, "404 page not found\n"))
+        #expect(respond("/nothing", method: "POST") == (404, "404 page not found\n"))
     }
 
     @Test("/version tells three versions, and says which are not known yet")
     func version() {
-        #expect(answer("/version") == (200, #"{"etcdserver":"3.6.0","etcdcluster":"3.6.0","storage":"3.6.0"}"#))
+        #expect(respond("/version") == (200, #"{"etcdserver":"3.6.0","etcdcluster":"3.6.0","storage":"3.6.0"}"#))
         let young = VersionFacts(server: "3.6.0", cluster: nil, storage: nil)
-        let response = HealthEndpoints.answer(request("/version"), given: Self.well, versions: young)
+        let response = HealthEndpoints.respond(request("/version"), given: Self.well, versions: young)
         #expect(
             String(decoding: response.body, as: UTF8.self)
                 == #"{"etcdserver":"3.6.0","etcdcluster":"not_decided","storage":"unknown"}"#)

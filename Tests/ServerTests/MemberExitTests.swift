@@ -37,9 +37,9 @@ import Testing
             (.unhealthy, "etcdserver: unhealthy cluster"),
             (.notVoter(member), "etcdserver: bad leader transferee"),
         ] as [(MembershipError, String)] {
-            let told = RequestError(.membership(rejection))
-            #expect(told.message == message)
-            #expect(told.outcome == .notApplied)
+            let reported = RequestError(.membership(rejection))
+            #expect(reported.message == message)
+            #expect(reported.outcome == .notApplied)
         }
     }
 }

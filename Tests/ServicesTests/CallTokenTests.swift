@@ -45,9 +45,9 @@ import Testing
     @Test("every refusal has etcd's words, or ours that name the limit")
     func rejections() {
         for rejection in AuthError.allCases {
-            let told = RequestError(rejection)
-            #expect(EtcdError(rawValue: told.message) != nil || told.message.hasPrefix("holdfast: "))
-            #expect(told.outcome == .notApplied)
+            let reported = RequestError(rejection)
+            #expect(EtcdError(rawValue: reported.message) != nil || reported.message.hasPrefix("holdfast: "))
+            #expect(reported.outcome == .notApplied)
         }
         #expect(
             RequestError(AuthError.permissionDenied).rpcText

@@ -31,14 +31,14 @@ import Testing
         claim(20_000..<20_003, .init())
         var request = ListClaimsRequest()
         (request.namespace, request.limit) = ("names", 2)
-        let shelf = ClaimReader(view: state.view, time: 2_000_000_000)
-        let first = try shelf.list(request)
+        let reader = ClaimReader(view: state.view, time: 2_000_000_000)
+        let first = try reader.list(request)
         #expect(first.claims.isEmpty && first.next == "14095")
         request.after = first.next
-        let second = try shelf.list(request)
+        let second = try reader.list(request)
         #expect(second.claims.map(\.value) == ["20000", "20001"] && second.next == "20001")
         request.after = second.next
-        let last = try shelf.list(request)
+        let last = try reader.list(request)
         #expect(last.claims.map(\.value) == ["20002"] && last.next.isEmpty)
     }
 }

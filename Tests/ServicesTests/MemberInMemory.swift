@@ -106,7 +106,7 @@ final class MemberInMemory {
     private func step(_ input: Replica.Input) {
         guard let effects = host.node?.step(input, now: host.loop.now, boottime: nil) else { return }
         operations += effects.disk
-        for result in effects.answers { host.complete(result) }
+        for result in effects.results { host.complete(result) }
         if effects.hasMoreWork { step(.proceed) }
     }
 }

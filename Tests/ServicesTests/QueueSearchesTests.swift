@@ -19,18 +19,18 @@ import Testing
         }
 
         /// Returns the create revision of the key found for each waiter; zero for none.
-        mutating func answers(keysMax: Int, sliceMax: Int, answersMax: Int = .max) throws -> [Int: Revision] {
-            var answers: [Int: Revision] = [:]
+        mutating func results(keysMax: Int, sliceMax: Int, responsesMax: Int = .max) throws -> [Int: Revision] {
+            var results: [Int: Revision] = [:]
             while !searches.isEmpty {
                 let some = searches.advance(
-                    on: store.view, keysMax: keysMax, sliceMax: sliceMax, answersMax: answersMax)
-                #expect(some.count <= answersMax)
-                for answer in some {
-                    let created = try answer.found.get()?.created ?? .zero
-                    #expect(answers.updateValue(created, forKey: answer.asker) == nil)
+                    on: store.view, keysMax: keysMax, sliceMax: sliceMax, responsesMax: responsesMax)
+                #expect(some.count <= responsesMax)
+                for result in some {
+                    let created = try result.found.get()?.created ?? .zero
+                    #expect(results.updateValue(created, forKey: result.requester) == nil)
                 }
             }
-            return answers
+            return results
         }
     }
 
@@ -38,10 +38,10 @@ import Testing
     func oneReading() throws {
         var scene = Scene()
         for number in 1...3_000 { scene.enter(number) }
-        let answers = try scene.answers(keysMax: 4_096, sliceMax: 500, answersMax: 256)
-        #expect(answers.count == 3_000)
+        let responses = try scene.results(keysMax: 4_096, sliceMax: 500, responsesMax: 256)
+        #expect(responses.count == 3_000)
         // The first write in a store has revision 2.
-        #expect(answers[1] == .zero && (2...3_000).allSatisfy { answers[$0] == Revision(Int64($0)) })
+        #expect(responses[1] == .zero && (2...3_000).allSatisfy { responses[$0] == Revision(Int64($0)) })
         #expect((3_000...3_100).contains(scene.searches.keysRead))
     }
 
@@ -49,10 +49,10 @@ import Testing
     func joining() throws {
         var scene = Scene()
         for number in 1...10 { scene.enter(number) }
-        #expect(scene.searches.advance(on: scene.store.view, keysMax: 4, sliceMax: 4, answersMax: 9).isEmpty)
+        #expect(scene.searches.advance(on: scene.store.view, keysMax: 4, sliceMax: 4, responsesMax: 9).isEmpty)
         for number in 11...20 { scene.enter(number) }
-        let answers = try scene.answers(keysMax: 4, sliceMax: 4)
-        #expect((2...20).allSatisfy { answers[$0] == Revision(Int64($0)) })
+        let responses = try scene.results(keysMax: 4, sliceMax: 4)
+        #expect((2...20).allSatisfy { responses[$0] == Revision(Int64($0)) })
     }
 
     @Test("queues are read by turns, and the oldest key comes with its value")
@@ -62,13 +62,13 @@ import Testing
         let other = EtcdLockQueue(Array("b".utf8))
         scene.searches.ask(.oldest(other), by: -1)
         scene.searches.ask(.oldest(scene.queue), by: -2)
-        let first = scene.searches.advance(on: scene.store.view, keysMax: 150, sliceMax: 50, answersMax: 9)
-        #expect(first.map(\.asker) == [-1])
+        let first = scene.searches.advance(on: scene.store.view, keysMax: 150, sliceMax: 50, responsesMax: 9)
+        #expect(first.map(\.requester) == [-1])
         #expect(try first[0].found.get() == nil)
         var oldest: KeyValue?
         while !scene.searches.isEmpty {
-            for answer in scene.searches.advance(on: scene.store.view, keysMax: 150, sliceMax: 50, answersMax: 9)
-            where answer.asker == -2 { oldest = try answer.found.get() }
+            for response in scene.searches.advance(on: scene.store.view, keysMax: 150, sliceMax: 50, responsesMax: 9)
+            where response.requester == -2 { oldest = try response.found.get() }
         }
         #expect(oldest?.created == Revision(2) && oldest?.value == [1])
     }

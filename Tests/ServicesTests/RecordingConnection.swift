@@ -85,7 +85,7 @@ final class RecordingConnection: CallConnection {
         finish(call)
     }
 
-    func beginAnswer(_ call: CallID) {}
+    func beginResponse(_ call: CallID) {}
     func finish(_ call: CallID) { end(call, .ok) }
     func reject(_ call: CallID, _ error: RequestError) { end(call, error.code) }
     func endStream(_ call: CallID, _ error: RequestError) { end(call, error.code) }

@@ -104,7 +104,7 @@ import Testing
             count += 1
             for (number, mode) in [SimulatedDisk.Crash.losesAll, .keepsAll, .tears, .tears, .tears].enumerated() {
                 let seed = count * 8 + number
-                if let problem = Self.twoLives(member, mode, seed: UInt64(seed)) {
+                if let problem = Self.twoIncarnations(member, mode, seed: UInt64(seed)) {
                     Issue.record("\(story), before operation \(count), \(mode), seed \(seed): \(problem)")
                     return false
                 }
@@ -115,7 +115,7 @@ import Testing
     }
 
     /// Crashes, restarts, appends, crashes and restarts again.
-    static func twoLives(_ living: Member, _ mode: SimulatedDisk.Crash, seed: UInt64) -> String? {
+    static func twoIncarnations(_ living: Member, _ mode: SimulatedDisk.Crash, seed: UInt64) -> String? {
         var random = SplitMix64(seed: seed)
         var member = living
         member.crash(mode, &random)

@@ -38,14 +38,14 @@ import Testing
         case wrong(String)
     }
 
-    static func judge(_ damaged: Member) -> Verdict {
+    static func evaluate(_ damaged: Member) -> Verdict {
         var member = damaged
         member.isDiskDamaged = true
         let before = member.disk.image
         if let problem = member.restart() {
             guard let failure = member.failure else { return .wrong(problem) }
             if member.disk.image != before { return .wrong("the disk was changed before \(failure)") }
-            if let problem = complaint(failure, last: damaged.model.current.last) { return .wrong(problem) }
+            if let problem = problem(failure, last: damaged.model.current.last) { return .wrong(problem) }
             return .named(failure)
         }
         guard let recovered = member.recovered, recovered.hardState.promisedEnd != nil else { return .intact }
@@ -54,7 +54,7 @@ import Testing
         return .repaired(recovered.damage)
     }
 
-    static func complaint(_ failure: StorageError, last: UInt64) -> String? {
+    static func problem(_ failure: StorageError, last: UInt64) -> String? {
         switch failure.reason {
         case .recordsDamaged, .segmentHeaderDamaged, .segmentMissing:
             guard failure.file != nil, failure.offset != nil, let lost = failure.firstLostIndex else {
@@ -76,7 +76,7 @@ import Testing
     @Test("the undamaged directory recovers, and has several segments and a snapshot")
     func undamaged() {
         let member = Self.closedMember()
-        #expect(Self.judge(member) == .intact)
+        #expect(Self.evaluate(member) == .intact)
         #expect(member.disk.listing.filter { $0.rawValue.hasPrefix("wal-") }.count >= 2)
         #expect(member.disk.listing.contains { $0.rawValue.hasPrefix("snapshot-") })
     }
@@ -97,7 +97,7 @@ import Testing
             var changed = bytes
             changed[offset] ^= 1 << UInt8(offset % 8)
             damaged.disk.replace(file, with: changed)
-            switch Self.judge(damaged) {
+            switch Self.evaluate(damaged) {
             case .intact: break
             case .repaired: repaired += 1
             case .named: named += 1
@@ -120,14 +120,16 @@ import Testing
         for length in (0..<bytes.count).filter({ bytes[$0] != 0 || $0 % 61 == 0 }) {
             var damaged = member
             damaged.disk.replace(file, with: Array(bytes[..<length]))
-            if case .wrong(let problem) = Self.judge(damaged) {
+            if case .wrong(let problem) = Self.evaluate(damaged) {
                 Issue.record("\(file) cut off at \(length): \(problem)")
                 return
             }
         }
         var longer = member
         longer.disk.replace(file, with: bytes + (0..<1500).map { UInt8(truncatingIfNeeded: $0) })
-        if case .wrong(let problem) = Self.judge(longer) { Issue.record("\(file) with garbage behind it: \(problem)") }
+        if case .wrong(let problem) = Self.evaluate(longer) {
+            Issue.record("\(file) with garbage behind it: \(problem)")
+        }
     }
 
     @Test("a sector that is zeroed, or holds what another sector held, is harmless or named")
@@ -152,7 +154,7 @@ import Testing
                     var changed = bytes
                     changed.replaceSubrange(range, with: content)
                     damaged.disk.replace(file, with: changed)
-                    switch Self.judge(damaged) {
+                    switch Self.evaluate(damaged) {
                     case .intact: break
                     case .repaired: repaired += 1
                     case .named: named += 1
@@ -174,7 +176,7 @@ import Testing
         for file in names {
             var missing = member
             missing.disk.replace(file, with: nil)
-            let verdict = Self.judge(missing)
+            let verdict = Self.evaluate(missing)
             if file != FileName("spare") {
                 switch verdict {
                 case .named, .repaired: break
@@ -189,7 +191,7 @@ import Testing
                 var exchanged = copied
                 exchanged.disk.replace(file, with: image[other])
                 for (damaged, what) in [(copied, "copied over"), (exchanged, "exchanged with")] {
-                    if case .wrong(let problem) = Self.judge(damaged) {
+                    if case .wrong(let problem) = Self.evaluate(damaged) {
                         Issue.record("\(file) \(what) \(other): \(problem)")
                     }
                 }
@@ -211,7 +213,7 @@ import Testing
                 var damaged = member
                 damaged.disk.replace(before, with: mixed)
                 damaged.disk.replace(last, with: nil)
-                let verdict = Self.judge(damaged)
+                let verdict = Self.evaluate(damaged)
                 guard case .named = verdict else {
                     Issue.record("with sector \(sector): \(verdict)")
                     return
@@ -224,7 +226,7 @@ import Testing
     func noSegments() {
         var member = Self.closedMember()
         for file in member.disk.listing where file.rawValue.hasPrefix("wal-") { member.disk.replace(file, with: nil) }
-        guard case .named(let failure) = Self.judge(member) else {
+        guard case .named(let failure) = Self.evaluate(member) else {
             Issue.record("a log without segments is accepted")
             return
         }
@@ -240,7 +242,7 @@ import Testing
         for name in ["snapshot.tmp", "incoming.tmp", "identity.tmp", "spare"] {
             member.disk.replace(FileName(name), with: [UInt8](repeating: 7, count: 700))
         }
-        #expect(Self.judge(member) == .intact)
+        #expect(Self.evaluate(member) == .intact)
         #expect(member.restart() == nil)
         #expect(!member.disk.listing.contains { $0.rawValue.hasSuffix(".tmp") })
         #expect(member.disk.listing.contains(FileName("notes.txt")))
@@ -266,8 +268,8 @@ import Testing
                 damaged.disk.replace(file, with: changed)
                 let record = byte < start + 104 ? start : start + 104
                 let place = LogDamage(file: file, offset: record, firstLostIndex: LogIndex(UInt64(index)))
-                guard Self.judge(damaged) == .repaired([place]) else {
-                    Issue.record("byte \(byte) of entry \(index): \(Self.judge(damaged))")
+                guard Self.evaluate(damaged) == .repaired([place]) else {
+                    Issue.record("byte \(byte) of entry \(index): \(Self.evaluate(damaged))")
                     return
                 }
             }
@@ -319,7 +321,7 @@ import Testing
             }
             // With this much damage, the end of the log and all records of it may be lost. The model cannot predict more.
             damaged.model.acknowledged = 0
-            if case .wrong(let problem) = Self.judge(damaged) { Issue.record("seed \(seed): \(problem)") }
+            if case .wrong(let problem) = Self.evaluate(damaged) { Issue.record("seed \(seed): \(problem)") }
         }
     }
 }

@@ -115,8 +115,8 @@ import Testing
             let restored = member.events.filter { $0 == .restored }.count
             degradations += degraded
             #expect(degraded == restored, "\(story), from operation \(position)")
-            let asked = member.model.ends.count
-            #expect(member.persisted.count == asked, "\(story), from operation \(position)")
+            let requested = member.model.ends.count
+            #expect(member.persisted.count == requested, "\(story), from operation \(position)")
             if let problem = member.restart() {
                 Issue.record("\(story), from operation \(position): \(problem)")
             }

@@ -34,7 +34,7 @@ import Testing
         let whole = member()
         #expect(whole.disk.listing.count { $0.rawValue.hasPrefix("wal-") } >= 3)
         #expect(whole.disk.listing.count { $0.rawValue.hasPrefix("snapshot-") } == 2)
-        var mended = 0
+        var repaired = 0
         for (file, bytes) in whole.disk.image.sorted(by: { $0.key < $1.key }) {
             for offset in bytes.indices where offset % (bytes[offset] == 0 ? 997 : 41) == 0 {
                 var member = whole
@@ -48,15 +48,15 @@ import Testing
                 guard let damage = found.first else { continue }
                 #expect(found.count == 1 && damage.file == file && damage.offset <= offset)
                 member.takeWantedSnapshot()
-                #expect(member.mendedFiles == [file], "at \(offset)")
+                #expect(member.repairedFiles == [file], "at \(offset)")
                 #expect(member.log.repairIndex == nil)
                 #expect(member.readAgain().isEmpty)
                 if let problem = member.restart() { Issue.record("\(file) at \(offset): \(problem)") }
                 #expect(member.recovered?.isWhole == true, "\(file) at \(offset)")
-                mended += 1
+                repaired += 1
             }
         }
-        #expect(mended > 300)
+        #expect(repaired > 300)
     }
 
     @Test("a log without damage is read to its end, again and again while it grows, and nothing is found")
@@ -176,7 +176,7 @@ import Testing
             CrashTests.takeSnapshot(member.model.current.last, 1)(&member)
         }
         #expect(moments > 10)
-        #expect(member.mendedFiles == [FileName(name)])
+        #expect(member.repairedFiles == [FileName(name)])
     }
 
     @Test("a sector that the disk refuses to read is damage; the log goes on")
@@ -189,7 +189,7 @@ import Testing
         }
         #expect(member.readAgain() == [StoredDamage(file: file, offset: 0)])
         member.takeWantedSnapshot()
-        #expect(member.mendedFiles == [file])
+        #expect(member.repairedFiles == [file])
         #expect(member.disk.contents(file) == nil)
         #expect(member.failure == nil)
     }
@@ -218,7 +218,7 @@ import Testing
         member.input(.retry)
         member.settle()
         member.takeWantedSnapshot()
-        #expect(member.mendedFiles == [last])
+        #expect(member.repairedFiles == [last])
         #expect(member.restart() == nil)
         #expect(member.recovered?.isWhole == true)
     }
@@ -255,7 +255,7 @@ extension Member {
         settle()
     }
 
-    fileprivate var mendedFiles: [FileName] {
+    fileprivate var repairedFiles: [FileName] {
         events.compactMap { if case .damageRepaired(let damage) = $0 { damage.file } else { nil } }
     }
 }

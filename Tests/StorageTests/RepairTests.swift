@@ -128,7 +128,7 @@ import Testing
             for contents in [nil, [], Array(bytes[..<(bytes.count / 2)])] {
                 var damaged = whole
                 damaged.disk.replace(file, with: contents)
-                switch DamageTests.judge(damaged) {
+                switch DamageTests.evaluate(damaged) {
                 case .repaired(let places):
                     #expect(file != files.last)
                     #expect(
@@ -137,7 +137,7 @@ import Testing
                 case .named(let failure):
                     #expect(file == files.last)
                     #expect(failure.remedy == .replaceMember)
-                case .intact, .wrong: Issue.record("\(file) \(contents?.count ?? -1): \(DamageTests.judge(damaged))")
+                case .intact, .wrong: Issue.record("\(file) \(contents?.count ?? -1): \(DamageTests.evaluate(damaged))")
                 }
             }
         }
@@ -158,12 +158,12 @@ import Testing
                 var crashed = member
                 var random = SplitMix64(seed: UInt64(operations * 4 + number))
                 crashed.crash(mode, &random)
-                for life in 1...3 {
+                for lifetime in 1...3 {
                     if let problem = crashed.restart() {
-                        Issue.record("\(operations) operations, \(mode), life \(life): \(problem)")
+                        Issue.record("\(operations) operations, \(mode), life \(lifetime): \(problem)")
                         return
                     }
-                    if life == 3 { #expect(crashed.recovered?.hardState.promisedEnd == nil) }
+                    if lifetime == 3 { #expect(crashed.recovered?.hardState.promisedEnd == nil) }
                 }
                 #expect(crashed.recovered?.entries.count == 40)
             }
@@ -244,7 +244,7 @@ import Testing
             for sector in stride(from: 0, to: bytes.count, by: 512) where bytes[sector] != 0 || file == last {
                 var again = member
                 flip(&again, file, sector + 20)
-                switch DamageTests.judge(again) {
+                switch DamageTests.evaluate(again) {
                 case .intact, .named: break
                 case .repaired: repaired += 1
                 case .wrong(let problem):

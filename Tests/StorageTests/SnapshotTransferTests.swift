@@ -217,12 +217,12 @@ import Testing
         repeat {
             member.input(.receiveSnapshotChunk(metadata(10, 1), offset: 130, bytes: [], done: true))
         } while member.perform() && !member.events.contains(.snapshotInstalled(metadata(10, 1)))
-        let answers = member.events.filter { event in
+        let results = member.events.filter { event in
             switch event {
             case .snapshotChunkStored, .snapshotNotInstalled, .snapshotInstalled: true
             default: false
             }
         }
-        #expect(answers == [.snapshotInstalled(metadata(10, 1))])
+        #expect(results == [.snapshotInstalled(metadata(10, 1))])
     }
 }

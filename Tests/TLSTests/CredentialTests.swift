@@ -23,7 +23,7 @@ import Testing
     }
 
     /// Returns the error when a server with these options is created; nil if it succeeds.
-    private func complaint(_ change: (inout TLSOptions) throws -> Void) throws -> String? {
+    private func problem(_ change: (inout TLSOptions) throws -> Void) throws -> String? {
         var options = folder.options(.server, as: .member)
         try change(&options)
         do { _ = try TLSContext(options) } catch { return "\(error)" }
@@ -45,7 +45,7 @@ import Testing
             default: Array("subject=CN = member\n\n".utf8) + bytes + Array("\nthe end\n".utf8)
             }
         }
-        let found = try complaint { options in
+        let found = try problem { options in
             options.certificateFile = try write("a", change(read(folder.certificate(.member))))
             options.keyFile = try write("b", change(read(folder.key(.member))))
             options.trustedCAFile = try write("c", change(read(folder.certificate(.authority))))
@@ -60,7 +60,7 @@ import Testing
             "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,0\n\nMIHs\n-----END RSA PRIVATE KEY-----\n",
         ] {
             let path = try write("it's", Array(text.utf8))
-            let found = try #require(try complaint { $0.keyFile = path })
+            let found = try #require(try problem { $0.keyFile = path })
             #expect(found.hasPrefix("\(path) is protected by a passphrase"))
             let quoted = path.replacing("'", with: "'\\''")
             #expect(found.hasSuffix("openssl pkey -in '\(quoted)' -out '\(quoted).plain'"))
@@ -73,7 +73,7 @@ import Testing
         let text = TestCertificate.member.text.replacing("-----\n", with: "-----\n" + header, maxReplacements: 1)
         let path = try write("encrypted", Array(text.utf8))
         for file in [\TLSOptions.certificateFile, \.trustedCAFile] {
-            let error = try #require(try complaint { $0[keyPath: file] = path })
+            let error = try #require(try problem { $0[keyPath: file] = path })
             // OpenSSL's errors for a failed prompt are different.
             #expect(error.hasPrefix("\(path): bad "), "\(error)")
         }
@@ -104,7 +104,7 @@ import Testing
                 { $0.keyFile = folder.key(.ann) }
             ),
         ]
-        for (text, change) in cases { #expect(try complaint(change) == text) }
+        for (text, change) in cases { #expect(try problem(change) == text) }
     }
 
     // MARK: Rejected certificates from trusted CAs

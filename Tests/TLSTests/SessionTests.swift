@@ -40,17 +40,17 @@ import Testing
     @Test(
         "names and both forms of addresses are found in the certificate", arguments: ["localhost", "127.0.0.1", "::1"])
     func names(name: String) throws {
-        let server = folder.options(.server, as: .member, believing: nil)
+        let server = folder.options(.server, as: .member, trusting: nil)
         #expect(try meet(server, folder.options(.client, as: nil), at: name).client.isEstablished)
     }
 
     @Test("a client goes on with nobody else than it meant, and nobody whom it does not believe")
     func wrongServers() throws {
         let client = folder.options(.client, as: nil)
-        let elsewhere = folder.options(.server, as: .elsewhere, believing: nil)
+        let elsewhere = folder.options(.server, as: .elsewhere, trusting: nil)
         #expect { try meet(elsewhere, client) } throws: { "\($0)".contains("is not for 127.0.0.1") }
-        let member = folder.options(.server, as: .member, believing: nil)
-        let sceptic = folder.options(.client, as: nil, believing: .stranger)
+        let member = folder.options(.server, as: .member, trusting: nil)
+        let sceptic = folder.options(.client, as: nil, trusting: .stranger)
         #expect { try meet(member, sceptic) } throws: { "\($0)".hasPrefix("certificate verify failed: ") }
         var trusting = sceptic
         trusting.skipsCertificateVerification = true
@@ -84,25 +84,25 @@ import Testing
 
     @Test("a context names the file that is missing or no good, and a suite that does not exist")
     func mistakes() throws {
-        func complaint(_ change: (inout TLSOptions) -> Void) -> String {
+        func problem(_ change: (inout TLSOptions) -> Void) -> String {
             var options = folder.options(.server, as: .member)
             change(&options)
             do { _ = try TLSContext(options) } catch { return "\(error)" }
             return ""
         }
-        #expect(complaint { _ in } == "")
-        #expect(complaint { $0.keyFile = "/nowhere/x" }.contains("/nowhere/x"))
-        #expect(complaint { $0.keyFile = folder.key(.ann) }.contains(folder.key(.ann)))
-        #expect(complaint { $0.trustedCAFile = folder.key(.ann) }.contains(folder.key(.ann)))
-        #expect(complaint { $0.certificateFile = nil } == "a TLS server requires a certificate")
-        #expect(complaint { $0.cipherSuites = ["TLS_ROT13"] } == "unknown cipher suite TLS_ROT13")
-        #expect(complaint { $0.cipherSuites = ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"] } == "")
-        #expect(complaint { $0.cipherSuites = ["TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305"] } == "")
+        #expect(problem { _ in } == "")
+        #expect(problem { $0.keyFile = "/nowhere/x" }.contains("/nowhere/x"))
+        #expect(problem { $0.keyFile = folder.key(.ann) }.contains(folder.key(.ann)))
+        #expect(problem { $0.trustedCAFile = folder.key(.ann) }.contains(folder.key(.ann)))
+        #expect(problem { $0.certificateFile = nil } == "a TLS server requires a certificate")
+        #expect(problem { $0.cipherSuites = ["TLS_ROT13"] } == "unknown cipher suite TLS_ROT13")
+        #expect(problem { $0.cipherSuites = ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"] } == "")
+        #expect(problem { $0.cipherSuites = ["TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305"] } == "")
     }
 
     @Test("a new certificate counts for connections that begin later; one that is no good changes nothing")
     func renewal() throws {
-        let context = try TLSContext(folder.options(.server, as: .member, believing: nil))
+        let context = try TLSContext(folder.options(.server, as: .member, trusting: nil))
         #expect(try !context.refresh())
         func name() throws -> String? {
             var options = folder.options(.client, as: nil)

@@ -68,20 +68,20 @@ import Testing
     @Test("files that hold no such key are named with the reason")
     func rejected() throws {
         let (rsa, curve) = (try write("rsa", Self.rsa), try write("ec", Self.curve))
-        func complaint(_ secret: String?, _ open: String?, _ kind: SignatureKey.Kind, _ digest: SignatureKey.Digest)
+        func problem(_ secret: String?, _ open: String?, _ kind: SignatureKey.Kind, _ digest: SignatureKey.Digest)
             -> String
         {
             do { _ = try SignatureKey(privateFile: secret, publicFile: open, kind, digest) } catch { return "\(error)" }
             return ""
         }
-        #expect(complaint(curve, nil, .rsa, .sha256).hasSuffix("holds no RSA key"))
-        #expect(complaint(rsa, nil, .curve, .sha256).hasSuffix("holds no key of the elliptic curve P-256"))
-        #expect(complaint(curve, nil, .curve, .sha512).hasSuffix("holds no key of the elliptic curve P-521"))
+        #expect(problem(curve, nil, .rsa, .sha256).hasSuffix("holds no RSA key"))
+        #expect(problem(rsa, nil, .curve, .sha256).hasSuffix("holds no key of the elliptic curve P-256"))
+        #expect(problem(curve, nil, .curve, .sha512).hasSuffix("holds no key of the elliptic curve P-521"))
         #expect(
-            complaint(curve, folder.certificate(.member), .curve, .sha256).hasSuffix(
+            problem(curve, folder.certificate(.member), .curve, .sha256).hasSuffix(
                 "do not belong together: the public key does not match the private key"))
-        #expect(complaint(folder.key(.member), folder.certificate(.member), .curve, .sha256) == "")
-        #expect(complaint(nil, rsa, .rsa, .sha256).hasSuffix("holds no public key and no certificate in PEM"))
+        #expect(problem(folder.key(.member), folder.certificate(.member), .curve, .sha256) == "")
+        #expect(problem(nil, rsa, .rsa, .sha256).hasSuffix("holds no public key and no certificate in PEM"))
     }
 
     @Test("numbers with leading zeros and with a high first bit keep their value in DER, and malformed DER is refused")

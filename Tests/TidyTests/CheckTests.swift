@@ -10,7 +10,7 @@ import Testing
             "import Foundation", "public import Glibc", "@preconcurrency internal import Dispatch",
             "import struct Foundation.URL", "import Synchronization", "internal import LinuxSystem",
         ])
-    func worldlyImport(_ line: String) {
+    func ioImport(_ line: String) {
         let bad = Repository(sample: ["Sources/Raft/A.swift": "\(line)\n"])
         #expect(ImportCheck.violations(in: bad).count == 1)
         let shell = Repository(sample: ["Sources/Server/A.swift": "\(line)\n"])

@@ -47,10 +47,10 @@ import Testing
     func methodTable() { #expect(MethodTableCheck.violations(in: repository) == []) }
 
     @Test("nothing uses a mutation without the trait")
-    func zooSites() { #expect(MutationCheck.violations(in: repository) == []) }
+    func mutationSites() { #expect(MutationCheck.violations(in: repository) == []) }
 
     @Test("programs contain mutations exactly when they were built with the trait")
-    func zooSymbols() throws {
+    func mutationSymbols() throws {
         // The prefix of all symbols of the module.
         let mark = Data("$s9Mutations".utf8)
         #if Mutations

@@ -8,14 +8,14 @@ import Testing
 @Suite struct ClusterInfoRequestTests {
     private func ask(_ address: SocketAddress, on loop: EventLoop) throws -> ClusterInfoRequest.Outcome? {
         var outcome: ClusterInfoRequest.Outcome?
-        let inquiry = ClusterInfoRequest(of: PeerEndpoint(address), on: loop, limits: .quick) { outcome = $0 }
+        let infoRequest = ClusterInfoRequest(of: PeerEndpoint(address), on: loop, limits: .quick) { outcome = $0 }
         _ = try loop.turn { outcome != nil }
-        inquiry.cancel()
+        infoRequest.cancel()
         return outcome
     }
 
     @Test("a member tells a stranger what it has to tell, however long, and is not linked to it")
-    func told() throws {
+    func reported() throws {
         let loop = try EventLoop()
         let member = try TestMember(1, on: loop)
         let account = [UInt8](repeating: 7, count: 3 * TransportLimits.greetingBytesMax)
@@ -50,13 +50,13 @@ import Testing
         let loop = try EventLoop()
         let member = try TestMember(1, on: loop)
         member.links.account = { [1] }
-        var isTold = false
-        let inquiry = ClusterInfoRequest(of: PeerEndpoint(member.address), on: loop, limits: .quick) { _ in
-            isTold = true
+        var isReported = false
+        let infoRequest = ClusterInfoRequest(of: PeerEndpoint(member.address), on: loop, limits: .quick) { _ in
+            isReported = true
         }
-        inquiry.cancel()
+        infoRequest.cancel()
         try loop.turn(for: .milliseconds(50))
-        #expect(!isTold)
+        #expect(!isReported)
         member.links.close()
     }
 

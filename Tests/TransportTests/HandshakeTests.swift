@@ -21,7 +21,7 @@ import Testing
     @Test("a hello is read back, also with fields a later version appends, and not when it is cut off")
     func helloRoundTrip() {
         let sender = PeerIdentity(cluster: 1, member: MemberID(2), store: 3, incarnation: 4, nonce: 5)
-        let hello = Hello(sender: sender, to: MemberID(5), nonce: 6, answering: 7)
+        let hello = Hello(sender: sender, to: MemberID(5), nonce: 6, inReplyTo: 7)
         var bytes: [UInt8] = []
         hello.append(to: &bytes)
         #expect(bytes.withUnsafeBytes { Hello(parsing: $0) } == hello)
@@ -35,12 +35,12 @@ import Testing
     func nobody() {
         let nobody = PeerIdentity(cluster: 1, member: MemberID(0), store: 3, incarnation: 4, nonce: 5)
         var bytes: [UInt8] = []
-        Hello(sender: nobody, to: MemberID(5), nonce: 6, answering: 7).append(to: &bytes)
+        Hello(sender: nobody, to: MemberID(5), nonce: 6, inReplyTo: 7).append(to: &bytes)
         #expect(bytes.withUnsafeBytes { Hello(parsing: $0) } == nil)
     }
 
     @Test("a refusal this version does not know is still a refusal")
-    func unknownRefusal() {
+    func unknownRejection() {
         #expect([UInt8(2)].withUnsafeBytes { HandshakeError(parsing: $0) } == .wrongCluster)
         #expect([UInt8(99)].withUnsafeBytes { HandshakeError(parsing: $0) } == .unknown)
         #expect([UInt8]().withUnsafeBytes { HandshakeError(parsing: $0) } == .unknown)

@@ -118,14 +118,14 @@ import TimeTestKit
     }
 
     @Test("an inquiry looks its member's name up as well")
-    func inquiry() throws {
+    func infoRequest() throws {
         let (two, port) = try member(at: 2)
         two.links.account = { [1, 2, 3] }
         names.set("two", host(9), host(2))
         var outcome: ClusterInfoRequest.Outcome?
-        let inquiry = ClusterInfoRequest(of: PeerEndpoint(.name("two", port: port)), on: loop) { outcome = $0 }
+        let infoRequest = ClusterInfoRequest(of: PeerEndpoint(.name("two", port: port)), on: loop) { outcome = $0 }
         #expect(try loop.turn { outcome != nil })
         #expect(outcome == .account([1, 2, 3]))
-        withExtendedLifetime(inquiry) {}
+        withExtendedLifetime(infoRequest) {}
     }
 }

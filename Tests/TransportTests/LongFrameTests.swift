@@ -73,12 +73,12 @@ import TimeTestKit
         script.onItem = { item, connection in
             guard case .frame(1, _, let payload) = item, let hello = payload.withUnsafeBytes({ Hello(parsing: $0) })
             else { return }
-            let answer = Hello(
+            let response = Hello(
                 sender: PeerIdentity(cluster: 77, member: MemberID(2), store: 1, incarnation: 1, nonce: 5),
-                to: MemberID(1), nonce: 1, answering: hello.nonce)
+                to: MemberID(1), nonce: 1, inReplyTo: hello.nonce)
             connection.withOutput { output in
                 Preface(lowestVersion: 2, highestVersion: 2).append(to: &output)
-                FrameHeader.appendFrame(.welcome, group: 0, to: &output) { answer.append(to: &$0) }
+                FrameHeader.appendFrame(.welcome, group: 0, to: &output) { response.append(to: &$0) }
             }
         }
         let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = script }

@@ -93,14 +93,14 @@ import TimeTestKit
             (cluster: 78 as UInt64, as: 2 as UInt64, HandshakeError.wrongCluster), (77, 3, .wrongAddressee),
             (77, 2, .removed),
         ])
-    func turnedAway(cluster: UInt64, meant: UInt64, refusal: HandshakeError) throws {
+    func rejectedByPeer(cluster: UInt64, meant: UInt64, rejection: HandshakeError) throws {
         let loop = try EventLoop()
         let one = try TestMember(1, on: loop, cluster: cluster)
         let two = try TestMember(2, on: loop)
-        if refusal == .removed { two.links.admission = { $0.member == MemberID(1) ? .removed : nil } }
+        if rejection == .removed { two.links.admission = { $0.member == MemberID(1) ? .removed : nil } }
         one.links.setPeer(MemberID(meant), at: two.address)
         #expect(try loop.turn { one.events.count >= 2 })
-        #expect(Set(one.events) == ["turned away \(refusal)"])
+        #expect(Set(one.events) == ["turned away \(rejection)"])
         #expect(two.events.isEmpty)
     }
 
@@ -154,7 +154,7 @@ import TimeTestKit
     }
 
     @Test("a dialled side that is another member than meant, or answers another greeting, is left")
-    func wrongAnswer() throws {
+    func wrongResponse() throws {
         for wrong in ["member", "cluster", "nonce", "for another"] {
             let loop = try EventLoop()
             let one = try TestMember(1, on: loop)
@@ -162,19 +162,19 @@ import TimeTestKit
             script.onItem = { item, connection in
                 guard case .frame(1, _, let payload) = item, let hello = payload.withUnsafeBytes({ Hello(parsing: $0) })
                 else { return }
-                var answer = Hello(
+                var response = Hello(
                     sender: PeerIdentity(cluster: 77, member: MemberID(2), store: 1, incarnation: 1, nonce: 5),
                     to: MemberID(1),
-                    nonce: 1, answering: hello.nonce)
+                    nonce: 1, inReplyTo: hello.nonce)
                 switch wrong {
-                case "member": answer.sender.member = MemberID(3)
-                case "cluster": answer.sender.cluster = 5
-                case "nonce": answer.answering &+= 1
-                default: answer.to = MemberID(9)
+                case "member": response.sender.member = MemberID(3)
+                case "cluster": response.sender.cluster = 5
+                case "nonce": response.inReplyTo &+= 1
+                default: response.to = MemberID(9)
                 }
                 connection.withOutput { output in
                     Preface.current.append(to: &output)
-                    FrameHeader.appendFrame(.welcome, group: 0, to: &output) { answer.append(to: &$0) }
+                    FrameHeader.appendFrame(.welcome, group: 0, to: &output) { response.append(to: &$0) }
                 }
             }
             let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = script }
@@ -229,7 +229,7 @@ import TimeTestKit
                 let hello = Hello(
                     sender: PeerIdentity(cluster: 77, member: MemberID(1), store: 1, incarnation: 1, nonce: 5),
                     to: MemberID(2),
-                    nonce: 5, answering: 0)
+                    nonce: 5, inReplyTo: 0)
                 connection.withOutput { output in
                     Preface.current.append(to: &output)
                     FrameHeader.appendFrame(.hello, group: 0, to: &output) { hello.append(to: &$0) }

@@ -34,7 +34,9 @@ final class TestMember: PeerLinksHandler {
     func linked(_ member: MemberID) { events.append("linked \(member)") }
     func unlinked(_ member: MemberID) { events.append("unlinked \(member)") }
     func refused(_ member: MemberID) { events.append("refused \(member)") }
-    func turnedAway(by member: MemberID, because refusal: HandshakeError) { events.append("turned away \(refusal)") }
+    func rejected(by member: MemberID, because rejection: HandshakeError) {
+        events.append("turned away \(rejection)")
+    }
     func attemptFailed(_ member: MemberID) { attemptsFailed += 1 }
     func writable(_ member: MemberID) { events.append("writable \(member)") }
 

@@ -52,7 +52,7 @@ import Testing
                 return nil
             } catch { return (error as? WebSocketHandshake.Failure)?.status }
         }
-        #expect(WebSocketHandshake.isAsked { fields[$0] ?? [] })
+        #expect(WebSocketHandshake.isRequested { fields[$0] ?? [] })
         #expect(try made().accept == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=" && made().token == nil)
         for text in [["Bearer, abc.1"], ["Bearer,abc.1"], ["Bearer", " abc.1\t"]] {
             fields["sec-websocket-protocol"] = text
@@ -76,7 +76,7 @@ import Testing
             #expect(status() == 400)
         }
         fields["upgrade"] = ["h2c"]
-        #expect(!WebSocketHandshake.isAsked { fields[$0] ?? [] })
+        #expect(!WebSocketHandshake.isRequested { fields[$0] ?? [] })
     }
 
     @Test("SHA-1 as in RFC 3174, with lengths around a block")

@@ -144,9 +144,9 @@ private func failure(_ text: String) -> String? {
             ("0b101", 5), ("010", nil), ("1.0", nil), ("1e3", nil), ("", nil), ("--7", nil), ("0x", nil), ("0x-1", nil),
             ("9223372036854775808", nil), ("-9223372036854775808", Int64.min), ("7s", nil),
         ] as [(String, Int64?)] { #expect(YAMLScalar(text).integer == value, "\(text)") }
-        #expect(["true", "yes", "On"].allSatisfy { YAMLScalar($0).truth == true })
-        #expect(["FALSE", "no", "off"].allSatisfy { YAMLScalar($0).truth == false })
-        #expect(YAMLScalar("1").truth == nil && YAMLScalar("").isNull && !YAMLScalar("", .text).isNull)
+        #expect(["true", "yes", "On"].allSatisfy { YAMLScalar($0).boolean == true })
+        #expect(["FALSE", "no", "off"].allSatisfy { YAMLScalar($0).boolean == false })
+        #expect(YAMLScalar("1").boolean == nil && YAMLScalar("").isNull && !YAMLScalar("", .text).isNull)
     }
 
     @Test("any text gives a value or an error", arguments: 1...8)

@@ -33,7 +33,7 @@ int copenssl_context_identify(
 // Trusts what these authorities, in PEM, have signed, and names them to clients. NULL for those that the system trusts.
 int copenssl_context_trust(copenssl_context *context, const void *authorities, size_t count);
 // From now on the other side must show a certificate of an authority that is trusted.
-void copenssl_context_demand(copenssl_context *context);
+void copenssl_context_require_certificate(copenssl_context *context);
 // Rejects certificates that these lists name by issuer and serial number: some in PEM, or one in DER.
 int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t count);
 // Rejects certificates that have none of these names, each of which ends with a zero byte: hosts among their alternative names, or common names.
@@ -75,7 +75,7 @@ size_t copenssl_session_pending(copenssl_session *session);
 size_t copenssl_session_take(copenssl_session *session, void *bytes, size_t count);
 
 // Why the certificate of the other side was not accepted; NULL when it was, or when there was none.
-const char *copenssl_session_objection(copenssl_session *session);
+const char *copenssl_session_rejection(copenssl_session *session);
 // Whether the certificate of the other side is for this name or numeric address.
 int copenssl_session_is_for(copenssl_session *session, const char *name);
 // The common name in the certificate of the other side; its length, 0 for none or one that does not fit.

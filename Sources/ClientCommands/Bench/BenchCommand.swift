@@ -25,9 +25,9 @@ struct BenchCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         var context = context
         if plan.isJSON { context.options.format = .json }
-        let tally = try await BenchRun(plan: plan, context: context)()
-        let report = BenchReport(plan: plan, tally: tally)
+        let counts = try await BenchRun(plan: plan, context: context)()
+        let report = BenchReport(plan: plan, counts: counts)
         try context.show(report.lines, json: report.json, table: report.table)
-        return tally.failureCount == 0 ? .done : .failed
+        return counts.failureCount == 0 ? .done : .failed
     }
 }

@@ -22,9 +22,9 @@ struct BenchCompareCommand: ClientCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         guard let workload = Workload(rawValue: line.words[0]) else {
             let suggestion = Suggestion.text(for: line.words[0], among: Workload.allCases.map(\.rawValue))
-            throw line.complaint("\(line.words[0]): use \(Self.workloads)\(suggestion)")
+            throw line.problem("\(line.words[0]): use \(Self.workloads)\(suggestion)")
         }
-        guard let other = try line.value(of: Self.other) else { throw line.complaint("missing --with") }
+        guard let other = try line.value(of: Self.other) else { throw line.problem("missing --with") }
         self.other = other
         plan = try BenchPlan(workload, line)
     }
@@ -33,21 +33,21 @@ struct BenchCompareCommand: ClientCommand {
         var (first, second) = (context, context)
         if plan.isJSON { first.options.format = .json }
         second.options.endpoints = other
-        let tallies = (
+        let allCounts = (
             try await BenchRun(plan: plan, context: first)(), try await BenchRun(plan: plan, context: second)()
         )
-        let rows = Self.rows(tallies.0, tallies.1)
+        let rows = Self.rows(allCounts.0, allCounts.1)
         let table = TextTable(
             ["", first.options.endpoints.joined(separator: ","), other.joined(separator: ","), "ratio"],
             rows.map { [$0.name, $0.first, $0.second, DurationText.significant($0.ratio)] })
-        let reports = [tallies.0, tallies.1].map { BenchReport(plan: plan, tally: $0).json }
+        let reports = [allCounts.0, allCounts.1].map { BenchReport(plan: plan, counts: $0).json }
         try first.show(
             table.lines,
             json: .members([
                 "first": reports[0], "second": reports[1],
                 "ratios": .object(rows.map { ($0.name, .fraction($0.ratio, places: 3)) }),
             ]), table: table)
-        return tallies.0.failureCount + tallies.1.failureCount == 0 ? .done : .failed
+        return allCounts.0.failureCount + allCounts.1.failureCount == 0 ? .done : .failed
     }
 
     private struct Row {
@@ -58,7 +58,7 @@ struct BenchCompareCommand: ClientCommand {
         var ratio: Double
     }
 
-    private static func rows(_ first: BenchTally, _ second: BenchTally) -> [Row] {
+    private static func rows(_ first: BenchCounts, _ second: BenchCounts) -> [Row] {
         let speed = Row(
             name: "a second", first: DurationText.fixed(first.perSecond, places: 0),
             second: DurationText.fixed(second.perSecond, places: 0),

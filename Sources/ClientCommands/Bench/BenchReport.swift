@@ -8,17 +8,17 @@ struct BenchReport {
     private static let barWidth = 40
 
     let plan: BenchPlan
-    let tally: BenchTally
+    let counts: BenchCounts
 
     var summary: String {
-        "\(plan.workload.rawValue): \(tally.latencies.count) done in \(DurationText.write(tally.time)), "
-            + "\(DurationText.fixed(tally.perSecond, places: 0)) a second, \(tally.failureCount) failed"
+        "\(plan.workload.rawValue): \(counts.latencies.count) done in \(DurationText.write(counts.time)), "
+            + "\(DurationText.fixed(counts.perSecond, places: 0)) a second, \(counts.failureCount) failed"
     }
 
     var lines: Lines {
-        let latencies = tally.latencies
+        let latencies = counts.latencies
         var lines = Lines(summary)
-        for (reason, count) in tally.failures.sorted(by: { ($1.value, $0.key) < ($0.value, $1.key) }) {
+        for (reason, count) in counts.failures.sorted(by: { ($1.value, $0.key) < ($0.value, $1.key) }) {
             lines.add("  \(count) times: \(reason)")
         }
         guard latencies.count > 0 else { return lines }
@@ -36,7 +36,7 @@ struct BenchReport {
 
     /// One row for each step of 1, 2, 5, 10, … from the first non-empty one to the last.
     private var histogram: [String] {
-        let latencies = tally.latencies
+        let latencies = counts.latencies
         let steps = (3...12).flatMap { power in
             [1, 2, 5].map { Duration.nanoseconds($0 * (0..<power).reduce(1) { product, _ in product * 10 }) }
         }
@@ -55,15 +55,15 @@ struct BenchReport {
     }
 
     var json: JSONValue {
-        let latencies = tally.latencies
+        let latencies = counts.latencies
         let times =
             [("mean", latencies.mean), ("min", latencies.least), ("max", latencies.most)]
             + Self.quantiles.map { ("p\($0.name.dropLast())", latencies.quantile($0.part)) }
         return .members([
             "workload": .text(plan.workload.rawValue), "clients": .number(plan.clients),
-            "operations": .number(latencies.count), "failed": .number(tally.failureCount),
-            "seconds": .fraction(tally.time / .seconds(1), places: 3),
-            "per_second": .fraction(tally.perSecond, places: 1),
+            "operations": .number(latencies.count), "failed": .number(counts.failureCount),
+            "seconds": .fraction(counts.time / .seconds(1), places: 3),
+            "per_second": .fraction(counts.perSecond, places: 1),
             "latency_ms": .object(times.map { ($0, .fraction($1 / .milliseconds(1), places: 3)) }),
         ])
     }
@@ -73,9 +73,9 @@ struct BenchReport {
             ["workload", "done", "failed", "a second"] + Self.quantiles.map(\.name),
             [
                 [
-                    plan.workload.rawValue, "\(tally.latencies.count)", "\(tally.failureCount)",
-                    DurationText.fixed(tally.perSecond, places: 0),
-                ] + Self.quantiles.map { DurationText.write(tally.latencies.quantile($0.part)) }
+                    plan.workload.rawValue, "\(counts.latencies.count)", "\(counts.failureCount)",
+                    DurationText.fixed(counts.perSecond, places: 0),
+                ] + Self.quantiles.map { DurationText.write(counts.latencies.quantile($0.part)) }
             ])
     }
 }

@@ -7,7 +7,7 @@ struct BenchRun: Sendable {
     let context: CommandContext
 
     /// - Parameter beforeCleanUp: runs before the written data is deleted.
-    func callAsFunction(beforeCleanUp: () async throws -> Void = {}) async throws -> BenchTally {
+    func callAsFunction(beforeCleanUp: () async throws -> Void = {}) async throws -> BenchCounts {
         let configuration = try context.options.configuration
         let clients = (0..<plan.connections).map { _ in HoldfastClient(configuration) }
         return try await withThrowingTaskGroup(of: Void.self) { group in
@@ -17,7 +17,7 @@ struct BenchRun: Sendable {
             // Connects all clients first, and fails if the cluster is unreachable.
             for client in clients { _ = try await client.get(keys.prefix) }
             try await plan.workload.prepare(clients[0], keys)
-            let tally = try await measure(clients, keys)
+            let counts = try await measure(clients, keys)
             do {
                 try await beforeCleanUp()
             } catch {
@@ -25,39 +25,39 @@ struct BenchRun: Sendable {
                 throw error
             }
             try await plan.workload.cleanUp(clients[0], keys)
-            return tally
+            return counts
         }
     }
 
-    private func measure(_ clients: [HoldfastClient], _ keys: BenchKeys) async throws -> BenchTally {
+    private func measure(_ clients: [HoldfastClient], _ keys: BenchKeys) async throws -> BenchCounts {
         let pace = BenchRateLimiter(plan)
         return await context.interruption.withSignals { signals in
-            await withTaskGroup(of: BenchTally?.self) { group in
+            await withTaskGroup(of: BenchCounts?.self) { group in
                 for number in 0..<plan.clients {
                     let worker = BenchWorker(
                         number: number, plan: plan, pace: pace, keys: keys, client: clients[number % clients.count])
                     group.addTask { await worker.work() }
                 }
-                group.addTask { await tellProgress(pace) }
+                group.addTask { await reportProgress(pace) }
                 group.addTask {
                     // An interrupted benchmark still reports its results so far.
                     for await _ in signals { pace.stop() }
                     return nil
                 }
-                var (tally, left) = (BenchTally(), plan.clients)
+                var (counts, left) = (BenchCounts(), plan.clients)
                 while left > 0, let next = await group.next() {
                     guard let next else { continue }
-                    tally.merge(next)
+                    counts.merge(next)
                     left -= 1
                 }
-                tally.time = .now - pace.start
+                counts.time = .now - pace.start
                 group.cancelAll()
-                return tally
+                return counts
             }
         }
     }
 
-    private func tellProgress(_ pace: BenchRateLimiter) async -> BenchTally? {
+    private func reportProgress(_ pace: BenchRateLimiter) async -> BenchCounts? {
         guard context.console.isTerminal(.error) else { return nil }
         var before = 0
         while (try? await Task.sleep(for: .seconds(1))) != nil {

@@ -8,18 +8,18 @@ struct BenchWorker: Sendable {
     let keys: BenchKeys
     let client: HoldfastClient
 
-    func work() async -> BenchTally {
+    func work() async -> BenchCounts {
         do {
             return try await workInScope()
         } catch {
             // The worker's watch or session was lost, and its measured latencies with it.
-            var tally = BenchTally()
-            tally.fail(error)
-            return tally
+            var counts = BenchCounts()
+            counts.fail(error)
+            return counts
         }
     }
 
-    private func workInScope() async throws -> BenchTally {
+    private func workInScope() async throws -> BenchCounts {
         switch plan.workload {
         case .put: return await measure { try await client.put(keys.any(), keys.value) }
         case .range: return await measure { _ = try await client.get(keys.any()) }
@@ -65,18 +65,18 @@ struct BenchWorker: Sendable {
 
     private func measure(
         isolation: isolated (any Actor)? = #isolation, _ operation: () async throws -> Void
-    ) async -> BenchTally {
-        var tally = BenchTally()
+    ) async -> BenchCounts {
+        var counts = BenchCounts()
         while let start = await pace.next() {
             do {
                 try await operation()
-                tally.latencies.record(.now - start)
+                counts.latencies.record(.now - start)
             } catch {
-                tally.fail(error)
+                counts.fail(error)
                 pace.countFailure()
             }
             pace.countOne()
         }
-        return tally
+        return counts
     }
 }

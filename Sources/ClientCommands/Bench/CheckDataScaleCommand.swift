@@ -28,18 +28,18 @@ struct CheckDataScaleCommand: ClientCommand {
                 "Start data scale check for work load [\(keys) key-value pairs, 1024 bytes per key-value, \(clients) concurrent clients]."
             ))
         var after = before
-        let tally = try await BenchRun(plan: plan, context: context) { after = try await residentBytes(context) }
+        let counts = try await BenchRun(plan: plan, context: context) { after = try await residentBytes(context) }
         try await load.cleanUp(context)
-        guard tally.failures.isEmpty else {
+        guard counts.failures.isEmpty else {
             var lines = Lines("FAIL: too many errors")
-            for (reason, count) in tally.failures.sorted(by: { $0.key < $1.key }) {
+            for (reason, count) in counts.failures.sorted(by: { $0.key < $1.key }) {
                 lines.add("FAIL: ERROR(\(reason)) -> \(count)")
             }
             try context.write(lines)
             return .failed
         }
-        guard tally.latencies.count == keys else {
-            throw CommandError("interrupted after \(tally.latencies.count) writes. Their keys were deleted.")
+        guard counts.latencies.count == keys else {
+            throw CommandError("interrupted after \(counts.latencies.count) writes. Their keys were deleted.")
         }
         let used = (after - before) / Double(1 << 20)
         let text = (used < 0 ? "-" : "") + DurationText.fixed(abs(used), places: 2)

@@ -38,7 +38,7 @@ struct CheckLoad: Hashable, Sendable {
         compacts = try line.has(Self.compacts)
         defragments = try line.has(Self.defragments)
         guard !self.prefix.isEmpty else {
-            throw line.complaint(
+            throw line.problem(
                 "--prefix \"\" would delete all keys of the cluster at the end; use a prefix without keys")
         }
     }

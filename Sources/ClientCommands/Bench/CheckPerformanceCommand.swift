@@ -23,21 +23,21 @@ struct CheckPerformanceCommand: ClientCommand {
         var plan = BenchPlan(.put)
         (plan.prefix, plan.clients, plan.rate) = (load.prefix, clients, rate)
         (plan.end, plan.keys, plan.keySize, plan.valueSize) = (.at(time), 1_000_000, 276, 1_024)
-        let tally = try await BenchRun(plan: plan, context: context)()
+        let counts = try await BenchRun(plan: plan, context: context)()
         try await load.cleanUp(context)
         var (lines, isGood) = (Lines(), true)
-        func judge(_ isMet: Bool, _ good: String, _ bad: String) {
+        func evaluate(_ isMet: Bool, _ good: String, _ bad: String) {
             lines.add(isMet ? "PASS: \(good)" : "FAIL: \(bad)")
             isGood = isGood && isMet
         }
-        if tally.failureCount > 0 { judge(false, "", "too many errors: \(tally.failureCount)") }
-        let speed = "\(Int(tally.perSecond.rounded())) writes/s"
-        judge(tally.perSecond > Double(rate) * 0.9, "Throughput is \(speed)", "Throughput too low: \(speed)")
-        let (slowest, deviation) = (tally.latencies.most, tally.latencies.deviation)
-        judge(
+        if counts.failureCount > 0 { evaluate(false, "", "too many errors: \(counts.failureCount)") }
+        let speed = "\(Int(counts.perSecond.rounded())) writes/s"
+        evaluate(counts.perSecond > Double(rate) * 0.9, "Throughput is \(speed)", "Throughput too low: \(speed)")
+        let (slowest, deviation) = (counts.latencies.most, counts.latencies.deviation)
+        evaluate(
             slowest <= Self.slowestMax, "Slowest request took \(Self.text(slowest))",
             "Slowest request took too long: \(Self.text(slowest))")
-        judge(
+        evaluate(
             deviation <= Self.deviationMax, "Stddev is \(Self.text(deviation))",
             "Stddev too high: \(Self.text(deviation))")
         lines.add(isGood ? "PASS" : "FAIL")

@@ -31,7 +31,7 @@ struct AlarmCommand: ResponseCommand {
     var changesData: Bool { mustDisarm }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: AlarmResponse = try await context.withClient { client in
+        let response: AlarmResponse = try await context.withClient { client in
             let found: AlarmResponse = try await client.ask(.alarm, AlarmRequest())
             guard mustDisarm else { return found }
             var all = found
@@ -44,10 +44,10 @@ struct AlarmCommand: ResponseCommand {
         }
         // Each line ends with a space, as in etcdctl.
         try context.show(
-            answer, Lines(answer.alarms.map { "memberID:\($0.memberID) alarm:\($0.alarm.name) " }),
+            response, Lines(response.alarms.map { "memberID:\($0.memberID) alarm:\($0.alarm.name) " }),
             adding: [("alarms", .array([]))], changing: Self.withNames,
             table: TextTable(
-                ["member", "alarm"], answer.alarms.map { [String($0.memberID, radix: 16), $0.alarm.name] }))
+                ["member", "alarm"], response.alarms.map { [String($0.memberID, radix: 16), $0.alarm.name] }))
         return .done
     }
 

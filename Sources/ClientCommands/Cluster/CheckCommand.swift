@@ -22,7 +22,7 @@ struct CheckCommand: ClientCommand {
         case "perf": return try CheckPerformanceCommand(line)
         case "datascale": return try CheckDataScaleCommand(line)
         case let word?:
-            throw line.complaint(
+            throw line.problem(
                 "unexpected argument \(UsageError.quoted(word)): use perf or datascale, or `holdfast bench`")
         }
     }
@@ -63,7 +63,7 @@ struct CheckCommand: ClientCommand {
         let committed = visits.compactMap(\.status?.committedIndex).max() ?? 0
         func isBehind(_ visit: ClusterDiagnosis.Visit) -> Bool { (visit.status?.appliedIndex ?? committed) < committed }
         // A query takes as long as the slowest member, which is the whole timeout for a member that is down.
-        let end = ContinuousClock.now + Self.patience
+        let end = ContinuousClock.now + Self.timeLimit
         while visits.contains(where: isBehind), .now < end {
             guard (try? await Task.sleep(for: Self.pauseBetweenLooks)) != nil else { return visits }
             visits = await visit(members, context)
@@ -72,14 +72,14 @@ struct CheckCommand: ClientCommand {
         return visits
     }
 
-    private static let patience: Duration = .seconds(3)
+    private static let timeLimit: Duration = .seconds(3)
     private static let pauseBetweenLooks: Duration = .milliseconds(250)
 
     /// Queries the given endpoints first, and then the advertised addresses of the members that did not respond there.
     /// Behind a gateway the advertised addresses may be unreachable.
     private func visit(_ members: [Member], _ context: CommandContext) async -> [ClusterDiagnosis.Visit] {
         let survey = EndpointSurvey(context: context)
-        func ask(_ endpoints: [String]) async -> [EndpointSurvey.Answer<MemberStatus>] {
+        func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<MemberStatus>] {
             await survey.ask(endpoints) { client throws(HoldfastError) in try await client.status() }
         }
         var found: [MemberID: MemberStatus] = [:]
@@ -87,20 +87,20 @@ struct CheckCommand: ClientCommand {
             found[status.id] = status
         }
         let missing = members.filter { found[$0.id] == nil && !$0.clientURLs.isEmpty }
-        let answers = zip(missing, await ask(missing.map { $0.clientURLs[0] }))
+        let responses = zip(missing, await ask(missing.map { $0.clientURLs[0] }))
         var failures: [MemberID: HoldfastError] = [:]
-        for (member, answer) in answers {
-            switch answer.result {
+        for (member, response) in responses {
+            switch response.result {
             case .success(let status) where status.id == member.id: found[member.id] = status
             case .success:
                 failures[member.id] = HoldfastError(
-                    .failed, .notApplied, "another member responds at \(answer.endpoint)")
+                    .failed, .notApplied, "another member responds at \(response.endpoint)")
             case .failure(let error): failures[member.id] = error
             }
         }
         return members.map { member in
-            let answer = found[member.id].map { Result<MemberStatus, HoldfastError>.success($0) }
-            return ClusterDiagnosis.Visit(member: member, answer: answer ?? failures[member.id].map { .failure($0) })
+            let response = found[member.id].map { Result<MemberStatus, HoldfastError>.success($0) }
+            return ClusterDiagnosis.Visit(member: member, result: response ?? failures[member.id].map { .failure($0) })
         }
     }
 

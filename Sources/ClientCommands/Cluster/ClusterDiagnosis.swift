@@ -30,12 +30,12 @@ struct ClusterDiagnosis: Sendable {
     struct Visit: Sendable {
         var member: Member
         /// Nil for a member that has never been started.
-        var answer: Result<MemberStatus, HoldfastError>?
+        var result: Result<MemberStatus, HoldfastError>?
 
         /// The index of an entry that was committed at the first query and that the member had still not applied at the last one.
         var missedIndex: UInt64?
 
-        var status: MemberStatus? { try? answer?.get() }
+        var status: MemberStatus? { try? result?.get() }
         var name: String { member.name.isEmpty ? "member \(member.id)" : member.name }
     }
 
@@ -51,7 +51,7 @@ struct ClusterDiagnosis: Sendable {
     init(_ visits: [Visit], alarms: [Alarm]) {
         findings =
             (Self.leadership(visits) + Self.silence(visits) + Self.alarms(alarms, visits) + Self.progress(visits)
-            + Self.fullness(visits) + Self.versions(visits) + Self.complaints(visits))
+            + Self.fullness(visits) + Self.versions(visits) + Self.problems(visits))
             .sorted { $0.severity > $1.severity }
     }
 
@@ -85,7 +85,7 @@ struct ClusterDiagnosis: Sendable {
     private static func silence(_ visits: [Visit]) -> [Finding] {
         let isLed = visits.contains { $0.status?.leader != nil }
         return visits.compactMap { visit in
-            switch visit.answer {
+            switch visit.result {
             case nil:
                 Finding(
                     severity: .warning,
@@ -160,7 +160,7 @@ struct ClusterDiagnosis: Sendable {
         ]
     }
 
-    private static func complaints(_ visits: [Visit]) -> [Finding] {
+    private static func problems(_ visits: [Visit]) -> [Finding] {
         visits.flatMap { visit in
             (visit.status?.errors ?? []).map { Finding(severity: .warning, text: "\(visit.name) reports: \($0)") }
         }

@@ -14,7 +14,7 @@ struct DefragmentCommand: ClientCommand {
         examples: [.init("defrag --cluster", "all members, one at a time")]
     ) { line throws(UsageError) in
         guard try line.value(of: directory) == nil else {
-            throw line.complaint(
+            throw line.problem(
                 "--data-dir is not supported: a Holdfast member releases space by itself. Remove the flag.")
         }
         return DefragmentCommand(isWhole: try line.has(EndpointSurvey.isWhole))

@@ -27,12 +27,12 @@ struct EndpointHashCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let survey = EndpointSurvey(context: context)
-        let answers = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
+        let responses = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
             [revision]
             client throws(HoldfastError) -> HashKVResponse in
             try await client.ask(.hashKV, HashKVRequest(revision: revision))
         }
-        let found = answers.compactMap { answer in (try? answer.result.get()).map { (answer.endpoint, $0) } }
+        let found = responses.compactMap { response in (try? response.result.get()).map { (response.endpoint, $0) } }
         let rows = found.map { [$0, "\($1.hash)"] }
         if context.options.format == .fields {
             var fields = ResponseFields()
@@ -55,10 +55,10 @@ struct EndpointHashCommand: ClientCommand {
                         ])
                     }), table: TextTable(["endpoint", "hash"], rows, .right))
         }
-        for case let (endpoint, .failure(error)) in answers.map({ ($0.endpoint, $0.result) }) {
+        for case let (endpoint, .failure(error)) in responses.map({ ($0.endpoint, $0.result) }) {
             context.note("Failed to get the hash of endpoint \(endpoint) (\(error.message))")
         }
-        return found.count == answers.count ? .done : .failed
+        return found.count == responses.count ? .done : .failed
     }
 }
 

@@ -23,13 +23,13 @@ struct EndpointHealthCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let survey = EndpointSurvey(context: context)
-        let answers = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
+        let responses = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
             client throws(HoldfastError) in try await Self.check(client)
         }
-        let rows = answers.map { answer in
+        let rows = responses.map { response in
             Row(
-                endpoint: answer.endpoint, time: DurationText.go(answer.time),
-                error: answer.failure?.message ?? (try? answer.result.get()) ?? nil)
+                endpoint: response.endpoint, time: DurationText.go(response.time),
+                error: response.failure?.message ?? (try? response.result.get()) ?? nil)
         }
         try show(rows, context)
         return rows.allSatisfy { $0.error == nil } ? .done : .failed
@@ -93,7 +93,7 @@ struct EndpointHealthCommand: ClientCommand {
     }
 }
 
-extension EndpointSurvey.Answer {
+extension EndpointSurvey.Response {
     var failure: HoldfastError? {
         if case .failure(let error) = result { error } else { nil }
     }

@@ -27,10 +27,10 @@ struct EndpointStatusCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let survey = EndpointSurvey(context: context)
-        let answers = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
+        let responses = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
             client throws(HoldfastError) -> StatusResponse in try await client.ask(.status, StatusRequest())
         }
-        let found = answers.compactMap { answer in (try? answer.result.get()).map { (answer.endpoint, $0) } }
+        let found = responses.compactMap { response in (try? response.result.get()).map { (response.endpoint, $0) } }
         let rows = found.map { [$0] + Self.cells($1) }
         if context.options.format == .fields {
             var fields = ResponseFields()
@@ -48,10 +48,10 @@ struct EndpointStatusCommand: ClientCommand {
                         ])
                     }), table: TextTable(Self.titles, rows, .right))
         }
-        for case let (endpoint, .failure(error)) in answers.map({ ($0.endpoint, $0.result) }) {
+        for case let (endpoint, .failure(error)) in responses.map({ ($0.endpoint, $0.result) }) {
             context.note("holdfast endpoint status: \(endpoint): \(error.message)")
         }
-        return found.count == answers.count ? .done : .failed
+        return found.count == responses.count ? .done : .failed
     }
 
     private static func cells(_ status: StatusResponse) -> [String] {

@@ -2,7 +2,7 @@ internal import Holdfast
 
 /// Queries several members in parallel. Each has its own client, so that no other member can respond in its place.
 struct EndpointSurvey: Sendable {
-    struct Answer<Content: Sendable>: Sendable {
+    struct Response<Content: Sendable>: Sendable {
         var endpoint: String
         var result: Result<Content, HoldfastError>
         /// The duration of the request.
@@ -22,30 +22,30 @@ struct EndpointSurvey: Sendable {
 
     /// The results, in the order of the endpoints.
     func ask<Content: Sendable>(
-        _ endpoints: [String], _ question: @escaping @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
-    ) async -> [Answer<Content>] {
-        await withTaskGroup(of: (Int, Answer<Content>).self) { group in
+        _ endpoints: [String], _ query: @escaping @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
+    ) async -> [Response<Content>] {
+        await withTaskGroup(of: (Int, Response<Content>).self) { group in
             for (position, endpoint) in endpoints.enumerated() {
-                group.addTask { (position, await ask(endpoint, question)) }
+                group.addTask { (position, await ask(endpoint, query)) }
             }
-            var answers: [(Int, Answer<Content>)] = []
-            for await answer in group { answers.append(answer) }
-            return answers.sorted { $0.0 < $1.0 }.map(\.1)
+            var responses: [(Int, Response<Content>)] = []
+            for await response in group { responses.append(response) }
+            return responses.sorted { $0.0 < $1.0 }.map(\.1)
         }
     }
 
     private func ask<Content: Sendable>(
-        _ endpoint: String, _ question: @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
-    ) async -> Answer<Content> {
+        _ endpoint: String, _ query: @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
+    ) async -> Response<Content> {
         let start = ContinuousClock.now
         var result: Result<Content, HoldfastError>
         do {
-            result = .success(try await context.withClient(of: [endpoint]) { try await question($0) })
+            result = .success(try await context.withClient(of: [endpoint]) { try await query($0) })
         } catch let error as HoldfastError {
             result = .failure(error)
         } catch {
             result = .failure(HoldfastError(.failed, .notApplied, "\(error)"))
         }
-        return Answer(endpoint: endpoint, result: result, time: .now - start)
+        return Response(endpoint: endpoint, result: result, time: .now - start)
     }
 }

@@ -28,7 +28,7 @@ struct MemberAddCommand: ResponseCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         name = line.words[0]
         guard let urls = try line.value(of: Self.peerURLs), !urls.isEmpty else {
-            throw line.complaint("missing --peer-urls")
+            throw line.problem("missing --peer-urls")
         }
         peerURLs = urls
         isLearner = try line.has(Self.isLearner)
@@ -36,25 +36,25 @@ struct MemberAddCommand: ResponseCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let request = MemberAddRequest(peerURLs: peerURLs.split(separator: ",").map(String.init), isLearner: isLearner)
-        let answer: MemberAddResponse = try await context.withClient { try await $0.change(.memberAdd, request) }
-        guard let added = answer.member else {
+        let response: MemberAddResponse = try await context.withClient { try await $0.change(.memberAdd, request) }
+        guard let added = response.member else {
             throw CommandError("invalid response from the member: the new member is missing in it")
         }
-        let cluster = answer.members.flatMap { member in
+        let cluster = response.members.flatMap { member in
             member.peerURLs.map { "\(member.id == added.id ? name : member.name)=\($0)" }
         }.joined(separator: ",")
         let start =
             "holdfast serve --name \(name) --initial-cluster-state existing --initial-cluster \(cluster) "
             + "--initial-advertise-peer-urls \(peerURLs)"
-            + AddedMemberFlags.text(peerURLs: request.peerURLs, members: answer.members)
+            + AddedMemberFlags.text(peerURLs: request.peerURLs, members: response.members)
         var lines = Lines(
-            "Member \(Self.id(added.id)) added to cluster \(Self.id(answer.header?.clusterID ?? 0))", "",
+            "Member \(Self.id(added.id)) added to cluster \(Self.id(response.header?.clusterID ?? 0))", "",
             "ETCD_NAME=\(Escapes.quoted(Array(name.utf8)))", "ETCD_INITIAL_CLUSTER=\"\(cluster)\"",
             "ETCD_INITIAL_ADVERTISE_PEER_URLS=\"\(peerURLs)\"", "ETCD_INITIAL_CLUSTER_STATE=\"existing\"")
         // The start command is last, because existing scripts run the last line.
         if context.dialect == .holdfast { lines.add(Lines("", "Start it with:", start)) }
         try context.show(
-            answer, lines, adding: [("start", .text(start))],
+            response, lines, adding: [("start", .text(start))],
             table: TextTable(["id", "start it with"], [[String(added.id, radix: 16), start]]))
         return .done
     }

@@ -29,7 +29,7 @@ struct MemberChangeCommand: ResponseCommand {
                 .init("member update m4 --peer-urls http://10.0.0.5:2380", "then start the member at its new address")
             ]
         ) { line throws(UsageError) in
-            guard let urls = try line.value(of: peerURLs) else { throw line.complaint("missing --peer-urls") }
+            guard let urls = try line.value(of: peerURLs) else { throw line.problem("missing --peer-urls") }
             let list = urls.split(separator: ",").map(String.init)
             return MemberChangeCommand(member: line.words[0], change: .update(peerURLs: list))
         },
@@ -46,29 +46,29 @@ struct MemberChangeCommand: ResponseCommand {
             let id = try Self.find(member, among: try await client.members())
             switch change {
             case .remove:
-                let answer: MemberRemoveResponse = try await client.change(
+                let response: MemberRemoveResponse = try await client.change(
                     .memberRemove, MemberRemoveRequest(id: id.number))
-                try show(answer, id, "removed from", context)
+                try show(response, id, "removed from", context)
             case .promote:
-                let answer: MemberPromoteResponse = try await client.change(
+                let response: MemberPromoteResponse = try await client.change(
                     .memberPromote, MemberPromoteRequest(id: id.number))
-                try show(answer, id, "promoted in", context)
+                try show(response, id, "promoted in", context)
             case .update(let urls):
-                let answer: MemberUpdateResponse = try await client.change(
+                let response: MemberUpdateResponse = try await client.change(
                     .memberUpdate, MemberUpdateRequest(id: id.number, peerURLs: urls))
-                try show(answer, id, "updated in", context)
+                try show(response, id, "updated in", context)
             }
         }
         return .done
     }
 
     private func show(
-        _ answer: some PrintableResponse, _ id: Holdfast.MemberID, _ done: String, _ context: CommandContext
+        _ response: some PrintableResponse, _ id: Holdfast.MemberID, _ done: String, _ context: CommandContext
     ) throws(OutputClosed) {
-        let cluster = MemberAddCommand.id(answer.header?.clusterID ?? 0)
+        let cluster = MemberAddCommand.id(response.header?.clusterID ?? 0)
         let word = String(done.prefix { $0 != " " })
         try context.show(
-            answer, Lines("Member \(MemberAddCommand.id(id.number)) \(done) cluster \(cluster)"),
+            response, Lines("Member \(MemberAddCommand.id(id.number)) \(done) cluster \(cluster)"),
             adding: [("ID", .unsigned(id.number)), ("done", .text(word))],
             table: TextTable(["member", "done"], [["\(id)", word]]))
     }

@@ -17,10 +17,10 @@ struct MemberListCommand: ResponseCommand {
         [entry, MemberAddCommand.entry] + MemberChangeCommand.entries)
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: MemberListResponse = try await context.withClient {
+        let response: MemberListResponse = try await context.withClient {
             try await $0.ask(.memberList, MemberListRequest(linearizable: context.dialect == .etcdctl))
         }
-        let rows = answer.members.map { member in
+        let rows = response.members.map { member in
             [
                 String(member.id, radix: 16), member.name.isEmpty ? "unstarted" : "started", member.name,
                 member.peerURLs.joined(separator: ","), member.clientURLs.joined(separator: ","),
@@ -28,7 +28,7 @@ struct MemberListCommand: ResponseCommand {
             ]
         }
         try context.show(
-            answer, Lines(rows.map { $0.joined(separator: ", ") }),
+            response, Lines(rows.map { $0.joined(separator: ", ") }),
             table: TextTable(["id", "status", "name", "peer addrs", "client addrs", "is learner"], rows, .right))
         return .done
     }

@@ -17,17 +17,17 @@ struct MoveLeaderCommand: ResponseCommand {
         let survey = EndpointSurvey(context: context)
         // Includes all members, because only the leader accepts the request, and it may not be among the given endpoints.
         let endpoints = context.options.endpoints + members.flatMap(\.clientURLs)
-        let answers = await survey.ask(endpoints) { client throws(HoldfastError) in try await client.status() }
-        let leader = answers.first { answer in (try? answer.result.get()).map { $0.leader == $0.id } ?? false }
+        let responses = await survey.ask(endpoints) { client throws(HoldfastError) in try await client.status() }
+        let leader = responses.first { response in (try? response.result.get()).map { $0.leader == $0.id } ?? false }
         guard let leader, let id = try? leader.result.get().id else {
             throw CommandError(
                 "no leader found at \(context.options.endpoints.joined(separator: ", ")). Nothing was changed.")
         }
-        let answer: MoveLeaderResponse = try await context.withClient(of: [leader.endpoint]) {
+        let response: MoveLeaderResponse = try await context.withClient(of: [leader.endpoint]) {
             try await $0.change(.moveLeader, MoveLeaderRequest(targetID: target.number))
         }
         try context.show(
-            answer, Lines("Leadership transferred from \(id) to \(target)"),
+            response, Lines("Leadership transferred from \(id) to \(target)"),
             table: TextTable(["from", "to"], [["\(id)", "\(target)"]]))
         return .done
     }

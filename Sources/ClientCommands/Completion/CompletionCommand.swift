@@ -14,7 +14,7 @@ struct CompletionCommand: ClientCommand {
             ]
         ) { line throws(UsageError) in
             guard let shell = Shell(rawValue: line.words[0]) else {
-                throw line.complaint("\(UsageError.quoted(line.words[0])): use bash, zsh or fish")
+                throw line.problem("\(UsageError.quoted(line.words[0])): use bash, zsh or fish")
             }
             return CompletionCommand(shell: shell, table: table)
         }

@@ -34,19 +34,19 @@ struct ElectCommand: ClientCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         election = Key(try line.bytes(0))
-        guard !election.bytes.isEmpty else { throw line.complaint("ELECTION is empty") }
+        guard !election.bytes.isEmpty else { throw line.problem("ELECTION is empty") }
         timeToLive = try line.value(of: LockCommand.timeToLive) ?? .seconds(10)
         child = line.child
         isListener = try line.has(Self.isListener)
         let isObserver = try line.has(Self.isObserver)
         if isListener || isObserver {
             guard line.words.count == 1, child.isEmpty else {
-                throw line.complaint("--\(isListener ? "listen" : "observe") cannot be used with VALUE or a program")
+                throw line.problem("--\(isListener ? "listen" : "observe") cannot be used with VALUE or a program")
             }
             value = nil
         } else {
             guard line.words.count == 2 else {
-                throw line.complaint("missing VALUE; to print the leader, use --observe")
+                throw line.problem("missing VALUE; to print the leader, use --observe")
             }
             value = Value(try line.bytes(1))
         }
@@ -72,11 +72,12 @@ struct ElectCommand: ClientCommand {
         }
     }
 
-    private func work(_ office: Leadership, _ session: Session, _ context: CommandContext) async throws -> ExitCode {
-        let token = office.token
+    private func work(_ leadership: Leadership, _ session: Session, _ context: CommandContext) async throws -> ExitCode
+    {
+        let token = leadership.token
         if child.isEmpty {
             if context.dialect == .etcdctl {
-                try await context.showKey(office.key, session)
+                try await context.showKey(leadership.key, session)
             } else {
                 let name = context.notation.text(key: election.bytes)
                 try context.show(

@@ -10,8 +10,8 @@ struct LockCommand: ClientCommand {
     static let timeToLive = Flag(
         "ttl", .durationOrSeconds,
         "time after which a process that cannot reach the cluster loses the lock or the leadership (default: 10s)")
-    private static let patience = Flag(
-        "wait", .patience, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
+    private static let timeLimit = Flag(
+        "wait", .timeLimit, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
     private static let isCompatible = Flag(
         "etcd", "use the lock of `etcdctl lock`, so that both exclude each other")
 
@@ -31,7 +31,7 @@ struct LockCommand: ClientCommand {
             It is killed before another process can get the lock, and the exit code is then 1.
             `etcdctl lock NAME` takes a different lock, without fencing tokens. --etcd uses that one, and sets ETCD_LOCK_KEY and ETCD_LOCK_REV.
             """,
-        flags: [isShared, permits, timeToLive, patience, isCompatible],
+        flags: [isShared, permits, timeToLive, timeLimit, isCompatible],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
             .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
@@ -42,14 +42,14 @@ struct LockCommand: ClientCommand {
     let name: String
     let mode: LockMode
     let timeToLive: Duration
-    let patience: Duration?
+    let timeLimit: Duration?
     let isCompatible: Bool
     let child: [String]
 
     init(_ line: ParsedArguments) throws(UsageError) {
         try line.reject([Self.isShared, Self.permits, Self.isCompatible])
         name = line.words[0]
-        guard !name.isEmpty else { throw line.complaint("NAME is empty") }
+        guard !name.isEmpty else { throw line.problem("NAME is empty") }
         mode =
             if let count = try line.value(of: Self.permits) {
                 .semaphore(permits: count)
@@ -57,7 +57,7 @@ struct LockCommand: ClientCommand {
                 try line.has(Self.isShared) ? .shared : .exclusive
             }
         timeToLive = try line.value(of: Self.timeToLive) ?? .seconds(10)
-        patience = try line.value(of: Self.patience)
+        timeLimit = try line.value(of: Self.timeLimit)
         isCompatible = try line.has(Self.isCompatible)
         child = line.child
     }
@@ -73,7 +73,7 @@ struct LockCommand: ClientCommand {
             }
         } catch let error as HoldfastError where error.code == .sessionExpired {
             throw CommandError("lost lock \(name)\(child.isEmpty ? "" : "; the program was stopped"): \(error.message)")
-        } catch let error as HoldfastError where error.code == .timedOut && patience != nil {
+        } catch let error as HoldfastError where error.code == .timedOut && timeLimit != nil {
             throw busy
         }
     }
@@ -83,19 +83,19 @@ struct LockCommand: ClientCommand {
     private func hold(in session: Session, _ context: CommandContext) async throws -> ExitCode {
         if isCompatible || context.dialect == .etcdctl {
             // etcd's lock service cannot try without waiting, so `--wait 0s` waits for 100 ms.
-            return try await session.withKeyLock(name, waitAtMost: patience.map { max($0, .milliseconds(100)) }) {
+            return try await session.withKeyLock(name, waitAtMost: timeLimit.map { max($0, .milliseconds(100)) }) {
                 try await work($0, key: $1, session, context)
             }
         }
         let label = child.joined(separator: " ")
-        guard patience != .zero else {
+        guard timeLimit != .zero else {
             let code = try await session.tryLock(name, mode, label: label) {
                 try await work($0, key: nil, session, context)
             }
             guard let code else { throw busy }
             return code
         }
-        return try await session.withLock(name, mode, waitAtMost: patience, label: label) {
+        return try await session.withLock(name, mode, waitAtMost: timeLimit, label: label) {
             try await work($0, key: nil, session, context)
         }
     }

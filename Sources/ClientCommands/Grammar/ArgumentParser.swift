@@ -43,8 +43,8 @@ struct ArgumentParser: Sendable {
         switch entry.content {
         case .command(let known): make = known
         case .group(let commands):
-            throw line.complaint("missing subcommand; use \(commands.map(\.name).joined(separator: ", "))")
-        case .elsewhere: throw line.complaint("put the flags after the command")
+            throw line.problem("missing subcommand; use \(commands.map(\.name).joined(separator: ", "))")
+        case .elsewhere: throw line.problem("put the flags after the command")
         }
         try checkWords(&line, of: entry)
         var variables = VariableReader(environment)
@@ -79,7 +79,7 @@ struct ArgumentParser: Sendable {
         guard let flag = known.first(where: { $0.spellings.contains(parts[0]) }) else {
             let suggestion = Suggestion.text(for: parts[0], among: known.flatMap(\.spellings))
             let hint = suggestion.isEmpty ? "; put -- before a word that begins with -" : suggestion
-            throw line.complaint("unknown flag \(parts[0])\(hint)")
+            throw line.problem("unknown flag \(parts[0])\(hint)")
         }
         let text: String
         if parts.count == 2 {
@@ -87,13 +87,13 @@ struct ArgumentParser: Sendable {
         } else if flag.isSwitch {
             text = "true"
         } else {
-            guard let next = rest.popFirst() else { throw line.complaint("\(parts[0]) requires a value") }
+            guard let next = rest.popFirst() else { throw line.problem("\(parts[0]) requires a value") }
             text = next
         }
         let given = ParsedArguments.Given(text: text, origin: parts[0])
         guard let before = line.flags.updateValue(given, forKey: flag.name) else { return }
         guard flag.name == ClientOptions.endpoints.name else {
-            throw line.complaint("--\(flag.name) is given twice")
+            throw line.problem("--\(flag.name) is given twice")
         }
         line.flags[flag.name]?.text = "\(before.text),\(text)"
     }
@@ -111,7 +111,7 @@ struct ArgumentParser: Sendable {
     private func checkWords(_ line: inout ParsedArguments, of entry: CommandEntry) throws(UsageError) {
         let needed = entry.words.filter { !$0.hasPrefix("[") }
         guard line.words.count >= needed.count else {
-            throw line.complaint("missing \(needed[line.words.count])")
+            throw line.problem("missing \(needed[line.words.count])")
         }
         if entry.child == .words, line.words.count > entry.words.count {
             line.child = line.words[entry.words.count...] + line.child
@@ -120,7 +120,7 @@ struct ArgumentParser: Sendable {
         guard line.words.count <= entry.words.count else {
             let excess = UsageError.quoted(line.words[entry.words.count])
             let hint = entry.child == .never ? "" : ": put -- before a program to run"
-            throw line.complaint("unexpected argument \(excess)\(hint)")
+            throw line.problem("unexpected argument \(excess)\(hint)")
         }
     }
 }
@@ -176,7 +176,7 @@ struct VariableReader {
             notes.append("unknown variable \(name) is ignored")
         }
         if let version = environment["ETCDCTL_API"], !["", "3"].contains(version) {
-            throw line.complaint("ETCDCTL_API \(version): only version 3 of the API is supported")
+            throw line.problem("ETCDCTL_API \(version): only version 3 of the API is supported")
         }
     }
 }

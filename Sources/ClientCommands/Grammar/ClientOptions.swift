@@ -17,7 +17,7 @@ struct ClientOptions: Hashable, Sendable {
     /// Finds the endpoints through DNS; nil without `--discovery-srv`.
     private(set) var discovery: MemberDiscovery?
     /// A user whose password must still be requested.
-    private(set) var userToAsk: String?
+    private(set) var userToPrompt: String?
 
     static let endpoints = Flag(
         "endpoints", .endpoints, "client addresses of all members, for failover (default: 127.0.0.1:2379)"
@@ -58,13 +58,13 @@ struct ClientOptions: Hashable, Sendable {
     }()
     static let base64 = Flag("base64", "read and print keys and values in base64")
     static let connectTimeout = Flag(
-        "dial-timeout", .patience, "time limit for one attempt to connect to a member (default: 3s)"
+        "dial-timeout", .timeLimit, "time limit for one attempt to connect to a member (default: 3s)"
     ).known(hasVariable: false)
     static let keepAliveInterval = Flag(
-        "keepalive-time", .patience, "send a keepalive ping after this time without data, at least 10s (default: 10s)"
+        "keepalive-time", .timeLimit, "send a keepalive ping after this time without data, at least 10s (default: 10s)"
     ).known(hasVariable: false)
     static let keepAliveTimeout = Flag(
-        "keepalive-timeout", .patience, "close the connection if the ping gets no response in this time (default: 5s)"
+        "keepalive-timeout", .timeLimit, "close the connection if the ping gets no response in this time (default: 5s)"
     ).known(hasVariable: false)
     static let isVerbose = Flag("debug", "print the settings that come from flags and variables").known(
         hasVariable: false)
@@ -108,7 +108,7 @@ struct ClientOptions: Hashable, Sendable {
         do throws(HoldfastError) {
             _ = try HoldfastClient.Configuration(endpoints: endpoints)
         } catch {
-            throw line.complaint(error.message)
+            throw line.problem(error.message)
         }
     }
 
@@ -117,7 +117,7 @@ struct ClientOptions: Hashable, Sendable {
         guard let text = try line.value(of: Self.user), !text.isEmpty else {
             // A password in a variable is no error without a user; it is just not used.
             if password != nil, line.flags[Self.password.name]?.isVariable == false {
-                throw line.complaint("--password requires --user")
+                throw line.problem("--password requires --user")
             }
             return
         }
@@ -125,7 +125,7 @@ struct ClientOptions: Hashable, Sendable {
         if let own = parts.count == 2 ? parts[1] : password {
             user = .init(parts[0], password: own)
         } else {
-            userToAsk = parts[0]
+            userToPrompt = parts[0]
         }
     }
 

@@ -56,7 +56,7 @@ extension FlagValueType where Value == Duration {
 
 extension FlagValueType where Value == Duration {
     /// A duration that may be 0.
-    static let patience = Self(placeholder: "TIME", allowed: "a time such as 0s, 500ms or 1m30s") {
+    static let timeLimit = Self(placeholder: "TIME", allowed: "a time such as 0s, 500ms or 1m30s") {
         DurationText.read($0)
     }
 }

@@ -25,7 +25,7 @@ struct MemberDiscovery: Hashable, Sendable {
     init?(_ line: ParsedArguments) throws(UsageError) {
         guard let domain = try line.value(of: Self.domain), !domain.isEmpty else {
             guard line.flags[Self.service.name]?.isVariable != false else {
-                throw line.complaint("--discovery-srv-name requires --discovery-srv")
+                throw line.problem("--discovery-srv-name requires --discovery-srv")
             }
             return nil
         }
@@ -60,18 +60,18 @@ struct MemberDiscovery: Hashable, Sendable {
     }
 
     private func lookUp(within timeout: Duration) async -> Result<[String], ResolveError> {
-        let (answers, answer) = AsyncStream.makeStream(of: Result<[String], ResolveError>.self)
+        let (responses, response) = AsyncStream.makeStream(of: Result<[String], ResolveError>.self)
         do throws(SystemError) {
             // Uses a separate thread, because the resolver blocks, possibly for longer than the time limit.
             try DetachedThread.start(name: "holdfast-dns") { [self] in
-                answer.yield(ServiceRecord.clientURLs(in: domain, service: service))
+                response.yield(ServiceRecord.clientURLs(in: domain, service: service))
             }
         } catch {
             return .failure(ResolveError(domain, "\(error)"))
         }
         return await withTaskGroup(of: Result<[String], ResolveError>?.self) { race in
             race.addTask {
-                for await first in answers { return first }
+                for await first in responses { return first }
                 return nil
             }
             race.addTask {

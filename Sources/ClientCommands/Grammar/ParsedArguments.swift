@@ -22,7 +22,7 @@ struct ParsedArguments: Sendable {
     func value<Value>(of flag: Flag<Value>) throws(UsageError) -> Value? {
         guard let given = flags[flag.name] else { return nil }
         guard let value = flag.kind.read(given.text) else {
-            throw complaint("\(given.origin) \(UsageError.quoted(given.text)): use \(flag.kind.allowed)")
+            throw problem("\(given.origin) \(UsageError.quoted(given.text)): use \(flag.kind.allowed)")
         }
         return value
     }
@@ -35,7 +35,7 @@ struct ParsedArguments: Sendable {
     func bytes(_ position: Int) throws(UsageError) -> [UInt8] {
         let text = word(position) ?? ""
         guard let bytes = options.notation.read(text) else {
-            throw complaint("\(UsageError.quoted(text)) is not valid \(options.notation.rawValue)")
+            throw problem("\(UsageError.quoted(text)) is not valid \(options.notation.rawValue)")
         }
         return bytes
     }
@@ -48,12 +48,12 @@ struct ParsedArguments: Sendable {
         }
     }
 
-    func complaint(_ text: String) -> UsageError { UsageError(command, text) }
+    func problem(_ text: String) -> UsageError { UsageError(command, text) }
 
     /// Throws if more than one of these flags is given.
     func reject(_ flags: [any FlagDescription]) throws(UsageError) {
         let given = flags.filter { self.flags[$0.name] != nil }.map { "--\($0.name)" }
         guard given.count > 1 else { return }
-        throw complaint("\(given.joined(separator: " and ")) cannot be used together")
+        throw problem("\(given.joined(separator: " and ")) cannot be used together")
     }
 }

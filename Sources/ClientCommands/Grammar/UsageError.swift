@@ -2,16 +2,16 @@
 struct UsageError: Error, Hashable, CustomStringConvertible {
     /// The command as far as it was recognized, such as `lease grant`.
     var command: String
-    var complaint: String
+    var problem: String
 
-    init(_ command: String, _ complaint: String) {
+    init(_ command: String, _ problem: String) {
         self.command = command
-        self.complaint = complaint
+        self.problem = problem
     }
 
     var description: String {
         let name = command.isEmpty ? "holdfast" : "holdfast \(command)"
-        return "\(name): \(complaint)\nTry: \(command.isEmpty ? "holdfast help" : "holdfast help \(command)")"
+        return "\(name): \(problem)\nTry: \(command.isEmpty ? "holdfast help" : "holdfast help \(command)")"
     }
 
     /// The text as it appears in messages: in quotes if it is empty or contains spaces.

@@ -5,12 +5,12 @@ struct HelpText {
     /// Help for the last command of the path, or for the program if the path is empty.
     init(_ table: CommandTable, _ path: [CommandEntry]) {
         guard let entry = path.last else {
-            tellProgram(table)
+            notifyProgram(table)
             return
         }
         let name = "holdfast " + path.map(\.name).joined(separator: " ")
         switch entry.content {
-        case .command: tell(entry, name)
+        case .command: report(entry, name)
         case .group(let commands):
             add("\(name): \(entry.summary)\n")
             list(commands.map { (Self.usage($0), $0.summary) })
@@ -21,7 +21,7 @@ struct HelpText {
         }
     }
 
-    private mutating func tellProgram(_ table: CommandTable) {
+    private mutating func notifyProgram(_ table: CommandTable) {
         add("Holdfast: a replicated, durable coordination store that speaks the etcd v3 API.")
         add("\nUsage: holdfast COMMAND [ARGUMENT…] [FLAG…]")
         add("\nStart a member in one terminal, and use it in another:")
@@ -62,7 +62,7 @@ struct HelpText {
         If the program is started through a link named etcdctl, it behaves like etcdctl in these cases, too.
         """
 
-    private mutating func tell(_ entry: CommandEntry, _ name: String) {
+    private mutating func report(_ entry: CommandEntry, _ name: String) {
         let prefix = name.dropLast(entry.name.count)
         add(Self.wrapped("\(prefix)\(Self.usage(entry)): \(entry.summary)", indent: 4))
         if !entry.details.isEmpty {

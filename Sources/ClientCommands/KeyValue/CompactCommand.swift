@@ -12,7 +12,7 @@ struct CompactCommand: ResponseCommand {
         flags: [isPhysical], examples: [.init("compaction 4711", "keep the history since revision 4711")]
     ) { line throws(UsageError) in
         guard let revision = Int64(line.words[0]) else {
-            throw line.complaint("\(UsageError.quoted(line.words[0])): use a revision, such as `get -w json` prints")
+            throw line.problem("\(UsageError.quoted(line.words[0])): use a revision, such as `get -w json` prints")
         }
         return CompactCommand(request: CompactionRequest(revision: revision, physical: try line.has(isPhysical)))
     }
@@ -22,9 +22,9 @@ struct CompactCommand: ResponseCommand {
     var changesData: Bool { true }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: CompactionResponse = try await context.withClient { try await $0.change(.kvCompact, request) }
+        let response: CompactionResponse = try await context.withClient { try await $0.change(.kvCompact, request) }
         let text = "compacted revision \(request.revision)"
-        try context.show(answer, Lines(text), table: TextTable(["compacted revision"], [["\(request.revision)"]]))
+        try context.show(response, Lines(text), table: TextTable(["compacted revision"], [["\(request.revision)"]]))
         return .done
     }
 }

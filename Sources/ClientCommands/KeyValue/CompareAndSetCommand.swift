@@ -34,7 +34,7 @@ struct CompareAndSetCommand: ClientCommand {
         lease = try line.value(of: PutCommand.lease) ?? nil
         if let text = try line.value(of: Self.expected) {
             guard let bytes = line.options.notation.read(text) else {
-                throw line.complaint("--expect \(text) is not valid \(line.options.notation.rawValue)")
+                throw line.problem("--expect \(text) is not valid \(line.options.notation.rawValue)")
             }
             expectation = .value(Value(bytes))
         } else if let number = try line.value(of: Self.revision) {
@@ -42,7 +42,7 @@ struct CompareAndSetCommand: ClientCommand {
         } else if try line.has(Self.missing) {
             expectation = .missing
         } else {
-            throw line.complaint("missing expectation: use --expect VALUE, --missing or --rev N")
+            throw line.problem("missing expectation: use --expect VALUE, --missing or --rev N")
         }
     }
 

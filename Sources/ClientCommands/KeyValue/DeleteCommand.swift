@@ -27,21 +27,21 @@ struct DeleteCommand: ResponseCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: DeleteRangeResponse = try await context.withClient {
+        let response: DeleteRangeResponse = try await context.withClient {
             try await $0.change(.kvDeleteRange, request)
         }
         let notation = context.notation
         try context.show(
-            answer, Self.lines(answer, notation), adding: [("deleted", .number(answer.deleted))],
+            response, Self.lines(response, notation), adding: [("deleted", .number(response.deleted))],
             table: request.prevKV
-                ? notation.table(answer.prevKVs)
-                : TextTable(["deleted", "revision"], [["\(answer.deleted)", "\(answer.revision)"]]))
+                ? notation.table(response.prevKVs)
+                : TextTable(["deleted", "revision"], [["\(response.deleted)", "\(response.revision)"]]))
         return .done
     }
 
-    static func lines(_ answer: DeleteRangeResponse, _ notation: ByteNotation) -> Lines {
-        var lines = Lines("\(answer.deleted)")
-        lines.add(notation.lines(answer.prevKVs))
+    static func lines(_ response: DeleteRangeResponse, _ notation: ByteNotation) -> Lines {
+        var lines = Lines("\(response.deleted)")
+        lines.add(notation.lines(response.prevKVs))
         return lines
     }
 }

@@ -16,13 +16,13 @@ struct KeySelection: Hashable, Sendable {
         guard line.words.count > position + 1 else {
             range = isPrefix ? .prefix(key) : isFrom ? .from(key) : .key(key)
             guard !key.bytes.isEmpty || isPrefix || isFrom else {
-                throw line.complaint("KEY is empty; add --prefix to select all keys")
+                throw line.problem("KEY is empty; add --prefix to select all keys")
             }
             return
         }
-        guard !isPrefix, !isFrom else { throw line.complaint("END cannot be used with --prefix or --from-key") }
+        guard !isPrefix, !isFrom else { throw line.problem("END cannot be used with --prefix or --from-key") }
         let end = Key(try line.bytes(position + 1))
-        guard key < end else { throw line.complaint("END must be greater than KEY: no key lies between them") }
+        guard key < end else { throw line.problem("END must be greater than KEY: no key lies between them") }
         range = .range(key..<end)
     }
 

@@ -35,16 +35,16 @@ struct PutCommand: ResponseCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         request = PutRequest(key: try line.bytes(0))
-        guard !request.key.isEmpty else { throw line.complaint("KEY is empty") }
+        guard !request.key.isEmpty else { throw line.problem("KEY is empty") }
         request.lease = try line.value(of: Self.lease)??.number ?? 0
         request.prevKV = try line.has(Self.previous)
         request.ignoreValue = try line.has(Self.ignoresValue)
         request.ignoreLease = try line.has(Self.ignoresLease)
         guard !request.ignoreValue || line.words.count == 1 else {
-            throw line.complaint("VALUE cannot be used with --ignore-value")
+            throw line.problem("VALUE cannot be used with --ignore-value")
         }
         guard !request.ignoreLease || request.lease == 0 else {
-            throw line.complaint("--lease cannot be used with --ignore-lease")
+            throw line.problem("--lease cannot be used with --ignore-lease")
         }
         readsInput = !request.ignoreValue && (line.word(1) == nil || line.word(1) == "-")
         if !readsInput, line.words.count > 1 { request.value = try line.bytes(1) }
@@ -61,24 +61,24 @@ struct PutCommand: ResponseCommand {
             }
         }
         let sent = request
-        let answer: PutResponse = try await context.withClient { try await $0.change(.kvPut, sent) }
+        let response: PutResponse = try await context.withClient { try await $0.change(.kvPut, sent) }
         let notation = context.notation
         try context.show(
-            answer, Self.lines(answer, notation),
+            response, Self.lines(response, notation),
             table: TextTable(
                 ["key", "revision", "value before"],
                 [
                     [
-                        notation.text(key: request.key), "\(answer.revision)",
-                        answer.prevKV.map { notation.text($0.value) } ?? "",
+                        notation.text(key: request.key), "\(response.revision)",
+                        response.prevKV.map { notation.text($0.value) } ?? "",
                     ]
                 ]))
         return .done
     }
 
-    static func lines(_ answer: PutResponse, _ notation: ByteNotation) -> Lines {
+    static func lines(_ response: PutResponse, _ notation: ByteNotation) -> Lines {
         var lines = Lines("OK")
-        if let previous = answer.prevKV { lines.add(notation.lines([previous])) }
+        if let previous = response.prevKV { lines.add(notation.lines([previous])) }
         return lines
     }
 }

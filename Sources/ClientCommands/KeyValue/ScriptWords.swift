@@ -2,7 +2,7 @@
 /// `\"` and `\x23`.
 enum ScriptWords {
     struct Failure: Error, Hashable {
-        var complaint: String
+        var problem: String
     }
 
     static func split(_ line: Substring) throws(Failure) -> [String] {
@@ -34,9 +34,9 @@ enum ScriptWords {
                 word += character.utf8
             }
         }
-        guard quote == nil else { throw Failure(complaint: "missing closing quote") }
+        guard quote == nil else { throw Failure(problem: "missing closing quote") }
         guard let text = String(validating: word, as: UTF8.self) else {
-            throw Failure(complaint: "the escapes are not valid UTF-8: use --hex or --base64")
+            throw Failure(problem: "the escapes are not valid UTF-8: use --hex or --base64")
         }
         return text
     }
@@ -53,13 +53,13 @@ enum ScriptWords {
             rest = rest.dropFirst(3)
             return [byte]
         }
-        guard let character = rest.popFirst() else { throw Failure(complaint: "missing closing quote") }
+        guard let character = rest.popFirst() else { throw Failure(problem: "missing closing quote") }
         if let byte = characters[character] { return [byte] }
         guard let count = digitCounts[character] else { return Array(character.utf8) }
         let digits = rest.prefix(count)
         guard digits.count == count, digits.allSatisfy(\.isHexDigit), let number = UInt32(digits, radix: 16),
             let scalar = Unicode.Scalar(number)
-        else { throw Failure(complaint: "\\\(character) needs \(count) hexadecimal digits of a character") }
+        else { throw Failure(problem: "\\\(character) needs \(count) hexadecimal digits of a character") }
         rest = rest.dropFirst(count)
         return character == "x" ? [UInt8(number)] : Array(String(scalar).utf8)
     }

@@ -44,7 +44,7 @@ struct TransactionCommand: ResponseCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         path = line.word(0) == "-" ? nil : line.word(0)
         isInteractive = try line.has(Self.isInteractive)
-        guard !isInteractive || path == nil else { throw line.complaint("FILE cannot be used with --interactive") }
+        guard !isInteractive || path == nil else { throw line.problem("FILE cannot be used with --interactive") }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
@@ -52,21 +52,21 @@ struct TransactionCommand: ResponseCommand {
         do {
             script = isInteractive ? try ask(context) : try read(context)
         } catch let mistake as TransactionScript.Failure {
-            throw UsageError("txn", "line \(mistake.line): \(mistake.complaint)\nNothing was changed.")
+            throw UsageError("txn", "line \(mistake.line): \(mistake.problem)\nNothing was changed.")
         }
-        let answer: TxnResponse = try await context.withClient { try await $0.change(.kvTxn, script.request) }
-        let (notation, title) = (context.notation, answer.succeeded ? "SUCCESS" : "FAILURE")
+        let result: TxnResponse = try await context.withClient { try await $0.change(.kvTxn, script.request) }
+        let (notation, title) = (context.notation, result.succeeded ? "SUCCESS" : "FAILURE")
         var lines = Lines(title)
-        for response in answer.responses {
+        for response in result.responses {
             lines.add("")
             lines.add(Self.lines(response, notation))
         }
         let members: [(name: String, value: JSONValue)] = [("succeeded", .flag(false)), ("responses", .array([]))]
         try context.show(
-            answer, lines, adding: members, changing: Self.withPlainNames,
+            result, lines, adding: members, changing: Self.withPlainNames,
             table: TextTable(
                 ["outcome", "answer"],
-                answer.responses.map {
+                result.responses.map {
                     [title, String(decoding: Self.lines($0, notation).bytes.dropLast(), as: UTF8.self)]
                 }))
         return .done
@@ -102,11 +102,11 @@ struct TransactionCommand: ResponseCommand {
     /// Reads the script from standard input. As in etcdctl, it ends with the third empty line.
     private func ask(_ context: CommandContext) throws -> TransactionScript {
         var script = TransactionScript(context.options)
-        var asked = -1
+        var requested = -1
         while script.part != .end {
-            if script.part.rawValue > asked {
-                asked = script.part.rawValue
-                try context.write(Lines(Self.prompts[asked]))
+            if script.part.rawValue > requested {
+                requested = script.part.rawValue
+                try context.write(Lines(Self.prompts[requested]))
             }
             guard let line = try context.console.readLine() else {
                 throw CommandError(

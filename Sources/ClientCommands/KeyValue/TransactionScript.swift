@@ -19,7 +19,7 @@ struct TransactionScript: Hashable, Sendable {
     struct Failure: Error, Hashable {
         /// Counted from 1.
         var line: Int
-        var complaint: String
+        var problem: String
     }
 
     enum Part: Int, Hashable, Sendable { case comparisons, success, failure, end }
@@ -65,7 +65,7 @@ struct TransactionScript: Hashable, Sendable {
             case .end: break
             }
         } catch {
-            throw Failure(line: lineCount, complaint: error.text)
+            throw Failure(line: lineCount, problem: error.text)
         }
     }
 
@@ -79,7 +79,7 @@ struct TransactionScript: Hashable, Sendable {
         do throws(ScriptWords.Failure) {
             return try ScriptWords.split(text)
         } catch {
-            throw SyntaxFailure(text: error.complaint)
+            throw SyntaxFailure(text: error.problem)
         }
     }
 
@@ -96,12 +96,12 @@ struct TransactionScript: Hashable, Sendable {
             }
             let allowed = (entries.first { $0.name == name }?.flags ?? []) + notations
             if let flag = line.flags.keys.sorted().first(where: { name in !allowed.contains { $0.name == name } }) {
-                throw line.complaint("--\(flag) is not supported in transactions")
+                throw line.problem("--\(flag) is not supported in transactions")
             }
             if line.options.notation == .text { line.options.notation = options.notation }
             return try operation(line)
         } catch {
-            throw SyntaxFailure(text: "\(error.command): \(error.complaint)")
+            throw SyntaxFailure(text: "\(error.command): \(error.problem)")
         }
     }
 
@@ -113,7 +113,7 @@ struct TransactionScript: Hashable, Sendable {
         case "del": return RequestOp(request: .deleteRange(try DeleteCommand(line).request))
         default:
             let put = try PutCommand(line)
-            guard !put.readsInput else { throw line.complaint("missing VALUE") }
+            guard !put.readsInput else { throw line.problem("missing VALUE") }
             return RequestOp(request: .put(put.request))
         }
     }

@@ -38,7 +38,7 @@ extension LeaseID {
     /// Parses the first argument.
     init(_ line: ParsedArguments) throws(UsageError) {
         guard let lease = LeaseID(hex: line.words[0]) else {
-            throw line.complaint(
+            throw line.problem(
                 "\(UsageError.quoted(line.words[0])): use \(FlagValueType<LeaseID>.lease.allowed)")
         }
         self = lease
@@ -52,13 +52,13 @@ struct LeaseListCommand: ResponseCommand {
     ) { line throws(UsageError) in LeaseListCommand() }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: LeaseLeasesResponse = try await context.withClient {
+        let response: LeaseLeasesResponse = try await context.withClient {
             try await $0.ask(.leaseLeases, LeaseLeasesRequest())
         }
-        let names = answer.leases.map { LeaseID($0.id).padded }
+        let names = response.leases.map { LeaseID($0.id).padded }
         // `holdfast` prints no title, because existing scripts expect a lease on each line.
         let title = context.dialect == .etcdctl ? ["found \(names.count) leases"] : []
-        try context.show(answer, Lines(title + names), table: TextTable(["lease"], names.map { [$0] }))
+        try context.show(response, Lines(title + names), table: TextTable(["lease"], names.map { [$0] }))
         return .done
     }
 }
@@ -77,11 +77,11 @@ struct LeaseRevokeCommand: ResponseCommand {
     init(_ line: ParsedArguments) throws(UsageError) { lease = try LeaseID(line) }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: LeaseRevokeResponse = try await context.withClient {
+        let response: LeaseRevokeResponse = try await context.withClient {
             try await $0.change(.leaseRevoke, LeaseRevokeRequest(id: lease.number))
         }
         try context.show(
-            answer, Lines("lease \(lease.padded) revoked"), adding: [("id", .number(lease.number))],
+            response, Lines("lease \(lease.padded) revoked"), adding: [("id", .number(lease.number))],
             table: TextTable(["lease revoked"], [[lease.padded]]))
         return .done
     }
@@ -105,7 +105,7 @@ struct LeaseGrantCommand: ResponseCommand {
         let text = line.words[0]
         let kind = FlagValueType<Duration>.duration
         guard let time = kind.read(text) ?? kind.read("\(text)s") else {
-            throw line.complaint("TTL \(UsageError.quoted(text)): use \(kind.allowed)")
+            throw line.problem("TTL \(UsageError.quoted(text)): use \(kind.allowed)")
         }
         let (seconds, attoseconds) = time.components
         request = LeaseGrantRequest(
@@ -113,12 +113,12 @@ struct LeaseGrantCommand: ResponseCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: LeaseGrantResponse = try await context.withClient { try await $0.change(.leaseGrant, request) }
-        let name = LeaseID(answer.id).padded
+        let response: LeaseGrantResponse = try await context.withClient { try await $0.change(.leaseGrant, request) }
+        let name = LeaseID(response.id).padded
         try context.show(
-            answer, Lines("lease \(name) granted with TTL(\(answer.ttl)s)"),
-            adding: [("id", .number(answer.id)), ("ttl", .number(answer.ttl))],
-            table: TextTable(["lease", "ttl"], [[name, "\(answer.ttl)s"]]))
+            response, Lines("lease \(name) granted with TTL(\(response.ttl)s)"),
+            adding: [("id", .number(response.id)), ("ttl", .number(response.ttl))],
+            table: TextTable(["lease", "ttl"], [[name, "\(response.ttl)s"]]))
         return .done
     }
 }
@@ -146,15 +146,15 @@ struct LeaseKeepAliveCommand: ResponseCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
             while true {
-                let answer: LeaseKeepAliveResponse = try await client.ask(
+                let response: LeaseKeepAliveResponse = try await client.ask(
                     .leaseKeepAlive, LeaseKeepAliveRequest(id: lease.number))
-                guard answer.ttl > 0 else { throw CommandError("lease \(lease.padded) expired or revoked.") }
+                guard response.ttl > 0 else { throw CommandError("lease \(lease.padded) expired or revoked.") }
                 try context.show(
-                    answer, Lines("lease \(lease.padded) keepalived with TTL(\(answer.ttl))"),
-                    adding: [("id", .number(answer.id)), ("ttl", .number(answer.ttl))],
-                    table: TextTable(["lease", "ttl"], [[lease.padded, "\(answer.ttl)s"]]))
+                    response, Lines("lease \(lease.padded) keepalived with TTL(\(response.ttl))"),
+                    adding: [("id", .number(response.id)), ("ttl", .number(response.ttl))],
+                    table: TextTable(["lease", "ttl"], [[lease.padded, "\(response.ttl)s"]]))
                 if isOnce { return .done }
-                try await Task.sleep(for: .seconds(answer.ttl) / 3)
+                try await Task.sleep(for: .seconds(response.ttl) / 3)
             }
         }
     }
@@ -179,32 +179,32 @@ struct LeaseTimeToLiveCommand: ResponseCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let request = LeaseTimeToLiveRequest(id: lease.number, keys: wantsKeys)
-        let answer: LeaseTimeToLiveResponse = try await context.withClient {
+        let response: LeaseTimeToLiveResponse = try await context.withClient {
             try await $0.ask(.leaseTimeToLive, request)
         }
-        let isGone = answer.ttl < 0
+        let isGone = response.ttl < 0
         guard !isGone || context.dialect == .etcdctl else {
             throw CommandError("lease \(lease) does not exist: it expired, was revoked or was never granted")
         }
         let notation = context.notation
         try context.show(
-            answer, lines(answer, isGone: isGone, context),
+            response, lines(response, isGone: isGone, context),
             table: TextTable(
                 ["lease", "granted", "remaining", "keys"],
                 [
                     [
-                        lease.padded, "\(answer.grantedTTL)s", "\(answer.ttl)s",
-                        answer.keys.map { notation.text(key: $0) }.joined(separator: " "),
+                        lease.padded, "\(response.grantedTTL)s", "\(response.ttl)s",
+                        response.keys.map { notation.text(key: $0) }.joined(separator: " "),
                     ]
                 ]))
         return .done
     }
 
-    private func lines(_ answer: LeaseTimeToLiveResponse, isGone: Bool, _ context: CommandContext) -> Lines {
+    private func lines(_ response: LeaseTimeToLiveResponse, isGone: Bool, _ context: CommandContext) -> Lines {
         guard !isGone else { return Lines("lease \(lease.padded) already expired") }
         var line = Array(
-            "lease \(lease.padded) granted with TTL(\(answer.grantedTTL)s), remaining(\(answer.ttl)s)".utf8)
-        let keys = answer.keys.map(context.notation.writeKey)
+            "lease \(lease.padded) granted with TTL(\(response.grantedTTL)s), remaining(\(response.ttl)s)".utf8)
+        let keys = response.keys.map(context.notation.writeKey)
         if wantsKeys {
             line += Array(", attached keys([".utf8) + keys.joined(separator: Array(" ".utf8)) + Array("])".utf8)
         }

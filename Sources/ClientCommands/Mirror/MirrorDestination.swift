@@ -28,7 +28,7 @@ struct MirrorDestination: Sendable {
         let isRemoved = try line.has(Self.hasNoPrefix)
         self.prefix = isRemoved ? Key("") : try line.value(of: Self.newPrefix).map { Key($0) } ?? prefix
         guard let endpoints = ClientOptions.endpoints.kind.read(line.words[0]) else {
-            throw line.complaint("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
+            throw line.problem("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
         }
         self.endpoints = endpoints
         security.trustedCAFile = try line.value(of: Self.authorities)
@@ -40,7 +40,7 @@ struct MirrorDestination: Sendable {
         do throws(HoldfastError) {
             _ = try HoldfastClient.Configuration(endpoints: self.endpoints)
         } catch {
-            throw line.complaint(error.message)
+            throw line.problem(error.message)
         }
         let name = try line.value(of: Self.user)
         let secret = try line.value(of: Self.password)

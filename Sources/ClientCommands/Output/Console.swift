@@ -32,9 +32,9 @@ public struct Console: Sendable {
         write: { bytes, stream in bytes.withUnsafeBytes { Terminal.write($0, to: stream) } },
         readInput: { try Terminal.readInput() },
         isTerminal: { Terminal.isTerminal($0) },
-        readSecret: { question in
+        readSecret: { query in
             guard Terminal.isInputTyped else { return nil }
-            return try Terminal.readSecret(question, while: { !Task.isCancelled }) ?? []
+            return try Terminal.readSecret(query, while: { !Task.isCancelled }) ?? []
         }, readLine: { StandardInput.readLine() })
 }
 

@@ -70,7 +70,7 @@ struct PartitionExplainCommand: ClientCommand {
         let wanted = try line.value(of: key)
         let partition = line.word(1).flatMap { Int($0) }
         guard (partition == nil) != (wanted == nil), line.words.count == 1 || partition.map({ $0 >= 0 }) == true else {
-            throw line.complaint("use the number of a partition, or --key KEY")
+            throw line.problem("use the number of a partition, or --key KEY")
         }
         return PartitionExplainCommand(group: line.words[0], partition: partition, key: wanted.map { Key($0) })
     }
@@ -122,7 +122,7 @@ enum PartitionDecisionCommands {
             examples: [.init("partition \(name) orders 8f3a52c01b7d9e64", example)]
         ) { line throws(UsageError) in
             guard let plan = UInt64(line.words[1], radix: 16), plan != 0 else {
-                throw line.complaint(
+                throw line.problem(
                     "\(UsageError.quoted(line.words[1])): use the ID of a plan, such as 8f3a52c01b7d9e64")
             }
             let (group, reason) = (line.words[0], try line.value(of: note) ?? "")

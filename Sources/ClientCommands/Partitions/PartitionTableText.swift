@@ -73,11 +73,14 @@ struct PartitionTableText: Sendable {
 
     /// Whether each member that accepts partitions will have less than one partition more or fewer than its share by weight, after all moves.
     private static func evenness(_ rows: [Row], _ count: Int, moving: Int) -> String {
-        let takers = rows.compactMap { row in row.weight.map { (row: row, weight: $0) } }
-        let weight = takers.reduce(0) { $0 + $1.weight }
-        let taken = takers.reduce(0) { $0 + $1.row.later }
-        let worst = takers.map { taker in
-            (name: taker.row.name, excess: Double(taker.row.later) - Double(taken * taker.weight) / Double(weight))
+        let receivers = rows.compactMap { row in row.weight.map { (row: row, weight: $0) } }
+        let weight = receivers.reduce(0) { $0 + $1.weight }
+        let taken = receivers.reduce(0) { $0 + $1.row.later }
+        let worst = receivers.map { receiver in
+            (
+                name: receiver.row.name,
+                excess: Double(receiver.row.later) - Double(taken * receiver.weight) / Double(weight)
+            )
         }.max { abs($0.excess) < abs($1.excess) }
         guard count > 0, let worst else { return "no member takes partitions" }
         guard abs(worst.excess) >= 1 else {

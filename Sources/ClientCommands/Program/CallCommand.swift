@@ -17,9 +17,9 @@ struct CallCommand<Response: PrintableResponse>: ResponseCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer = try await context.withClient { try await call($0) }
+        let response = try await context.withClient { try await call($0) }
         try context.show(
-            answer, Lines(sentence), adding: [("done", .text(sentence))], table: TextTable(["done"], [[sentence]]))
+            response, Lines(sentence), adding: [("done", .text(sentence))], table: TextTable(["done"], [[sentence]]))
         return .done
     }
 }

@@ -33,7 +33,7 @@ extension ClientProgram {
         while true {
             _ = try poll.wait(milliseconds: -1)
             if end.bell.take() { return end.code.load(ordering: .acquiring) }
-            if let signal = try signals.next(), !interruption.tell(signal) { return 128 + signal.rawValue }
+            if let signal = try signals.next(), !interruption.report(signal) { return 128 + signal.rawValue }
         }
     }
 }

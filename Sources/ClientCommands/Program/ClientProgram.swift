@@ -31,7 +31,7 @@ public struct ClientProgram: Sendable {
                 let command = try make(line)
                 guard command.formats.contains(line.options.format) else {
                     let names = command.formats.map(\.rawValue).joined(separator: ", ")
-                    throw line.complaint("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
+                    throw line.problem("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
                 }
                 let context = try CommandContext(line, console, environment, interruption, dialect)
                 for note in line.notes { context.note("warning: \(note)") }

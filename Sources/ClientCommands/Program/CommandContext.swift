@@ -29,7 +29,7 @@ struct CommandContext: Sendable {
         for text in (environment[Self.fenceVariable] ?? "").split(separator: " ") {
             // An invalid token is an error. Ignoring it would allow writes that must depend on the lock.
             guard let token = FencingToken(String(text)) else {
-                throw line.complaint("\(Self.fenceVariable) \(text): use a token such as held/jobs=42")
+                throw line.problem("\(Self.fenceVariable) \(text): use a token such as held/jobs=42")
             }
             fences.append(token)
         }
@@ -38,10 +38,10 @@ struct CommandContext: Sendable {
 
     /// A copy with the user's password. Prompts for the password if it is not given.
     func withPassword(for line: ParsedArguments) async throws -> CommandContext {
-        guard let name = options.userToAsk else { return self }
+        guard let name = options.userToPrompt else { return self }
         let secret = try await interruption.cancelling { try console.readSecret("Password of \(name): ") }
         guard let secret, !secret.isEmpty else {
-            throw line.complaint("missing password of \(name): set HOLDFAST_PASSWORD")
+            throw line.problem("missing password of \(name): set HOLDFAST_PASSWORD")
         }
         var context = self
         context.options.user = .init(name, password: String(decoding: secret, as: UTF8.self))

@@ -5,7 +5,7 @@ package enum CommandParsers {
     private static let table = CommandTable(others: [])
 
     /// Parses a command line as the program does. Returns the error message as it would appear on a terminal; nil if there is no error.
-    package static func complaint(on arguments: [String], isEtcdctl: Bool) -> String? {
+    package static func problem(on arguments: [String], isEtcdctl: Bool) -> String? {
         do throws(UsageError) {
             let parser = ArgumentParser(
                 commands: table.commands, environment: [:], dialect: isEtcdctl ? .etcdctl : .holdfast)

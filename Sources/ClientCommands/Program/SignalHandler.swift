@@ -6,7 +6,7 @@ final class SignalHandler: Sendable {
     private let listener = Mutex<AsyncStream<Signal>.Continuation?>(nil)
 
     /// Passes a signal to the command. Returns false if the command does not handle signals; the signal then ends the program.
-    func tell(_ signal: Signal) -> Bool {
+    func report(_ signal: Signal) -> Bool {
         listener.withLock { listener in
             guard let listener else { return false }
             listener.yield(signal)

@@ -73,7 +73,7 @@ struct TopicConfigureCommand: ClientCommand {
         "messages", .number(in: 0...Int.max), "maximum number of messages; 0 removes the limit")
     private static let bytes = Flag(
         "bytes", .number(in: 0...Int.max), "maximum size of all messages in bytes; 0 removes the limit")
-    private static let age = Flag("age", .patience, "maximum age of messages, such as 7d; 0s removes the limit")
+    private static let age = Flag("age", .timeLimit, "maximum age of messages, such as 7d; 0s removes the limit")
 
     static let entry = CommandEntry(
         "configure", ["TOPIC"], "create a topic, or change its limits",

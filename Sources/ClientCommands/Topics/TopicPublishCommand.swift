@@ -32,7 +32,7 @@ struct TopicPublishCommand: ClientCommand {
         topic = line.words[0]
         message = line.word(1) == nil || line.word(1) == "-" ? nil : Value(try line.bytes(1))
         isLines = try line.has(Self.lines)
-        guard message == nil || !isLines else { throw line.complaint("MESSAGE cannot be used with --lines") }
+        guard message == nil || !isLines else { throw line.problem("MESSAGE cannot be used with --lines") }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {

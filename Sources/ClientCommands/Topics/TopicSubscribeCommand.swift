@@ -39,7 +39,7 @@ struct TopicSubscribeCommand: ClientCommand {
         limit = try line.value(of: Self.limit) ?? .max
         mustFollow = try !line.has(Self.isBrief)
         guard mustFollow || start != .next else {
-            throw line.complaint("--no-follow requires --from or --consumer")
+            throw line.problem("--no-follow requires --from or --consumer")
         }
     }
 
@@ -49,12 +49,12 @@ struct TopicSubscribeCommand: ClientCommand {
             let end = mustFollow ? nil : End(try await topic.status(), from: start)
             guard end?.messages != 0 else { return .done }
             guard case .consumer(let name) = start else {
-                try await tell(topic, until: end, context) { _ in }
+                try await report(topic, until: end, context) { _ in }
                 return .done
             }
             try await OffsetCommitter(topic: topic, consumer: name).keep { record in
                 do {
-                    try await tell(topic, until: end, context, record)
+                    try await report(topic, until: end, context, record)
                 } catch is OutputClosed {
                     // Not an error here: the offsets of the printed messages must still be committed.
                 }
@@ -84,14 +84,14 @@ struct TopicSubscribeCommand: ClientCommand {
         }
     }
 
-    private func tell(
-        _ topic: Topic, until end: End?, _ context: CommandContext, _ told: (Message) -> Void
+    private func report(
+        _ topic: Topic, until end: End?, _ context: CommandContext, _ reported: (Message) -> Void
     ) async throws {
         var left = min(limit, end?.messages ?? .max)
         try await topic.withMessages(from: start) { messages in
             for try await message in messages {
                 try show(message, context)
-                told(message)
+                reported(message)
                 left -= 1
                 if left == 0 || message.offset + 1 == end?.offset { return }
             }

@@ -20,7 +20,7 @@ struct UniqueConfigureCommand: ClientCommand {
         "claims-per-owner-max", .number(in: 0...1_000),
         "maximum number of names per owner, up to 1000; 0 removes the limit; requires --index-owners")
     private static let quarantine = Flag(
-        "quarantine", .patience, "for this time, only its former owner can claim a released name; 0s disables")
+        "quarantine", .timeLimit, "for this time, only its former owner can claim a released name; 0s disables")
     private static let hidesOwners = Flag("hide-owners", "errors do not name the owner of a name")
     private static let ownersAreUsers = Flag(
         "owners-are-users", "with authentication, users claim names only for themselves")

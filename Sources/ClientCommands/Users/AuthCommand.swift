@@ -69,13 +69,13 @@ struct AuthStatusCommand: ResponseCommand {
     ) { line throws(UsageError) in AuthStatusCommand() }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: AuthStatusResponse = try await context.withClient {
+        let response: AuthStatusResponse = try await context.withClient {
             try await $0.ask(.authStatus, AuthStatusRequest())
         }
         try context.show(
-            answer, Lines("Authentication Status: \(answer.enabled)", "AuthRevision: \(answer.authRevision)"),
-            adding: [("enabled", .flag(answer.enabled))],
-            table: TextTable(["enabled", "revision"], [["\(answer.enabled)", "\(answer.authRevision)"]]))
+            response, Lines("Authentication Status: \(response.enabled)", "AuthRevision: \(response.authRevision)"),
+            adding: [("enabled", .flag(response.enabled))],
+            table: TextTable(["enabled", "revision"], [["\(response.enabled)", "\(response.authRevision)"]]))
         return .done
     }
 }

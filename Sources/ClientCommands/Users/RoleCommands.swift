@@ -37,7 +37,7 @@ enum RoleCommands {
             ) { line throws(UsageError) in
                 let (role, range) = (line.words[0], try KeySelection(line, at: 2).bounds)
                 guard let kind = kinds.first(where: { $0.name == line.words[1].lowercased() }) else {
-                    throw line.complaint("\(UsageError.quoted(line.words[1])): use read, write or readwrite")
+                    throw line.problem("\(UsageError.quoted(line.words[1])): use read, write or readwrite")
                 }
                 let permission = Permission(kind: kind, key: range.key, rangeEnd: range.end)
                 return CallCommand(

@@ -12,12 +12,12 @@ struct RoleGetCommand: ResponseCommand {
     let role: String
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: AuthRoleGetResponse = try await context.withClient {
+        let response: AuthRoleGetResponse = try await context.withClient {
             try await $0.ask(.roleGet, AuthRoleGetRequest(role: role))
         }
-        let (found, notation) = (RolePermissions(role: role, response: answer), context.notation)
+        let (found, notation) = (RolePermissions(role: role, response: response), context.notation)
         try context.show(
-            answer, found.lines(in: context), adding: [("role", .text(role)), ("perm", .array([]))],
+            response, found.lines(in: context), adding: [("role", .text(role)), ("perm", .array([]))],
             table: RolePermissions.table([found], notation))
         return .done
     }
@@ -30,12 +30,12 @@ struct RoleListCommand: ResponseCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: AuthRoleListResponse = try await context.withClient {
+        let response: AuthRoleListResponse = try await context.withClient {
             try await $0.ask(.roleList, AuthRoleListRequest())
         }
         try context.show(
-            answer, Lines(answer.roles), adding: [("roles", .array([]))],
-            table: TextTable(["roles"], answer.roles.map { [$0] }))
+            response, Lines(response.roles), adding: [("roles", .array([]))],
+            table: TextTable(["roles"], response.roles.map { [$0] }))
         return .done
     }
 }

@@ -43,12 +43,12 @@ struct UserListCommand: ResponseCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let answer: AuthUserListResponse = try await context.withClient {
+        let response: AuthUserListResponse = try await context.withClient {
             try await $0.ask(.userList, AuthUserListRequest())
         }
         try context.show(
-            answer, Lines(answer.users), adding: [("users", .array([]))],
-            table: TextTable(["users"], answer.users.map { [$0] }))
+            response, Lines(response.users), adding: [("users", .array([]))],
+            table: TextTable(["users"], response.users.map { [$0] }))
         return .done
     }
 }
@@ -68,19 +68,19 @@ struct UserGetCommand: ResponseCommand {
     let wantsPermissions: Bool
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let (answer, permissions) = try await context.withClient { client in
-            let answer: AuthUserGetResponse = try await client.ask(.userGet, AuthUserGetRequest(name: name))
+        let (response, permissions) = try await context.withClient { client in
+            let response: AuthUserGetResponse = try await client.ask(.userGet, AuthUserGetRequest(name: name))
             var permissions: [RolePermissions] = []
-            for role in wantsPermissions ? answer.roles : [] {
+            for role in wantsPermissions ? response.roles : [] {
                 let found: AuthRoleGetResponse = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
                 permissions.append(RolePermissions(role: role, response: found))
             }
-            return (answer, permissions)
+            return (response, permissions)
         }
         let notation = context.notation
         var lines = Lines("User: \(name)")
         let isEtcdctl = context.dialect == .etcdctl
-        if !isEtcdctl || !wantsPermissions { lines.add("Roles:" + answer.roles.map { " \($0)" }.joined()) }
+        if !isEtcdctl || !wantsPermissions { lines.add("Roles:" + response.roles.map { " \($0)" }.joined()) }
         for role in permissions {
             if isEtcdctl { lines.add("") }
             lines.add(role.lines(in: context))
@@ -88,10 +88,10 @@ struct UserGetCommand: ResponseCommand {
         var members: [(name: String, value: JSONValue)] = [("user", .text(name)), ("roles", .array([]))]
         if wantsPermissions { members.append(("perms", .array(permissions.map(\.json)))) }
         try context.show(
-            answer, lines, adding: members,
+            response, lines, adding: members,
             table: wantsPermissions
                 ? RolePermissions.table(permissions, notation)
-                : TextTable(["user", "role"], answer.roles.map { [name, $0] }))
+                : TextTable(["user", "role"], response.roles.map { [name, $0] }))
         return .done
     }
 }

@@ -19,7 +19,7 @@ struct UserPasswordCommand: ResponseCommand {
                 .map(String.init)
             if try line.has(certified) {
                 guard parts.count == 1 else {
-                    throw line.complaint("--no-password cannot be used with NAME:PASSWORD")
+                    throw line.problem("--no-password cannot be used with NAME:PASSWORD")
                 }
                 return CallCommand(
                     "User \(parts[0]) created", .userAdd,
@@ -71,12 +71,12 @@ struct PasswordInput: Sendable {
         """
 
     private let given: String?
-    private let mayAsk: Bool
+    private let mayPoll: Bool
 
     /// - Parameter password: a password that was given in another way than by a flag.
     init(_ line: ParsedArguments, _ password: String? = nil) throws(UsageError) {
         given = try line.value(of: Self.text) ?? password
-        mayAsk = try line.value(of: Self.interactive) ?? true
+        mayPoll = try line.value(of: Self.interactive) ?? true
     }
 
     func read(for user: String, _ context: CommandContext) async throws -> String {
@@ -88,7 +88,7 @@ struct PasswordInput: Sendable {
 
     /// Prompts for the password; nil if standard input is not a terminal.
     private func ask(for user: String, _ context: CommandContext) async throws -> String? {
-        guard mayAsk else { return nil }
+        guard mayPoll else { return nil }
         // Handles signals, so that the terminal's settings are restored before the program ends.
         return try await context.interruption.cancelling {
             guard let first = try context.console.readSecret("Password of \(user): ") else { return nil }

@@ -12,7 +12,7 @@ struct WatchCommand: ResponseCommand {
         "interactive", letter: "i",
         "read commands from standard input: `watch KEY --prefix` starts another watch, `progress` prints the revision that each has reached"
     )
-    private static let tellsProgress = Flag(
+    private static let reportsProgress = Flag(
         "progress-notify", "also print the revision up to which all changes were received, when the member reports it")
 
     static let entry = CommandEntry(
@@ -28,7 +28,7 @@ struct WatchCommand: ResponseCommand {
             Without KEY, watches the keys that ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END name.
             """,
         flags: [
-            KeySelection.prefix, KeySelection.fromKey, revision, PutCommand.previous, isInteractive, tellsProgress,
+            KeySelection.prefix, KeySelection.fromKey, revision, PutCommand.previous, isInteractive, reportsProgress,
         ],
         examples: [
             .init("watch config/ --prefix", "new changes of all keys that begin with config/"),
@@ -59,15 +59,15 @@ struct WatchCommand: ResponseCommand {
     private let watch: Watch
     private let line: ParsedArguments
     private let isInteractive: Bool
-    private let tellsProgress: Bool
+    private let reportsProgress: Bool
 
     init(_ line: ParsedArguments) throws(UsageError) {
         self.line = line
         watch = try Watch(line)
         isInteractive = try line.has(Self.isInteractive)
-        tellsProgress = try line.has(Self.tellsProgress)
+        reportsProgress = try line.has(Self.reportsProgress)
         guard !isInteractive || line.words.isEmpty else {
-            throw line.complaint("KEY cannot be used with --interactive")
+            throw line.problem("KEY cannot be used with --interactive")
         }
     }
 
@@ -87,7 +87,7 @@ struct WatchCommand: ResponseCommand {
             running.start(changes)
             for try await batch in changes {
                 guard !batch.events.isEmpty else {
-                    if running.takeProgressRequest() || tellsProgress {
+                    if running.takeProgressRequest() || reportsProgress {
                         try context.write(Lines("progress notify: \(batch.revision)"))
                     }
                     continue
@@ -105,7 +105,7 @@ struct WatchCommand: ResponseCommand {
 
     private func rangeOfEnvironment(_ context: CommandContext) throws(UsageError) -> KeyRange {
         guard let key = context.environment["ETCDCTL_WATCH_KEY"], !key.isEmpty else {
-            throw line.complaint("missing KEY")
+            throw line.problem("missing KEY")
         }
         var line = line
         line.words = [key] + (context.environment["ETCDCTL_WATCH_RANGE_END"].map { $0.isEmpty ? [] : [$0] } ?? [])
@@ -149,11 +149,11 @@ struct WatchCommand: ResponseCommand {
 
     /// Reads watch commands from standard input, one per line, and starts them. Returns at the end of the input.
     private func ask(_ client: HoldfastClient, _ context: CommandContext) async throws -> ExitCode {
-        let (lines, told) = AsyncStream.makeStream(of: [UInt8].self)
+        let (lines, reported) = AsyncStream.makeStream(of: [UInt8].self)
         // Uses a thread, because reading blocks, and tasks must not block.
         let reader = try SystemThread(name: "holdfast-input") { [console = context.console] in
-            while let line = (try? console.readLine()) ?? nil { told.yield(line) }
-            told.finish()
+            while let line = (try? console.readLine()) ?? nil { reported.yield(line) }
+            reported.finish()
         }
         var watches: [RunningWatch] = []
         await withTaskGroup(of: Void.self) { group in
@@ -171,7 +171,7 @@ struct WatchCommand: ResponseCommand {
                     watches.append(running)
                     group.addTask { await report(watch, client, context, as: running) }
                 } catch {
-                    context.note("holdfast watch: \(error.complaint)")
+                    context.note("holdfast watch: \(error.problem)")
                 }
             }
         }
@@ -195,14 +195,14 @@ struct WatchCommand: ResponseCommand {
         do throws(ScriptWords.Failure) {
             return try ScriptWords.split(text[...])
         } catch {
-            throw line.complaint("\(error.complaint): \(text)")
+            throw line.problem("\(error.problem): \(text)")
         }
     }
 
     private func parse(_ words: [String]) throws(UsageError) -> Watch? {
         guard let name = words.first else { return nil }
         guard name == "watch" else {
-            throw line.complaint(
+            throw line.problem(
                 "\(UsageError.quoted(name)): use progress, or watch KEY with the flags of this command")
         }
         let parser = ArgumentParser(commands: [Self.entry], environment: [:])

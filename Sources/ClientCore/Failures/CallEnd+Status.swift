@@ -10,7 +10,7 @@ extension CallEnd {
     public init(_ status: Status, _ reach: ClientEvent.Reach, trailers: Metadata, hasID: Bool) {
         let status = status.recognized
         guard status.code != .ok else {
-            self = .answered
+            self = .responded
             return
         }
         guard reach == .unknown else {
@@ -18,7 +18,7 @@ extension CallEnd {
             return
         }
         let effect: Effect =
-            switch Self.saysNotApplied(trailers) {
+            switch Self.reportsNotApplied(trailers) {
             case true?: .noneApplied
             case false? where !hasID: .unknown
             case false?, nil: Self.isDefinite(status) ? .notApplied : .unknown
@@ -27,7 +27,7 @@ extension CallEnd {
     }
 
     /// Whether the `holdfast-outcome` trailer says that the write was not applied; nil without the trailer.
-    public static func saysNotApplied(_ trailers: Metadata) -> Bool? {
+    public static func reportsNotApplied(_ trailers: Metadata) -> Bool? {
         trailers.first("holdfast-outcome").map { $0 == Array("not-applied".utf8) }
     }
 

@@ -1,6 +1,6 @@
 /// The result of one attempt of a call.
 public enum CallEnd: Hashable, Sendable {
-    case answered
+    case responded
     case failed(isPassing: Bool, Effect)
 
     /// The effect of a failed call on the data.

@@ -17,13 +17,13 @@ extension CallRouter {
         call.attempts += 1
         call.isUnderWay = true
         calls[ticket] = call
-        effects.append(.send(ticket, to: member, within: min(patience(for: call), call.plan.deadline - now)))
+        effects.append(.send(ticket, to: member, within: min(timeLimit(for: call), call.plan.deadline - now)))
     }
 
     /// The timeout of one attempt. It is limited only if another member could execute the call as well.
     ///
     /// It doubles with each attempt, so that slow, overloaded members do not get every call again and again.
-    private func patience(for call: RoutedCall) -> Duration {
+    private func timeLimit(for call: RoutedCall) -> Duration {
         guard call.plan.isRepeatable, !call.plan.isStream, members.count(where: \.isReady) > 1 else {
             return .seconds(1 << 32)
         }
@@ -71,7 +71,7 @@ extension CallRouter {
             effects.append(.settle(ticket, mayBeApplied: call.mayBeApplied))
             return
         }
-        if isPassing, members[member.index].identity == leader { askWhoLeads(now, &effects) }
+        if isPassing, members[member.index].identity == leader { pollForLeader(now, &effects) }
         // The first retry needs no delay if there is another member.
         let isFirst = call.attempts == 1 && members.count(where: \.isReady) > 1
         call.notBefore = isFirst ? now : now + pause(limits.pause, limits.pauseMax, times: call.attempts)

@@ -18,7 +18,7 @@ public struct CallRouter: Sendable {
     var lastMember = 0
     var term: UInt64 = 0
     var leader: UInt64 = 0
-    var askAgainAt: Instant?
+    var nextPollAt: Instant?
 
     /// - Parameter seed: randomizes delays, so that not all clients retry at the same time.
     public init(endpoints: Int, limits: RouterLimits = RouterLimits(), seed: UInt64) {
@@ -40,14 +40,14 @@ public struct CallRouter: Sendable {
         case .disconnected(let endpoint, let reason): disconnected(endpoint, reason, now)
         case .learned(let endpoint, let member, let leader, let term):
             learned(endpoint, member, leader: leader, term: term, now)
-        case .heard(let term): if term > self.term { askWhoLeads(now, &effects) }
+        case .received(let term): if term > self.term { pollForLeader(now, &effects) }
         }
         return effects
     }
 
     /// The latest time for the next tick; nil if none is needed.
     public var nextDue: Instant? {
-        var due = askAgainAt
+        var due = nextPollAt
         func consider(_ instant: Instant) { due = min(due ?? instant, instant) }
         for case .resting(let until) in members.lazy.map(\.state) { consider(until) }
         let canSend = isReached
@@ -61,10 +61,10 @@ public struct CallRouter: Sendable {
     public var isReached: Bool { members.contains(where: \.isReady) }
 
     /// The members without a connection, each with the reason.
-    public var complaints: [(endpoint: EndpointID, reason: String)] {
+    public var problems: [(endpoint: EndpointID, reason: String)] {
         members.enumerated().compactMap { index, member in
             // A member that hangs still accepts TCP connections, so there may be no error yet.
-            let reason = member.complaint ?? (member.state == .connecting ? "no response yet" : nil)
+            let reason = member.problem ?? (member.state == .connecting ? "no response yet" : nil)
             return reason.map { (EndpointID(index: index), $0) }
         }
     }
@@ -87,7 +87,7 @@ public struct RouterLimits: Hashable, Sendable {
     public var rest: Duration = .milliseconds(50)
     public var restMax: Duration = .seconds(2)
     /// How often the router asks a member who the leader is while none is known.
-    public var askEvery: Duration = .milliseconds(200)
+    public var pollInterval: Duration = .milliseconds(200)
 
     public init() {}
 }
@@ -104,7 +104,7 @@ struct MemberLink: Sendable {
     /// The number of consecutive failed connection attempts.
     var failures = 0
     /// Why there is no connection.
-    var complaint: String?
+    var problem: String?
     /// Whether the member's last call timed out or failed. Other members are preferred until it responds again.
     var isDoubted = false
     /// The member ID, once the member has reported it.
@@ -128,7 +128,7 @@ extension CallRouter {
         /// A member reported its ID, the leader's ID (0 for none) and the term.
         case learned(EndpointID, member: UInt64, leader: UInt64, term: UInt64)
         /// A response had this term.
-        case heard(term: UInt64)
+        case received(term: UInt64)
     }
 
     /// An action that the router requests. Execute the actions in order.
@@ -152,14 +152,14 @@ extension CallRouter {
             members[index].state = .connecting
             effects.append(.connect(EndpointID(index: index)))
         }
-        if let due = askAgainAt, due <= now { askWhoLeads(now, &effects) }
+        if let due = nextPollAt, due <= now { pollForLeader(now, &effects) }
         sendWaiting(now, &effects)
     }
 
     mutating func connected(_ endpoint: EndpointID, _ now: Instant, _ effects: inout [Effect]) {
         members[endpoint.index].state = .ready
         members[endpoint.index].failures = 0
-        members[endpoint.index].complaint = nil
+        members[endpoint.index].problem = nil
         members[endpoint.index].isDoubted = false
         effects.append(.ask(endpoint))
         sendWaiting(now, &effects)
@@ -168,7 +168,7 @@ extension CallRouter {
     mutating func disconnected(_ endpoint: EndpointID, _ reason: String, _ now: Instant) {
         let failures = members[endpoint.index].failures
         members[endpoint.index].failures += 1
-        members[endpoint.index].complaint = reason
+        members[endpoint.index].problem = reason
         members[endpoint.index].state = .resting(until: now + pause(limits.rest, limits.restMax, times: failures))
         if members[endpoint.index].identity == leader { leader = 0 }
     }
@@ -178,12 +178,12 @@ extension CallRouter {
         guard term >= self.term else { return }
         if leader != 0 || term > self.term { self.leader = leader }
         self.term = term
-        askAgainAt = self.leader == 0 ? now + limits.askEvery : nil
+        nextPollAt = self.leader == 0 ? now + limits.pollInterval : nil
     }
 
     /// Asks a connected member who the leader is.
-    mutating func askWhoLeads(_ now: Instant, _ effects: inout [Effect]) {
-        askAgainAt = now + limits.askEvery
+    mutating func pollForLeader(_ now: Instant, _ effects: inout [Effect]) {
+        nextPollAt = now + limits.pollInterval
         let ready = members.indices.filter { members[$0].isReady }
         guard let index = ready.first(where: { !members[$0].isDoubted }) ?? ready.first else { return }
         effects.append(.ask(EndpointID(index: index)))

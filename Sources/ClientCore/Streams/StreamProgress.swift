@@ -3,7 +3,7 @@ public import Protobuf
 /// The position in a stream, from which any member can continue it without gaps or duplicates.
 public protocol StreamProgress: Sendable {
     associatedtype Request: ProtobufMessage
-    associatedtype Answer: ProtobufMessage
+    associatedtype Response: ProtobufMessage
     /// The meaning of a response.
     associatedtype Step: Sendable
 
@@ -13,5 +13,5 @@ public protocol StreamProgress: Sendable {
     /// The first request, which starts the stream or resumes it on another member.
     mutating func begin() -> Request
 
-    mutating func take(_ answer: Answer) -> Step
+    mutating func take(_ response: Response) -> Step
 }

@@ -16,13 +16,13 @@ public struct SubscriptionProgress: StreamProgress {
     }
 
     /// Returns the new messages and advances the positions.
-    public mutating func take(_ answer: SubscribeResponse) -> [PublishedMessage] {
-        for message in answer.messages {
+    public mutating func take(_ response: SubscribeResponse) -> [PublishedMessage] {
+        for message in response.messages {
             guard let place = topics.firstIndex(where: { $0.topic == message.topic }) else { continue }
             topics[place].offset = message.offset + 1
             // From now on the offset counts: the consumer's committed offset may be older.
             topics[place].consumer = ""
         }
-        return answer.messages
+        return response.messages
     }
 }

@@ -47,20 +47,20 @@ public struct WatchProgress: StreamProgress {
         return WatchRequest(request: .create(create))
     }
 
-    public mutating func take(_ answer: WatchResponse) -> Step {
-        let revision = answer.header?.revision ?? 0
-        header = answer.header
-        if answer.canceled {
-            guard answer.compactRevision == 0 else { return .compacted(answer.compactRevision) }
-            let isPassing = answer.cancelReason.isEmpty || answer.cancelReason == EtcdError.noLeader.message
-            return .ended(reason: answer.cancelReason, isPassing: isPassing)
+    public mutating func take(_ response: WatchResponse) -> Step {
+        let revision = response.header?.revision ?? 0
+        header = response.header
+        if response.canceled {
+            guard response.compactRevision == 0 else { return .compacted(response.compactRevision) }
+            let isPassing = response.cancelReason.isEmpty || response.cancelReason == EtcdError.noLeader.message
+            return .ended(reason: response.cancelReason, isPassing: isPassing)
         }
-        if answer.created {
+        if response.created {
             if next == 0 { next = revision + 1 }
             return .begun
         }
-        parts += answer.events
-        guard !answer.fragment else { return .nothing }
+        parts += response.events
+        guard !response.fragment else { return .nothing }
         guard let last = parts.last?.kv?.modRevision else {
             guard revision >= next else { return revision == next - 1 ? .unchanged(through: revision) : .nothing }
             next = revision + 1

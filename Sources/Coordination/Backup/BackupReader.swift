@@ -4,7 +4,7 @@ public import Bytes
 public struct BackupReader: Sendable {
     /// The header, once it has been read.
     public private(set) var header: BackupHeader?
-    private var defect: BackupError?
+    private var failure: BackupError?
     /// Bytes of the header or the hash, while it is incomplete.
     private var pending: [UInt8] = []
     /// The remaining bytes of the state, and of the padding after it.
@@ -13,35 +13,35 @@ public struct BackupReader: Sendable {
     private var hash = SHA256()
     private var decoder = StateSnapshotDecoder()
     /// An error in the state. It is reported only if the file is otherwise intact.
-    private var stateDefect: BackupError?
+    private var stateError: BackupError?
 
     public init() {}
 
     /// Whether the file is already rejected, whatever bytes follow.
-    public var hasFailed: Bool { defect != nil }
+    public var hasFailed: Bool { failure != nil }
 
     public mutating func add(_ bytes: [UInt8]) {
-        guard defect == nil else { return }
+        guard failure == nil else { return }
         var rest = bytes[...]
         if header == nil { readHeader(&rest) }
         guard header != nil else { return }
         readState(&rest)
         readPadding(&rest)
         pending += rest
-        if pending.count > SHA256Digest.byteCount { defect = .tooLong }
+        if pending.count > SHA256Digest.byteCount { failure = .tooLong }
     }
 
     /// Returns the backup, after all its bytes have been added.
     ///
     /// - Parameter checkingHash: if false, a wrong hash alone does not reject the file.
     public func finish(checkingHash: Bool = true) throws(BackupError) -> Backup {
-        if let defect { throw defect }
+        if let failure { throw failure }
         guard let header else {
             throw BackupFormat.magic.starts(with: pending.prefix(BackupFormat.magic.count)) ? .cutShort : .notABackup
         }
         guard let digest = SHA256Digest(pending) else { throw .cutShort }
         if checkingHash, digest != hash.digest { throw .hashMismatch }
-        if let stateDefect { throw stateDefect }
+        if let stateError { throw stateError }
         guard let state = decoder.state else { throw .state(.malformed) }
         guard BackupHeader(state, clusterID: header.clusterID, stateBytes: header.stateBytes) == header else {
             throw .contradiction
@@ -64,7 +64,7 @@ public struct BackupReader: Sendable {
                 BackupFormat.bodyBytes(stateBytes: stateLeft) - BackupFormat.headerBytes - stateLeft
             self.header = header
         } catch {
-            defect = error
+            failure = error
         }
         pending = []
     }
@@ -75,11 +75,11 @@ public struct BackupReader: Sendable {
         rest = rest.dropFirst(part.count)
         stateLeft -= part.count
         hash.add(part)
-        guard stateDefect == nil else { return }
+        guard stateError == nil else { return }
         switch decoder.add(part) {
         case .needsMore: break
-        case .complete(let behind): if !behind.isEmpty || stateLeft > 0 { stateDefect = .state(.malformed) }
-        case .rejected(let defect): stateDefect = .state(defect)
+        case .complete(let behind): if !behind.isEmpty || stateLeft > 0 { stateError = .state(.malformed) }
+        case .rejected(let failure): stateError = .state(failure)
         }
     }
 
@@ -89,7 +89,7 @@ public struct BackupReader: Sendable {
         rest = rest.dropFirst(part.count)
         paddingLeft -= part.count
         hash.add(part)
-        if stateDefect == nil, part.contains(where: { $0 != 0 }) { stateDefect = .contradiction }
+        if stateError == nil, part.contains(where: { $0 != 0 }) { stateError = .contradiction }
     }
 }
 

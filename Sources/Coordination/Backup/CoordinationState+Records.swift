@@ -4,7 +4,7 @@ internal import MVCC
 /// So all records are checked before a state from a backup is used.
 extension CoordinationState {
     var hasReadableRecords: Bool {
-        guard operations.hasReadableAnswers else { return false }
+        guard operations.hasReadableResults else { return false }
         var isReadable = true
         view.scan(.prefix(SystemKeyspace.prefix)) { key, value in
             isReadable = Self.isReadable(value, under: Array(key))
@@ -30,7 +30,7 @@ extension CoordinationState {
 }
 
 extension ClientRequestTable {
-    fileprivate var hasReadableAnswers: Bool {
+    fileprivate var hasReadableResults: Bool {
         clients.shards.allSatisfy { $0.values.allSatisfy { $0.operations.allSatisfy { $0.record.isReadable } } }
             && names.shards.allSatisfy { $0.values.allSatisfy { $0.allSatisfy { $0.record.isReadable } } }
     }
@@ -38,7 +38,7 @@ extension ClientRequestTable {
 
 extension ClientRequestRecord {
     fileprivate var isReadable: Bool {
-        switch answer {
+        switch result {
         case .whole(let bytes), .shortened(let bytes): CachedResult.decode(bytes) != nil
         case .abandoned: true
         }

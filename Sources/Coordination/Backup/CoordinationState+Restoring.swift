@@ -36,7 +36,7 @@ extension CoordinationState {
         hash.add(digest.bytes)
         hash.add(UInt64(bitPattern: number))
         var restored = self
-        restored.beginAnew(
+        restored.startOver(
             at: 1, hash: hash.value,
             store: VersionedStore(goingOnFrom: view, at: Revision(number), deleting: keys))
         restored.leases = LeaseTable(grants: leases.grants + UInt64(Self.restoreRaiseMin))

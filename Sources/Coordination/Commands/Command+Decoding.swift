@@ -39,9 +39,9 @@ extension Command {
         else { return .failure(malformed) }
         switch read(&reader) {
         case .failure(.empty): return .failure(malformed)
-        case .failure(let defect): return .failure(defect)
+        case .failure(let failure): return .failure(failure)
         case .success(let command):
-            return command.demand == .membership ? .failure(malformed) : .success(.authorised(principal, command))
+            return command.requirement == .membership ? .failure(malformed) : .success(.authorised(principal, command))
         }
     }
 
@@ -54,7 +54,7 @@ extension Command {
         else { return .failure(malformed) }
         switch read(&reader) {
         case .failure(.empty): return .failure(malformed)
-        case .failure(let defect): return .failure(defect)
+        case .failure(let failure): return .failure(failure)
         case .success(let command):
             return command.mayHaveConditions ? .success(.conditional(conditions, command)) : .failure(malformed)
         }

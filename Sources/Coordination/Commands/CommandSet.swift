@@ -74,7 +74,7 @@ public struct CommandSet: Hashable, Sendable {
     }
 
     /// Why a release with this command set stops at the command, in addition to decoding errors. Always nil, except in upgrade tests.
-    public func defect(of command: ArraySlice<UInt8>) -> CommandDecodingError? {
+    public func decodingError(of command: ArraySlice<UInt8>) -> CommandDecodingError? {
         guard level < newestLevel, levelNeeded(by: command) > level else { return nil }
         return .unknown(kind: command[command.startIndex], version: command[command.startIndex + 1])
     }

@@ -79,7 +79,7 @@ public struct LeaseTable: Sendable {
     mutating func renew(_ id: LeaseID, at stamp: UInt64) -> TimeToLive? {
         guard var lease = self[id] else { return nil }
         #if Mutations
-            if lease.deadline <= stamp, hasMutation(.answersLateRenewal) { return lease.timeToLive }
+            if lease.deadline <= stamp, hasMutation(.acceptsLateRenewal) { return lease.timeToLive }
         #endif
         lease.deadline = Lease.deadline(lease.timeToLive, from: stamp)
         lease.isDeferred = false

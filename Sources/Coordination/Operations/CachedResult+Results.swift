@@ -89,14 +89,14 @@ extension CommandReader {
 }
 
 /// Results without the keys and values that were read, for results that are too long to be stored.
-extension Answer {
-    var withoutKeyValues: Answer {
+extension CommandResult {
+    var withoutKeyValues: CommandResult {
         switch self {
         case .put: .put(PutResult())
         case .deleteRange(let result): .deleteRange(DeleteResult(deleted: result.deleted))
         case .transaction(let result): .transaction(result.withoutKeyValues)
         case .registry(let result):
-            .registry(RegistryResult(result.answer, transaction: result.transaction?.withoutKeyValues))
+            .registry(RegistryResult(result.result, transaction: result.transaction?.withoutKeyValues))
         default: self
         }
     }

@@ -18,9 +18,9 @@ enum CachedResult {
     }
 
     /// Encodes the result of a command that may have conditions (``Command/mayHaveConditions``).
-    static func encode(_ answer: Result<Answer, StoreError>) -> [UInt8] {
+    static func encode(_ response: Result<CommandResult, StoreError>) -> [UInt8] {
         var bytes: [UInt8] = []
-        switch answer {
+        switch response {
         case .failure(let error): bytes += [Kind.failure.rawValue, error.rawValue]
         case .success(.put(let result)):
             bytes.append(Kind.put.rawValue)
@@ -41,8 +41,8 @@ enum CachedResult {
             bytes.append(Kind.rejected.rawValue)
             bytes.append(rejection)
         case .success(.registry(let result)):
-            bytes += [Kind.registry.rawValue, (result.answer == nil ? 0 : 1) | (result.transaction == nil ? 0 : 2)]
-            result.answer?.encode(to: &bytes)
+            bytes += [Kind.registry.rawValue, (result.result == nil ? 0 : 1) | (result.transaction == nil ? 0 : 2)]
+            result.result?.encode(to: &bytes)
             if let transaction = result.transaction { bytes.append(transaction) }
         case .success(.publish), .success(.raiseFeatureLevel), .success(.pledgeVote), .success(.renewLeases),
             .success(.expireLeases), .success(.deferLeases), .success(.stamp), .success(.checkpoint),
@@ -54,17 +54,17 @@ enum CachedResult {
     }
 
     /// Nil for bytes that ``encode(_:)`` did not write.
-    static func decode(_ bytes: [UInt8]) -> Result<Answer, StoreError>? {
+    static func decode(_ bytes: [UInt8]) -> Result<CommandResult, StoreError>? {
         bytes.withUnsafeBytes { buffer in
             var reader = CommandReader(cursor: ByteCursor(buffer))
-            guard let answer = try? read(&reader), reader.cursor.isAtEnd else { return nil }
-            return answer
+            guard let result = try? read(&reader), reader.cursor.isAtEnd else { return nil }
+            return result
         }
     }
 
     private static func read(
         _ reader: inout CommandReader
-    ) throws(CommandReader.Malformed) -> Result<Answer, StoreError> {
+    ) throws(CommandReader.Malformed) -> Result<CommandResult, StoreError> {
         switch Kind(rawValue: try reader.byte()) {
         case .failure:
             guard let error = StoreError(rawValue: try reader.byte()) else { throw CommandReader.Malformed() }
@@ -78,9 +78,9 @@ enum CachedResult {
         case .rejected: return .success(.rejected(try reader.rejection()))
         case .registry:
             let flags = try reader.flags(3)
-            let answer = flags & 1 == 0 ? nil : try RegistryAnswer(&reader)
+            let result = flags & 1 == 0 ? nil : try RegistryOutput(&reader)
             let transaction = flags & 2 == 0 ? nil : try reader.transactionResult(depth: 0)
-            return .success(.registry(RegistryResult(answer, transaction: transaction)))
+            return .success(.registry(RegistryResult(result, transaction: transaction)))
         case nil: throw CommandReader.Malformed()
         }
     }
@@ -89,16 +89,16 @@ enum CachedResult {
 extension ClientRequestRecord {
     /// Creates the record of an outcome. If the result is too long, it omits the keys and values that were read.
     init(_ outcome: Outcome, digest: UInt64) {
-        let whole = CachedResult.encode(outcome.answer)
-        let isShort = whole.count <= ClientRequestLimits.answerBytesMax
+        let whole = CachedResult.encode(outcome.result)
+        let isShort = whole.count <= ClientRequestLimits.responseBytesMax
         self.init(
             digest: digest, revision: outcome.revision,
-            answer: isShort ? .whole(whole) : .shortened(CachedResult.encode(outcome.answer.map(\.withoutKeyValues))))
+            result: isShort ? .whole(whole) : .shortened(CachedResult.encode(outcome.result.map(\.withoutKeyValues))))
     }
 
     /// The stored outcome, without changes.
     var outcome: Outcome {
-        switch answer {
+        switch result {
         case .whole(let bytes): outcome(bytes, .whole)
         case .shortened(let bytes): outcome(bytes, .shortened)
         case .abandoned: unreachable("what was given up has no outcome")
@@ -106,8 +106,8 @@ extension ClientRequestRecord {
     }
 
     private func outcome(_ bytes: [UInt8], _ replay: Outcome.Replay) -> Outcome {
-        guard let answer = CachedResult.decode(bytes) else { unreachable("a kept answer can be read") }
-        var outcome = Outcome(answer: answer, revision: revision)
+        guard let result = CachedResult.decode(bytes) else { unreachable("a kept answer can be read") }
+        var outcome = Outcome(result: result, revision: revision)
         outcome.replay = replay
         return outcome
     }

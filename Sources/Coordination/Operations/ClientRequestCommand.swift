@@ -21,7 +21,7 @@ public enum ClientRequestResult: Hashable, Sendable {
 /// What happened to a request.
 public indirect enum ClientRequestOutcome: Hashable, Sendable {
     /// It was executed, with this result. `isWhole` says whether the complete result was stored.
-    case applied(Result<Answer, StoreError>, revision: Revision, isWhole: Bool)
+    case applied(Result<CommandResult, StoreError>, revision: Revision, isWhole: Bool)
     /// It was not executed, and will not be.
     case notApplied
     /// It may have been executed or not: its result is no longer stored.

@@ -13,7 +13,7 @@ public enum ClientRequestLimits {
     /// How far in the future a named request can expire, in cluster time: one day.
     public static let lifetimeNanoseconds: UInt64 = 86_400_000_000_000
     /// Bytes of a stored result. If a result is longer, the keys and values that were read are omitted.
-    public static let answerBytesMax = 4_096
+    public static let responseBytesMax = 4_096
     /// Bytes of all stored results, with ``recordBytes`` for each. Beyond this, new requests with an ID are rejected.
     public static let bytesMax = 512 << 20
     /// Bytes that a record counts in addition to its result.

@@ -4,7 +4,7 @@ internal import MVCC
 /// What is stored of a request: enough to recognise it, and to return the same result again.
 struct ClientRequestRecord: Hashable, Sendable {
     /// The stored result, as ``CachedResult`` encodes it.
-    enum Answer: Hashable, Sendable {
+    enum CommandResult: Hashable, Sendable {
         case whole([UInt8])
         /// Without the keys and values that the request read.
         case shortened([UInt8])
@@ -16,12 +16,12 @@ struct ClientRequestRecord: Hashable, Sendable {
     var digest: UInt64
     /// The revision in the header of the response.
     var revision: Revision
-    var answer: Answer
+    var result: CommandResult
 
     /// The bytes that the record counts towards ``ClientRequestLimits/bytesMax``.
     var bytes: Int {
-        switch answer {
-        case .whole(let answer), .shortened(let answer): ClientRequestLimits.recordBytes + answer.count
+        switch result {
+        case .whole(let result), .shortened(let result): ClientRequestLimits.recordBytes + result.count
         case .abandoned: ClientRequestLimits.recordBytes
         }
     }
@@ -35,30 +35,30 @@ struct ClientRequestRecord: Hashable, Sendable {
     func encode(to bytes: inout [UInt8]) {
         bytes.appendBigEndian(digest)
         bytes.appendVarint(UInt64(bitPattern: revision.number))
-        switch answer {
-        case .whole(let answer):
+        switch result {
+        case .whole(let result):
             bytes.append(0)
-            bytes.appendLengthPrefixed(answer)
-        case .shortened(let answer):
+            bytes.appendLengthPrefixed(result)
+        case .shortened(let result):
             bytes.append(1)
-            bytes.appendLengthPrefixed(answer)
+            bytes.appendLengthPrefixed(result)
         case .abandoned: bytes.append(2)
         }
     }
 
-    init(digest: UInt64, revision: Revision, answer: Answer) {
+    init(digest: UInt64, revision: Revision, result: CommandResult) {
         self.digest = digest
         self.revision = revision
-        self.answer = answer
+        self.result = result
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         digest = try reader.bigEndian(UInt64.self)
         revision = Revision(try reader.signed())
         switch try reader.byte() {
-        case 0: answer = .whole(try reader.bytes())
-        case 1: answer = .shortened(try reader.bytes())
-        case 2: answer = .abandoned
+        case 0: result = .whole(try reader.bytes())
+        case 1: result = .shortened(try reader.bytes())
+        case 2: result = .abandoned
         default: throw CommandReader.Malformed()
         }
     }

@@ -9,7 +9,7 @@ public struct ClientRequestTable: Sendable {
     /// The last client ID that was issued.
     public internal(set) var issued: UInt64 = 0
     /// How many results are stored for each client. All members must use the same number.
-    var answersKept = ClientRequestLimits.sequencesMax
+    var resultsKept = ClientRequestLimits.sequencesMax
     /// The bytes of all records.
     public private(set) var bytes = 0
     private var idle = DeadlineHeap<UInt64>()
@@ -81,7 +81,7 @@ public struct ClientRequestTable: Sendable {
         switch id {
         case .issued(let client, let sequence):
             // The number of results per client is limited, so this can remove others and free their bytes.
-            guard let freed = clients.change(client, { $0.remember(sequence, record, kept: answersKept) }) else {
+            guard let freed = clients.change(client, { $0.remember(sequence, record, kept: resultsKept) }) else {
                 return
             }
             bytes += record.bytes - freed

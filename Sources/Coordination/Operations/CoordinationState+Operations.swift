@@ -34,7 +34,7 @@ extension CoordinationState {
         }
         switch operations.recall(id, of: user, at: time) {
         case .rejected(let rejection): return .decided(rejected(rejection))
-        case .executed(let record) where record.answer == .abandoned:
+        case .executed(let record) where record.result == .abandoned:
             return .decided(
                 rejected(
                     RegistryError(
@@ -68,7 +68,7 @@ extension CoordinationState {
     }
 
     private func rejected(_ rejection: RegistryError) -> Outcome {
-        Outcome(answer: .success(.rejected(rejection)), revision: revision)
+        Outcome(result: .success(.rejected(rejection)), revision: revision)
     }
 
     /// Applies a command that concerns request IDs.
@@ -94,12 +94,12 @@ extension CoordinationState {
         switch operations.recall(id, of: user, at: time) {
         case .rejected(let rejection): return .forgotten(rejection)
         case .executed(let record):
-            guard record.answer != .abandoned else { return .notApplied }
+            guard record.result != .abandoned else { return .notApplied }
             let outcome = record.outcome
-            return .applied(outcome.answer, revision: outcome.revision, isWhole: outcome.replay == .whole)
+            return .applied(outcome.result, revision: outcome.revision, isWhole: outcome.replay == .whole)
         case .unknown:
             if let rejection = operations.storedTokenError(id) { return .forgotten(rejection) }
-            operations.remember(id, of: user, ClientRequestRecord(digest: 0, revision: revision, answer: .abandoned))
+            operations.remember(id, of: user, ClientRequestRecord(digest: 0, revision: revision, result: .abandoned))
             return .notApplied
         }
     }

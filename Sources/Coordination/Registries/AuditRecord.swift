@@ -30,9 +30,9 @@ enum AuditRecord {
 extension [UInt8] {
     /// Appends a protobuf field with a length. The prefix that all keys of registries have is omitted.
     fileprivate mutating func append(keyField field: UInt8, _ value: [UInt8]) {
-        let told = SystemKeyspace.contains(value) ? value[SystemKeyspace.prefix.count...] : value[...]
+        let reported = SystemKeyspace.contains(value) ? value[SystemKeyspace.prefix.count...] : value[...]
         append(field << 3 | 2)
-        appendVarint(UInt64(told.count))
-        append(contentsOf: told)
+        appendVarint(UInt64(reported.count))
+        append(contentsOf: reported)
     }
 }

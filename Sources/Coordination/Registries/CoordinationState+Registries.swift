@@ -3,12 +3,12 @@ internal import MVCC
 
 /// The data from which the result of a registry's command is made, once its changes are complete.
 struct RegistryWork: Sendable {
-    var result: RegistryAnswer
+    var result: RegistryOutput
     /// Whether a client's transaction is executed together with the changes.
     var hasTransaction: Bool
 
-    func answer(_ answer: WriteAnswer) -> Answer {
-        guard hasTransaction, case .transaction(var transaction) = answer else {
+    func respond(_ response: WriteResult) -> CommandResult {
+        guard hasTransaction, case .transaction(var transaction) = response else {
             return .registry(RegistryResult(result))
         }
         // The result of the registry's changes comes after those of the client's own operations.
@@ -46,11 +46,11 @@ extension CoordinationState {
         let decision = command.decision(in: registryView(at: place, for: user))
         switch decision {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)
-        case .done([], let answer) where transaction == nil:
-            return finish(.registry(RegistryResult(answer)), at: place, about: payload)
-        case .done(let changes, let answer):
+        case .done([], let result) where transaction == nil:
+            return finish(.registry(RegistryResult(result)), at: place, about: payload)
+        case .done(let changes, let result):
             var place = place
-            place.registry = RegistryWork(result: answer, hasTransaction: transaction != nil)
+            place.registry = RegistryWork(result: result, hasTransaction: transaction != nil)
             guard var whole = transaction else { return change(changes, at: place, &budget) }
             whole.success.append(.transaction(Transaction(success: changes)))
             return write(.transaction(whole), by: .registry, at: place, &budget)
@@ -62,8 +62,8 @@ extension RegistryView {
     /// Adds the changes that record a decision in ``Topic/audit``.
     fileprivate func audit(_ subject: [UInt8], _ changes: inout [MVCC.Operation]) {
         guard let tail = TopicTail(of: .audit, in: store) else { return }
-        let told = AuditRecord.encode(subject, operation, changes)
-        _ = append([told], to: .audit, tail, &changes)
+        let reported = AuditRecord.encode(subject, operation, changes)
+        _ = append([reported], to: .audit, tail, &changes)
     }
 }
 
@@ -71,9 +71,9 @@ extension RegistryCommand {
     /// A registry's decision, including its record in the audit log.
     fileprivate func decision(in registry: RegistryView) -> RegistryDecision {
         let decision = decide(in: registry)
-        guard isAudited, case .done(var changes, let answer) = decision, !changes.isEmpty else { return decision }
+        guard isAudited, case .done(var changes, let result) = decision, !changes.isEmpty else { return decision }
         registry.audit(subject, &changes)
-        return .done(changes, answer)
+        return .done(changes, result)
     }
 
     /// Whether ``Topic/audit`` records the command. Publishes and commits are visible in their own topics.

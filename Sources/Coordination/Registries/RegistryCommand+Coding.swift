@@ -61,21 +61,21 @@ extension RegistryCommand {
 }
 
 /// Encodes results, which are stored for retries.
-extension RegistryAnswer {
+extension RegistryOutput {
     func encode(to bytes: inout [UInt8]) {
         switch self {
         case .fence(let token):
             bytes.append(CommandFormat.Kind.fence.rawValue)
             bytes.append(signed: token)
-        case .hold(let answer):
+        case .hold(let result):
             bytes.append(CommandFormat.Kind.hold.rawValue)
-            answer.encode(to: &bytes)
-        case .topic(let answer):
+            result.encode(to: &bytes)
+        case .topic(let result):
             bytes.append(CommandFormat.Kind.topic.rawValue)
-            answer.encode(to: &bytes)
-        case .unique(let answer):
+            result.encode(to: &bytes)
+        case .unique(let result):
             bytes.append(CommandFormat.Kind.unique.rawValue)
-            answer.encode(to: &bytes)
+            result.encode(to: &bytes)
         case .partitions(let member):
             bytes.append(CommandFormat.Kind.partitions.rawValue)
             bytes.append(signed: member.number)

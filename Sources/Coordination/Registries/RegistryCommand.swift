@@ -11,7 +11,7 @@ public enum RegistryCommand: Hashable, Sendable {
 }
 
 /// The result of a registry's command that succeeded.
-public enum RegistryAnswer: Hashable, Sendable {
+public enum RegistryOutput: Hashable, Sendable {
     /// The highest token that was used for the resource.
     case fence(Int64)
     case hold(FencedLockResult)
@@ -24,12 +24,12 @@ public enum RegistryAnswer: Hashable, Sendable {
 /// The result of a ``Command/registry(_:_:)``.
 public struct RegistryResult: Hashable, Sendable {
     /// Nil if the conditions of the client's transaction were false. The registry then did nothing.
-    public var answer: RegistryAnswer?
+    public var result: RegistryOutput?
     /// The result of the client's transaction, if there was one.
     public var transaction: TransactionResult?
 
-    public init(_ answer: RegistryAnswer?, transaction: TransactionResult? = nil) {
-        self.answer = answer
+    public init(_ result: RegistryOutput?, transaction: TransactionResult? = nil) {
+        self.result = result
         self.transaction = transaction
     }
 }

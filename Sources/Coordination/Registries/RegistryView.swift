@@ -37,5 +37,5 @@ final class RegistryView: Sendable {
 enum RegistryDecision {
     case rejected(RegistryError)
     /// These changes and this result. All changes are made at one revision, and no two of them affect the same key.
-    case done([MVCC.Operation], RegistryAnswer)
+    case done([MVCC.Operation], RegistryOutput)
 }

@@ -29,7 +29,7 @@ public struct StateSnapshotDecoder: Sendable {
     private var registryHistory: RegistryHistory?
     private var operations: ClientRequestTable?
     private var store = SnapshotDecoder()
-    private var defect: StateSnapshotError?
+    private var failure: StateSnapshotError?
 
     private enum Stage: Sendable { case format, sections, checksum, store }
 
@@ -50,7 +50,7 @@ public struct StateSnapshotDecoder: Sendable {
 
     /// Adds the next bytes. After `complete` or `rejected`, nothing more may be added.
     public mutating func add(_ bytes: [UInt8]) -> Progress {
-        if let defect { return .rejected(defect) }
+        if let failure { return .rejected(failure) }
         guard state == nil else { return reject(.malformed) }
         guard stage != .store else { return addToStore(bytes) }
         pending.append(contentsOf: bytes)
@@ -73,7 +73,7 @@ public struct StateSnapshotDecoder: Sendable {
         switch rest {
         case .success(let rest): return rest.isEmpty ? .needsMore : addToStore(rest)
         case .failure(.needsMore): return .needsMore
-        case .failure(.rejected(let defect)): return reject(defect)
+        case .failure(.rejected(let failure)): return reject(failure)
         }
     }
 
@@ -114,9 +114,9 @@ public struct StateSnapshotDecoder: Sendable {
         return leases
     }
 
-    private mutating func reject(_ defect: StateSnapshotError) -> Progress {
-        self.defect = defect
-        return .rejected(defect)
+    private mutating func reject(_ failure: StateSnapshotError) -> Progress {
+        self.failure = failure
+        return .rejected(failure)
     }
 
     private mutating func readPart(_ cursor: inout ByteCursor) throws(Stop) {

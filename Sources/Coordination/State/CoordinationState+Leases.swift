@@ -21,7 +21,7 @@ extension CoordinationState {
     ) -> ApplyProgress {
         guard leases[id] != nil else { return finish(.failure(.leaseNotFound), at: place, about: payload) }
         var place = place
-        place.ending = Ending(leases: [id], answer: .revokeLease)
+        place.ending = Ending(leases: [id], result: .revokeLease)
         leases.counts.revoked &+= 1
         return delete(leases.attached.keys(of: id), at: place, &budget)
     }
@@ -31,15 +31,15 @@ extension CoordinationState {
     ) -> ApplyProgress {
         budget -= ids.count
         let stamp = time(at: place)
-        var answers: [TimeToLive?] = []
-        answers.reserveCapacity(ids.count)
+        var results: [TimeToLive?] = []
+        results.reserveCapacity(ids.count)
         var known = StableHash()
         for id in ids {
             let timeToLive = leases.renew(id, at: stamp)
-            answers.append(timeToLive)
+            results.append(timeToLive)
             known.add(timeToLive?.milliseconds ?? 0)
         }
-        return finish(.success(.renewLeases(answers)), at: place, about: payload, result: known.value)
+        return finish(.success(.renewLeases(results)), at: place, about: payload, result: known.value)
     }
 
     mutating func expire(
@@ -58,7 +58,7 @@ extension CoordinationState {
         ended = Set(ended).sorted()
         guard !ended.isEmpty else { return finish(.success(.expireLeases([])), at: place, about: payload) }
         var place = place
-        place.ending = Ending(leases: ended, answer: .expireLeases(ended))
+        place.ending = Ending(leases: ended, result: .expireLeases(ended))
         leases.counts.expired &+= UInt64(ended.count)
         var keys = ended.flatMap { leases.attached.keys(of: $0) }
         if ended.count > 1 { keys.sort { KeyRange.precedes($0, $1) } }

@@ -40,7 +40,7 @@ public struct CoordinationState: Sendable {
 
     struct Ending: Sendable {
         var leases: [LeaseID]
-        var answer: Answer
+        var result: CommandResult
     }
 
     /// The state before any entry.
@@ -73,9 +73,9 @@ public struct CoordinationState: Sendable {
     public var view: StoreView { store.view }
 
     /// How many results are stored for each client, for retries. This is not part of the state: all members must use the same number.
-    public var answersKept: Int {
-        get { operations.answersKept }
-        set { operations.answersKept = newValue }
+    public var resultsKept: Int {
+        get { operations.resultsKept }
+        set { operations.resultsKept = newValue }
     }
 
     /// Whether an entry must be continued with ``continueApply(budget:)``.
@@ -121,7 +121,7 @@ public struct CoordinationState: Sendable {
         _ budget: inout Int
     ) -> ApplyProgress {
         switch decoded {
-        case .failure(let defect): return .unknownCommand(defect)
+        case .failure(let failure): return .unknownCommand(failure)
         case .success(.put(let put)): return write(.put(put), at: place, &budget)
         case .success(.deleteRange(let delete)): return write(.deleteRange(delete), at: place, &budget)
         case .success(.transaction(let transaction)): return write(.transaction(transaction), at: place, &budget)
@@ -160,12 +160,12 @@ public struct CoordinationState: Sendable {
         var changes = StableHash()
         let result = auth.apply(command, index: place.index, time: max(time, place.stamp), &changes)
         extendHash(at: place, changes: changes)
-        let answer: Answer =
+        let response: CommandResult =
             switch result {
-            case .success(let answer): .auth(answer)
+            case .success(let response): .auth(response)
             case .failure(let rejection): .denied(rejection)
             }
-        return .done(Outcome(answer: .success(answer), revision: revision))
+        return .done(Outcome(result: .success(response), revision: revision))
     }
 
     /// Continues the entry that is being applied.
@@ -181,7 +181,7 @@ public struct CoordinationState: Sendable {
     private mutating func remember(_ progress: ApplyProgress) -> ApplyProgress {
         guard case .done(let outcome) = progress, let operation = underWay else { return progress }
         underWay = nil
-        if case .success(.rejected(let rejection)) = outcome.answer, rejection.code.isPassing { return progress }
+        if case .success(.rejected(let rejection)) = outcome.result, rejection.code.isPassing { return progress }
         var extended = StableHash(continuing: hash)
         remember(operation, outcome, &extended)
         hash = extended.value
@@ -206,7 +206,7 @@ public struct CoordinationState: Sendable {
     }
 
     /// Makes the state the start of another log, for a cluster that has no members yet.
-    mutating func beginAnew(at index: UInt64, hash: UInt64, store: VersionedStore) {
+    mutating func startOver(at index: UInt64, hash: UInt64, store: VersionedStore) {
         invariant(unfinished == nil, "a whole state begins anew")
         appliedIndex = index
         appliedTerm = 0
@@ -245,20 +245,20 @@ public struct CoordinationState: Sendable {
         }
         var changes = StableHash()
         changes.add(outcome.changesHash)
-        var answer = outcome.answer.map(Answer.init)
+        var result = outcome.result.map(CommandResult.init)
         if let ending = place.ending {
             for lease in ending.leases {
                 leases.remove(lease)
                 changes.add(UInt64(bitPattern: lease.rawValue))
             }
-            answer = .success(ending.answer)
+            result = .success(ending.result)
         } else {
             leases.note(outcome.changes)
-            if let registry = place.registry { answer = outcome.answer.map(registry.answer) }
+            if let registry = place.registry { result = outcome.result.map(registry.result) }
         }
         if place.registry != nil || place.ending != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)
-        return .done(Outcome(answer: answer, revision: outcome.revision, changes: outcome.changes))
+        return .done(Outcome(result: result, revision: outcome.revision, changes: outcome.changes))
     }
 
     /// Compacts the registries' keys automatically, in the entry that completes a part of their history. No client can request this.
@@ -276,26 +276,27 @@ public struct CoordinationState: Sendable {
     }
 
     /// Completes a command that changes something other than keys. Its payload contains the whole change.
-    mutating func finish(_ answer: Answer, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
-        finish(.success(answer), at: place, about: payload)
+    mutating func finish(_ result: CommandResult, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
+        finish(.success(result), at: place, about: payload)
     }
 
     /// Completes an entry that changes nothing, because its outcome was already known.
     private mutating func conclude(
         _ outcome: Outcome, at place: Place, about payload: ArraySlice<UInt8>
     ) -> ApplyProgress {
-        _ = finish(outcome.answer, at: place, about: payload)
+        _ = finish(outcome.result, at: place, about: payload)
         return .done(outcome)
     }
 
     mutating func finish(
-        _ answer: Result<Answer, StoreError>, at place: Place, about payload: ArraySlice<UInt8>, result: UInt64 = 0
+        _ response: Result<CommandResult, StoreError>, at place: Place, about payload: ArraySlice<UInt8>,
+        result: UInt64 = 0
     ) -> ApplyProgress {
         var changes = StableHash()
         payload.withUnsafeBytes { changes.add($0) }
         if result != 0 { changes.add(result) }
         extendHash(at: place, changes: changes)
-        return .done(Outcome(answer: answer, revision: revision))
+        return .done(Outcome(result: response, revision: revision))
     }
 
     /// Cluster time at an entry, which never goes back.

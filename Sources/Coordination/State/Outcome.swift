@@ -3,7 +3,7 @@ public import MVCC
 /// The result of an entry, with everything that it changed.
 public struct Outcome: Hashable, Sendable {
     /// The result. An error is a result too: it is the same on every member, and the entry counts as applied.
-    public var answer: Result<Answer, StoreError>
+    public var result: Result<CommandResult, StoreError>
     /// The revision of the store after the entry, for the header of the response.
     public var revision: Revision
     /// All changes in order, for watches.
@@ -18,8 +18,8 @@ public struct Outcome: Hashable, Sendable {
         case shortened
     }
 
-    public init(answer: Result<Answer, StoreError>, revision: Revision, changes: [Change] = []) {
-        self.answer = answer
+    public init(result: Result<CommandResult, StoreError>, revision: Revision, changes: [Change] = []) {
+        self.result = result
         self.revision = revision
         self.changes = changes
     }

@@ -60,9 +60,9 @@ extension UniqueCommand {
         // The member that prepared the request can prepare it again.
         case .rejected(let rejection) where rejection.code.isPassing: return .rejected(rejection)
         case .rejected(let rejection): outcome.rejections = [rejection] + rejection.others
-        case .done(let done, let answer):
+        case .done(let done, let result):
             changes = done
-            if case .unique(.claims(let claims)) = answer { outcome.claims = claims }
+            if case .unique(.claims(let claims)) = result { outcome.claims = claims }
         }
         let offset = registry.append([outcome.encoded], to: topic, tail, &changes)
         return .done(changes, .unique(.submitted(offset)))

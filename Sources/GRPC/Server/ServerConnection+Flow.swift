@@ -96,12 +96,12 @@ extension ServerConnection {
     // MARK: Deadlines
 
     mutating func expectMessage(_ slot: Int) {
-        if calls[slot].messageDeadline == 0 { noteReceiving(slot) }
+        if calls[slot].messageDeadline == 0 { recordReceiving(slot) }
         let seconds = UInt64(calls[slot].reader.length / max(1, limits.messageBytesPerSecond))
         calls[slot].messageDeadline = now &+ limits.messageNanoseconds &+ seconds &* 1_000_000_000
     }
 
-    mutating func noteReceiving(_ slot: Int) {
+    mutating func recordReceiving(_ slot: Int) {
         receivingCalls &+= 1
         receiving.append(calls[slot].number)
         // Most messages are complete long before deadlines are checked, so stale entries are removed here.

@@ -74,7 +74,7 @@ extension ServerConnection {
         calls[slot].request = buffer
         if deadline != 0 {
             calls[slot].messageDeadline = deadline
-            noteReceiving(slot)
+            recordReceiving(slot)
         }
         if !mayHoldMore { rejectToHold(slot) }
         return nil

@@ -44,7 +44,7 @@ public struct ServerConnection: ~Copyable {
     public var bytesAllowed = Int.max
     var checkedAt: UInt64
 
-    var answerHeaders: PreparedFields
+    var responseHeaders: PreparedFields
     var okTrailers: PreparedFields
 
     /// - Parameters:
@@ -63,11 +63,11 @@ public struct ServerConnection: ~Copyable {
         self.now = now
         checkedAt = now
         http = HTTP2.Connection(role: .server, limits: limits.transport, now: now)
-        answerHeaders = PreparedFields(ServerConnection.answerFields)
+        responseHeaders = PreparedFields(ServerConnection.responseFields)
         okTrailers = PreparedFields(HeaderList(["grpc-status": "0"]))
     }
 
-    static var answerFields: HeaderList { HeaderList([":status": "200", "content-type": "application/grpc"]) }
+    static var responseFields: HeaderList { HeaderList([":status": "200", "content-type": "application/grpc"]) }
 
     // MARK: Socket I/O
 

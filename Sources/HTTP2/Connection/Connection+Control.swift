@@ -30,8 +30,8 @@ extension Connection {
         }
         let code = ErrorCode(rawValue: UInt32(bigEndian: payload.loadUnaligned(as: UInt32.self)))
         // If the client may have seen a response, this is normal use, not rapid reset: each request costs the client a round trip.
-        let wasAnswered = streams[slot].answeredIn != 0 && streams[slot].answeredIn != outputRound
-        let isRapid = !wasAnswered && now &- streams[slot].openedAt < limits.rapidResetNanoseconds
+        let gotResponse = streams[slot].respondedIn != 0 && streams[slot].respondedIn != outputRound
+        let isRapid = !gotResponse && now &- streams[slot].openedAt < limits.rapidResetNanoseconds
         if role == .server, isRapid, resets.countReset(now: now, limits) {
             fail(.enhanceYourCalm, "too many streams were reset")
             return nil

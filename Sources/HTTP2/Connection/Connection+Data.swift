@@ -18,7 +18,7 @@ extension Connection {
             stream: header.stream, remaining: header.length, padding: 0,
             awaitsPadLength: header.has(FrameFlag.padded), endStream: header.has(FrameFlag.endStream))
         frameDeadline = deadline(limits.dataFrameNanoseconds)
-        let event = judgeData(header, &frame)
+        let event = validateData(header, &frame)
         guard !isOver else { return nil }
         if frame.stream == 0 {
             creditConnection(frame.remaining)
@@ -38,7 +38,7 @@ extension Connection {
         return event
     }
 
-    private mutating func judgeData(_ header: FrameHeader, _ frame: inout DataInProgress) -> Event? {
+    private mutating func validateData(_ header: FrameHeader, _ frame: inout DataInProgress) -> Event? {
         guard let slot = table.slot(of: header.stream) else {
             frame.stream = 0
             receiveLateData(header.stream)

@@ -26,7 +26,7 @@ extension Connection {
         if pingSentAt != 0 {
             consider(pingSentAt, limits.keepAliveTimeoutNanoseconds)
         } else {
-            consider(heardAt, limits.keepAliveNanoseconds)
+            consider(lastContactAt, limits.keepAliveNanoseconds)
         }
         return earliest == .max ? nil : earliest
     }
@@ -36,13 +36,13 @@ extension Connection {
         self.now = now
         guard !isOver else { return }
         startWaiting()
-        if heardAt >= pingSentAt { pingSentAt = 0 }
+        if lastContactAt >= pingSentAt { pingSentAt = 0 }
         if let failure = dueFailure() { return fail(failure.0, failure.1) }
         if !queues.isEmpty { checkStalledStreams() }
         if table.count == 0, isDue(idleSince, limits.idleNanoseconds) { shutDown() }
         if case .open = closing, isDue(startedAt, limits.ageNanosecondsMax) { shutDown() }
         if case .announced(let at) = closing, isDue(at, limits.drainNanoseconds) { announceLastStream() }
-        if pingSentAt == 0, isDue(heardAt, limits.keepAliveNanoseconds), !isOver { sendKeepAlive() }
+        if pingSentAt == 0, isDue(lastContactAt, limits.keepAliveNanoseconds), !isOver { sendKeepAlive() }
     }
 
     /// Methods that send do not take the time, so a wait starts when this method first sees it.

@@ -9,7 +9,7 @@ extension Connection {
     /// - Parameter now: monotonic nanoseconds. One reading of the clock is enough for a turn of the event loop.
     public mutating func poll(_ input: inout UnsafeRawBufferPointer, now: UInt64) -> Event? {
         self.now = now
-        if !input.isEmpty { heardAt = now }
+        if !input.isEmpty { lastContactAt = now }
         while true {
             if eventsHead < events.count { return takeEvent() }
             guard !input.isEmpty else { return nil }

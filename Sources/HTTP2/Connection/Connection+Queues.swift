@@ -36,9 +36,9 @@ extension Connection {
     /// With at most 64 queues, each call determines the largest one. With more, only one call in `queues.count` does, and the other calls use
     /// the last result.
     public mutating func queuedBytesBesideLargest() -> Int {
-        questions &+= 1
-        if queues.count <= 64 || questions >= queues.count {
-            questions = 0
+        queries &+= 1
+        if queues.count <= 64 || queries >= queues.count {
+            queries = 0
             largestQueue = queues.indices.max { queues[$0].bytes < queues[$1].bytes } ?? 0
         }
         return queuedBytes &- (largestQueue < queues.count ? queues[largestQueue].bytes : 0)

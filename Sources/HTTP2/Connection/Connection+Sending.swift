@@ -132,7 +132,7 @@ extension Connection {
 
     /// Sends a complete response: headers, one piece of body, trailers. If the windows allow it, writes the three frames
     /// directly to the output.
-    public mutating func answer(
+    public mutating func respond(
         _ stream: StreamID, headers: inout PreparedFields, prefix: (UInt8, UInt32), _ body: UnsafeRawBufferPointer,
         trailers: inout PreparedFields
     ) -> SendOutcome {

@@ -54,7 +54,7 @@ extension Connection {
     /// Fills in the frame header before the block at `start`. A block larger than a frame continues in CONTINUATION frames.
     mutating func endFields(_ slot: Int, from start: Int, endStream: Bool) {
         let number = streams[slot].number
-        if streams[slot].answeredIn == 0 { streams[slot].answeredIn = outputRound }
+        if streams[slot].respondedIn == 0 { streams[slot].respondedIn = outputRound }
         let length = output.count &- start
         let flags: UInt8 = endStream ? FrameFlag.endStream : 0
         if endStream { streams[slot].endWritten = true }

@@ -52,7 +52,7 @@ public struct Connection: ~Copyable {
     var queues: ContiguousArray<SendQueue> = []
     /// The index of the largest queue. See ``queuedBytesBesideLargest()``.
     var largestQueue = 0
-    var questions = 0
+    var queries = 0
     var freeSlots: [Int] = []
     var closedStreams = ClosedStreams()
     /// The highest stream number so far.
@@ -76,7 +76,7 @@ public struct Connection: ~Copyable {
 
     var now: UInt64
     let startedAt: UInt64
-    var heardAt: UInt64
+    var lastContactAt: UInt64
     /// When ``checkDeadlines(now:)`` first found no open stream; 0 if it has not yet.
     var idleSince: UInt64
     /// When this side sent its SETTINGS; 0 once they are acknowledged.
@@ -101,7 +101,7 @@ public struct Connection: ~Copyable {
         self.limits = limits
         self.now = now
         startedAt = now
-        heardAt = now
+        lastContactAt = now
         idleSince = max(now, 1)
         settingsSentAt = max(now, 1)
         decoder = HeaderDecoder(

@@ -12,7 +12,7 @@ struct Stream {
     /// The index of the stream's queue in ``Connection/queues``; -1 while no data waits.
     var queue: Int32 = -1
     /// The value of ``Connection/stretch`` when the first response headers were written; 0 before that.
-    var answeredIn: UInt32 = 0
+    var respondedIn: UInt32 = 0
     var remoteClosed = false
     var localClosed = false
     var endWritten = false

@@ -43,7 +43,7 @@ extension HoldfastClient {
         /// - Throws: ``HoldfastError`` if an endpoint is not valid.
         public init(endpoints: [String]) throws(HoldfastError) {
             guard !endpoints.isEmpty else {
-                throw Self.complaint("missing endpoint: use host:port, such as 127.0.0.1:2379")
+                throw Self.problem("missing endpoint: use host:port, such as 127.0.0.1:2379")
             }
             var known: [String] = []
             var schemes: [String: Bool] = [:]
@@ -53,7 +53,7 @@ extension HoldfastClient {
                 if endpoint.hasSuffix("/") { endpoint.removeLast() }
                 guard let colon = endpoint.lastIndex(of: ":"), UInt16(endpoint[endpoint.index(after: colon)...]) != nil
                 else {
-                    throw Self.complaint("invalid endpoint \(text): use host:port, such as 127.0.0.1:2379")
+                    throw Self.problem("invalid endpoint \(text): use host:port, such as 127.0.0.1:2379")
                 }
                 if !known.contains(endpoint) { known.append(endpoint) }
                 if let scheme { schemes[endpoint] = scheme == "https://" }
@@ -74,7 +74,7 @@ extension HoldfastClient {
                 ?? endpoint[..<(endpoint.lastIndex(of: ":") ?? endpoint.endIndex)].filter { !"[]".contains($0) }
         }
 
-        private static func complaint(_ text: String) -> HoldfastError {
+        private static func problem(_ text: String) -> HoldfastError {
             HoldfastError(.invalidArgument, .notApplied, text)
         }
     }

@@ -4,14 +4,14 @@ package import Protobuf
 /// Calls of etcd's API with its own messages, for tools that print the responses of members.
 extension HoldfastClient {
     /// Sends a read request.
-    package func ask<Answer: ProtobufMessage>(
+    package func ask<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ message: some ProtobufMessage
-    ) async throws(HoldfastError) -> Answer { try await read(method, message) }
+    ) async throws(HoldfastError) -> Response { try await read(method, message) }
 
     /// Sends a write request, with a request ID if the cluster supports one for this method.
-    package func change<Answer: ProtobufMessage>(
+    package func change<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ message: some ProtobufMessage
-    ) async throws(HoldfastError) -> Answer {
+    ) async throws(HoldfastError) -> Response {
         let takesID =
             switch method {
             case .kvPut, .kvDeleteRange, .kvTxn, .kvCompact, .leaseGrant, .leaseRevoke: true

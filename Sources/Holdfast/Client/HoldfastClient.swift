@@ -97,10 +97,10 @@ public struct HoldfastClient: Sendable {
 
 extension HoldfastClient {
     /// Sends a read request.
-    func read<Answer: ProtobufMessage>(
+    func read<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ message: some ProtobufMessage, minRevision: Revision? = nil,
         attemptFor: Duration? = nil, within timeout: Duration? = nil
-    ) async throws(HoldfastError) -> Answer {
+    ) async throws(HoldfastError) -> Response {
         var request = CallRequest(
             method: method, message: message.encoded(), timeout: timeout ?? configuration.requestTimeout)
         request.minRevision = minRevision
@@ -111,13 +111,13 @@ extension HoldfastClient {
     /// Sends a write request.
     ///
     /// - Parameter isFinal: whether the request continues when the task is cancelled.
-    func write<Answer: ProtobufMessage>(
+    func write<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ message: some ProtobufMessage, within timeout: Duration? = nil,
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
         isFinal: Bool = false
-    ) async throws(HoldfastError) -> Answer {
-        if !grants.conditions.isEmpty, let answer: Answer = try await compare(message, timeout, grants) {
-            return answer
+    ) async throws(HoldfastError) -> Response {
+        if !grants.conditions.isEmpty, let response: Response = try await compare(message, timeout, grants) {
+            return response
         }
         var request = CallRequest(
             method: method, message: message.encoded(), timeout: timeout ?? configuration.requestTimeout)
@@ -129,9 +129,9 @@ extension HoldfastClient {
         return try decode(try await runtime.perform(request, isFinal: isFinal))
     }
 
-    private func decode<Answer: ProtobufMessage>(_ answer: CallAnswer) throws(HoldfastError) -> Answer {
+    private func decode<Response: ProtobufMessage>(_ response: CallResponse) throws(HoldfastError) -> Response {
         do throws(ProtobufError) {
-            return try Answer(decoding: answer.message, limits: .response)
+            return try Response(decoding: response.message, limits: .response)
         } catch {
             // The member responded, so the write was applied.
             throw HoldfastError(.failed, .unknown, "invalid response from the member: \(error)")

@@ -18,11 +18,11 @@ extension HoldfastClient {
     ///
     /// - Parameter request: from ``HoldfastError/request``.
     public func outcome(of request: RequestID) async throws(HoldfastError) -> RequestOutcome {
-        var question = OutcomeRequest()
-        question.id = request.text
-        let answer: OutcomeResponse = try await read(.operationsOutcome, question)
-        switch answer.state {
-        case .applied where answer.status == 0: return .applied(Revision(answer.revision))
+        var query = OutcomeRequest()
+        query.id = request.text
+        let response: OutcomeResponse = try await read(.operationsOutcome, query)
+        switch response.state {
+        case .applied where response.status == 0: return .applied(Revision(response.revision))
         // The cluster rejected the write, so it changed nothing.
         case .applied, .notApplied: return .notApplied
         default: return .forgotten

@@ -14,6 +14,6 @@ extension HoldfastClient {
     /// A session's body does not need this: it is cancelled when the session is lost. Each reader has its own sequence,
     /// which buffers the last 64 states.
     public var connectionStates: AsyncStream<ConnectionState> {
-        AsyncStream(bufferingPolicy: .bufferingNewest(64)) { runtime.tellStates(to: $0) }
+        AsyncStream(bufferingPolicy: .bufferingNewest(64)) { runtime.reportStates(to: $0) }
     }
 }

@@ -117,7 +117,7 @@ struct ElectionCandidate {
     private static func read(
         _ request: RangeRequest, _ client: HoldfastClient
     ) async throws(HoldfastError) -> Read<[KeyValue]> {
-        let answer: RangeResponse = try await client.read(.kvRange, request)
-        return Read(answer.kvs.map(KeyValue.init), at: client.revision(answer.header))
+        let response: RangeResponse = try await client.read(.kvRange, request)
+        return Read(response.kvs.map(KeyValue.init), at: client.revision(response.header))
     }
 }

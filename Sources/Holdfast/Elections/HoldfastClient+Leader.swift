@@ -35,7 +35,7 @@ public struct Leaders: AsyncSequence, Sendable {
         let election: Key
         let changes: WatchEvents
         /// The last element that was returned.
-        private var told: Leader??
+        private var reported: Leader??
 
         init(client: HoldfastClient, election: Key, changes: WatchEvents) {
             self.client = client
@@ -45,10 +45,10 @@ public struct Leaders: AsyncSequence, Sendable {
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> Leader?? {
             while true {
-                if told != nil { while try await changes.reader.next().events.isEmpty {} }
+                if reported != nil { while try await changes.reader.next().events.isEmpty {} }
                 let leader = try await client.leader(of: election)
-                guard told != .some(leader) else { continue }
-                told = .some(leader)
+                guard reported != .some(leader) else { continue }
+                reported = .some(leader)
                 return .some(leader)
             }
         }

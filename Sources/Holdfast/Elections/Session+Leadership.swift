@@ -16,22 +16,22 @@ extension Session {
         let name = "election \(election)"
         try names.take(name)
         defer { names.release(name) }
-        let candidacy = ElectionCandidate(session: self, election: election)
-        try candidacy.checkWaiting(name)
+        let candidate = ElectionCandidate(session: self, election: election)
+        try candidate.checkWaiting(name)
         do {
-            let entered = try await candidacy.enter(value)
-            try await candidacy.win(since: entered)
+            let entered = try await candidate.enter(value)
+            try await candidate.win(since: entered)
             let token = FencingToken("lock", election.bytes, entered.number)
             let leadership = Leadership(
-                election: election, token: token, key: candidacy.key, client: client, lease: lease)
+                election: election, token: token, key: candidate.key, client: client, lease: lease)
             // Servers that do not know fencing tokens check instead that the candidate's key exists.
-            let condition = try await client.knowsTokens() ? nil : candidacy.condition(since: entered)
+            let condition = try await client.knowsTokens() ? nil : candidate.condition(since: entered)
             let grants = FencingContext.current.adding(token, while: condition, isExclusive: true)
             let result = try await FencingContext.$current.withValue(grants) { try await body(leadership) }
-            await candidacy.leave()
+            await candidate.leave()
             return result
         } catch {
-            await candidacy.leave()
+            await candidate.leave()
             throw error
         }
     }

@@ -25,11 +25,11 @@ struct CallRequest: Sendable {
 }
 
 /// The result of a call that succeeded.
-struct CallAnswer: Sendable {
+struct CallResponse: Sendable {
     var message: [UInt8]
     var request: RequestID?
     /// When the first attempt was sent, on the clock of sessions.
     var sentAt: UInt64
 }
 
-typealias CallResult = Result<CallAnswer, HoldfastError>
+typealias CallResult = Result<CallResponse, HoldfastError>

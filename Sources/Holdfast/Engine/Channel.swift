@@ -12,7 +12,7 @@ final class Channel: ConnectionHandler {
     private enum Owner {
         case call(PendingCall)
         /// A status request of the client itself, to find the leader.
-        case inquiry
+        case infoRequest
     }
 
     let endpoint: EndpointID
@@ -26,7 +26,7 @@ final class Channel: ConnectionHandler {
     var peer: SocketAddress { connection.peer }
     private var isDirty = false
     /// When the last bytes were received, in nanoseconds.
-    private var heardAt: UInt64
+    private var lastContactAt: UInt64
     /// Why the connection accepts no more calls; nil while it does.
     private var closure: String?
 
@@ -48,7 +48,7 @@ final class Channel: ConnectionHandler {
         // Closes the connection to a member that no longer responds. Its watches would otherwise wait forever.
         limits.transport.keepAliveNanoseconds = engine.configuration.keepAliveInterval.nanoseconds
         limits.transport.keepAliveTimeoutNanoseconds = engine.configuration.keepAliveTimeout.nanoseconds
-        heardAt = engine.now.nanoseconds
+        lastContactAt = engine.now.nanoseconds
         grpc = ClientConnection(
             authority: authority, isSecure: isSecure, userAgent: "holdfast-swift", limits: limits,
             now: engine.now.nanoseconds)
@@ -82,7 +82,7 @@ final class Channel: ConnectionHandler {
         let id = grpc.call(
             method(.status), message, metadata: metadata, timeoutNanoseconds: second, now: engine.now.nanoseconds)
         guard let id else { return }
-        owners[id] = .inquiry
+        owners[id] = .infoRequest
         markDirty()
     }
 
@@ -140,7 +140,7 @@ final class Channel: ConnectionHandler {
     /// but accepts pings while a call is open.
     private var quietUntil: UInt64? {
         guard isReady, owners.isEmpty, closure == nil else { return nil }
-        return heardAt + engine.configuration.keepAliveInterval.nanoseconds / 4 * 3
+        return lastContactAt + engine.configuration.keepAliveInterval.nanoseconds / 4 * 3
     }
 
     func checkDeadlines() {
@@ -151,7 +151,7 @@ final class Channel: ConnectionHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) {
-        heardAt = engine.now.nanoseconds
+        lastContactAt = engine.now.nanoseconds
         poll(bytes)
         markDirty()
     }
@@ -201,10 +201,10 @@ final class Channel: ConnectionHandler {
     private func take(_ message: UnsafeRawBufferPointer, of id: CallID) {
         switch owners[id] {
         case nil: return
-        case .inquiry: engine.learn(from: message, endpoint)
+        case .infoRequest: engine.learn(from: message, endpoint)
         case .call(let call):
             guard let inbox = call.inbox else {
-                call.answer = [UInt8](message)
+                call.result = [UInt8](message)
                 return
             }
             if inbox.put([UInt8](message)) { grpc.pause(id) }

@@ -85,8 +85,8 @@ final class ClientRuntime: Sendable {
     ///   - first: handles the response on the client's thread, before the task resumes, which can take a while.
     func perform(
         _ request: CallRequest, isFinal: Bool = false,
-        first: @escaping @Sendable (CallAnswer, Engine) -> Void = { _, _ in }
-    ) async throws(HoldfastError) -> CallAnswer {
+        first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
+    ) async throws(HoldfastError) -> CallResponse {
         var request = request
         request.timeout = try await awaitRun(within: request.timeout)
         let (ticket, sent) = (newTicket(), request)
@@ -114,10 +114,10 @@ final class ClientRuntime: Sendable {
         return ticket
     }
 
-    func tellStates(to reader: AsyncStream<ConnectionState>.Continuation) {
+    func reportStates(to reader: AsyncStream<ConnectionState>.Continuation) {
         post { engine in
             guard let engine else { return reader.finish() }
-            engine.states.tell(reader)
+            engine.states.report(reader)
         }
     }
 
@@ -147,7 +147,7 @@ final class ClientRuntime: Sendable {
 
     private func wait(
         for ticket: RoutedCallID, _ request: CallRequest, _ cancellation: Cancellation,
-        _ first: @escaping @Sendable (CallAnswer, Engine) -> Void
+        _ first: @escaping @Sendable (CallResponse, Engine) -> Void
     ) async -> CallResult {
         await withCheckedContinuation { continuation in
             post { engine in
@@ -159,7 +159,7 @@ final class ClientRuntime: Sendable {
                 }
                 engine.begin(
                     PendingCall(ticket, request) { [unowned engine] result in
-                        if case .success(let answer) = result { first(answer, engine) }
+                        if case .success(let response) = result { first(response, engine) }
                         continuation.resume(returning: result)
                     })
             }
@@ -191,8 +191,8 @@ final class ClientRuntime: Sendable {
 
     /// Runs the client until the task is cancelled.
     func run() async throws(HoldfastError) {
-        configuration.time.tell(self) { [weak self] in self?.post { $0?.renewLeases() } }
-        defer { configuration.time.tell(self, nil) }
+        configuration.time.report(self) { [weak self] in self?.post { $0?.renewLeases() } }
+        defer { configuration.time.report(self, nil) }
         var thread: SystemThread?
         let result = await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in

@@ -14,7 +14,7 @@ extension Engine {
         if let user = configuration.user, call.request.method != .authenticate {
             switch login.admit(call) {
             case .ready: break
-            case .mustAsk: return logIn(user)
+            case .mustRequest: return logIn(user)
             case .waits: return
             }
         }
@@ -97,7 +97,7 @@ extension Engine {
             guard call.inbox == nil else {
                 return end(call, .failure(HoldfastError(.unavailable, .notApplied, "the member ended the stream")))
             }
-            guard let answer = call.answer else {
+            guard let response = call.result else {
                 return end(
                     call,
                     .failure(HoldfastError(.failed, .unknown, "invalid response from the member: it has no message")))
@@ -105,7 +105,8 @@ extension Engine {
             return end(
                 call,
                 .success(
-                    CallAnswer(message: answer, request: call.id.map { RequestID(text: $0.text) }, sentAt: call.sentAt))
+                    CallResponse(
+                        message: response, request: call.id.map { RequestID(text: $0.text) }, sentAt: call.sentAt))
             )
         }
         let isWrite = call.request.isWrite || !call.request.isRepeatable
@@ -130,7 +131,7 @@ extension Engine {
 
     func expire(_ ticket: RoutedCallID, mayBeApplied: Bool) {
         guard let call = calls[ticket] else { return }
-        var reasons = router.complaints.map { "\(configuration.endpoints[$0.endpoint.index]): \($0.reason)" }
+        var reasons = router.problems.map { "\(configuration.endpoints[$0.endpoint.index]): \($0.reason)" }
         if let last = call.end { reasons.append("last response: \(last.status.message)") }
         let isReached = call.end != nil
         let text = isReached ? "no member completed the request in time" : "no member can be reached"
@@ -161,7 +162,7 @@ extension Engine {
         let request = CallRequest(
             method: .authenticate, message: message, timeout: configuration.requestTimeout, grants: FencingContext())
         _ = beginOwn(request) { [unowned self] result in
-            for (call, error) in login.answered(result) {
+            for (call, error) in login.responded(result) {
                 if let error { end(call, .failure(error)) } else { pass(call) }
             }
         }

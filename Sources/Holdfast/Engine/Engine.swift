@@ -28,7 +28,7 @@ final class Engine {
     private var timer: (id: TimerID, due: Instant)?
     var numbering = RequestIDAllocator()
     var login = Login()
-    var states = ConnectionBoard()
+    var states = ConnectionStatePublisher()
     private var keepers: [LeaseID: LeaseKeeper] = [:]
     /// The number of the last call that the engine made for itself. These numbers are far above those of all other calls.
     var lastOwnTicket: UInt64 = 1 << 62

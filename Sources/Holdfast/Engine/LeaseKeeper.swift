@@ -36,18 +36,18 @@ final class LeaseKeeper {
         let request = CallRequest(
             method: .leaseKeepAlive, message: message, timeout: session.remaining, attemptFor: session.timeToLive / 6,
             grants: FencingContext())
-        call = engine.beginOwn(request) { [unowned self] in answered($0) }
+        call = engine.beginOwn(request) { [unowned self] in responded($0) }
     }
 
-    private func answered(_ result: CallResult) {
+    private func responded(_ result: CallResult) {
         call = nil
         guard !isOver else { return }
         switch result {
-        case .success(let answer):
-            guard let renewed = try? LeaseKeepAliveResponse(decoding: answer.message), renewed.ttl > 0 else {
+        case .success(let response):
+            guard let renewed = try? LeaseKeepAliveResponse(decoding: response.message), renewed.ttl > 0 else {
                 return lose("lease \(session.lease) expired or was revoked")
             }
-            session.clock.renewed(sentAt: answer.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
+            session.clock.renewed(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
             // Renew earlier after a slow response, because the TTL counts from when the renewal was sent.
             let early = max(session.remaining - session.timeToLive * 3 / 5, session.timeToLive / 20)
             wait(min(early, session.timeToLive / 3))

@@ -9,13 +9,13 @@ struct Login {
     enum Admission {
         case ready
         /// The call waits, and the engine must request a token.
-        case mustAsk
+        case mustRequest
         case waits
     }
 
     private enum State {
         case unknown
-        case asked
+        case requested
         case known(String)
         /// The cluster does not use authentication.
         case unneeded
@@ -32,22 +32,22 @@ struct Login {
     mutating func admit(_ call: PendingCall) -> Admission {
         switch state {
         case .known, .unneeded: return .ready
-        case .asked:
+        case .requested:
             waiting.append(call)
             return .waits
         case .unknown:
-            state = .asked
+            state = .requested
             waiting.append(call)
-            return .mustAsk
+            return .mustRequest
         }
     }
 
     /// Handles the response to the login. Returns the calls that waited, each with the error that prevents sending it, if any.
-    mutating func answered(_ result: CallResult) -> [(PendingCall, HoldfastError?)] {
+    mutating func responded(_ result: CallResult) -> [(PendingCall, HoldfastError?)] {
         defer { waiting = [] }
         switch result {
-        case .success(let answer):
-            let token = (try? AuthenticateResponse(decoding: answer.message))?.token ?? ""
+        case .success(let response):
+            let token = (try? AuthenticateResponse(decoding: response.message))?.token ?? ""
             state = token.isEmpty ? .unneeded : .known(token)
             return waiting.map { ($0, nil) }
         case .failure(let error) where error.message == EtcdError.authNotEnabled.message:
@@ -66,12 +66,12 @@ struct Login {
         }
         guard isStale, !call.hasNewToken, call.request.method != .authenticate else { return false }
         // Another call may have led to a new token already.
-        if call.token == token, !isAsked { state = .unknown }
+        if call.token == token, !isRequested { state = .unknown }
         return true
     }
 
-    private var isAsked: Bool {
-        if case .asked = state { return true }
+    private var isRequested: Bool {
+        if case .requested = state { return true }
         return false
     }
 

@@ -14,7 +14,7 @@ final class PendingCall {
     var deadline = Instant(nanoseconds: .max)
     /// The connection of the current attempt, and the attempt's ID there.
     var place: (channel: Channel, call: CallID)?
-    var answer: [UInt8]?
+    var result: [UInt8]?
     /// How the last attempt ended.
     var end: (status: Status, trailers: Metadata)?
     /// Receives the messages of a stream; nil for other calls.

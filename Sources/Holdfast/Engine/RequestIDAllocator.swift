@@ -5,7 +5,7 @@ internal import Protobuf
 
 /// Assigns request IDs to writes. At the first write it gets a client ID from the cluster. Writes wait while no request ID is available.
 struct RequestIDAllocator {
-    enum Answer {
+    enum Response {
         case numbered
         /// The server does not support request IDs: writes are sent without them.
         case unsupported
@@ -29,7 +29,7 @@ struct RequestIDAllocator {
         return true
     }
 
-    mutating func number(_ call: PendingCall) -> Answer {
+    mutating func number(_ call: PendingCall) -> Response {
         switch state {
         case .unsupported: return .unsupported
         case .open(var numbers):
@@ -52,8 +52,8 @@ struct RequestIDAllocator {
     mutating func opened(_ result: CallResult) -> [(PendingCall, HoldfastError?)] {
         defer { waiting = [] }
         switch result {
-        case .success(let answer):
-            guard let opened = try? OpenResponse(decoding: answer.message) else {
+        case .success(let response):
+            guard let opened = try? OpenResponse(decoding: response.message) else {
                 state = .unopened
                 let error = HoldfastError(.failed, .notApplied, "invalid response from the member")
                 return waiting.map { ($0, error) }

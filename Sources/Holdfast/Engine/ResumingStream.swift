@@ -55,11 +55,11 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
             do throws(HoldfastError) {
                 let next = try await stream.inbox.next()
                 if next.mayResume { runtime.resume(stream.ticket) }
-                let answer = try Self.decode(next.message)
+                let response = try Self.decode(next.message)
                 return state.withLock { state in
                     state.failures = 0
                     state.mustBeginBy = nil
-                    return state.course.take(answer)
+                    return state.course.take(response)
                 }
             } catch {
                 let end = state.withLock { $0.mustBeginBy }
@@ -97,9 +97,9 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         state.withLock { $0.stream = (ticket, inbox) }
     }
 
-    private static func decode(_ message: [UInt8]) throws(HoldfastError) -> Course.Answer {
+    private static func decode(_ message: [UInt8]) throws(HoldfastError) -> Course.Response {
         do throws(ProtobufError) {
-            return try Course.Answer(decoding: message, limits: .response)
+            return try Course.Response(decoding: message, limits: .response)
         } catch {
             throw HoldfastError(.failed, .notApplied, "invalid response from the member: \(error)")
         }

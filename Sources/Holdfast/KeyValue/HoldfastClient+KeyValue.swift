@@ -26,9 +26,9 @@ extension HoldfastClient {
         request.revision = revision?.number ?? 0
         request.serializable = consistency == .local
         request.keysOnly = !withValues
-        let answer: RangeResponse = try await read(
+        let response: RangeResponse = try await read(
             .kvRange, request, minRevision: consistency == .local ? runtime.lastSeen : nil)
-        return Read(answer.kvs.map(KeyValue.init), at: revision ?? self.revision(answer.header))
+        return Read(response.kvs.map(KeyValue.init), at: revision ?? self.revision(response.header))
     }
 
     /// Counts keys.
@@ -38,8 +38,8 @@ extension HoldfastClient {
         var request = RangeRequest(key: range.start, rangeEnd: range.end)
         request.countOnly = true
         request.revision = revision?.number ?? 0
-        let answer: RangeResponse = try await read(.kvRange, request)
-        return Read(Int(answer.count), at: revision ?? self.revision(answer.header))
+        let response: RangeResponse = try await read(.kvRange, request)
+        return Read(Int(response.count), at: revision ?? self.revision(response.header))
     }
 
     /// Sets the value of a key.
@@ -49,8 +49,8 @@ extension HoldfastClient {
     @discardableResult
     public func put(_ key: Key, _ value: Value, lease: LeaseID? = nil) async throws(HoldfastError) -> Revision {
         let request = PutRequest(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0)
-        let answer: PutResponse = try await write(.kvPut, request)
-        return revision(answer.header)
+        let response: PutResponse = try await write(.kvPut, request)
+        return revision(response.header)
     }
 
     /// Deletes keys. A string literal means a single key; use ``KeyRange/prefix(_:)`` for several.
@@ -58,9 +58,9 @@ extension HoldfastClient {
     /// - Returns: the number of deleted keys.
     @discardableResult
     public func delete(_ range: KeyRange) async throws(HoldfastError) -> Read<Int> {
-        let answer: DeleteRangeResponse = try await write(
+        let response: DeleteRangeResponse = try await write(
             .kvDeleteRange, DeleteRangeRequest(key: range.start, rangeEnd: range.end))
-        return Read(Int(answer.deleted), at: revision(answer.header))
+        return Read(Int(response.deleted), at: revision(response.header))
     }
 
     /// Sets the value of a key only if the key is as expected, in one atomic step.

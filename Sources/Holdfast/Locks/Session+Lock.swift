@@ -54,7 +54,7 @@ extension Session {
         try names.take("lock \(name)")
         defer { names.release("lock \(name)") }
         let place = try await EtcdLockEntry.enter(name, tryOnly: false, isBounded: time != nil, self)
-        return try await hold(place, .exclusive, waitAtMost: time) { try await body($0, place.candidacy.key) }
+        return try await hold(place, .exclusive, waitAtMost: time) { try await body($0, place.candidate.key) }
     }
 
     private func enter(
@@ -102,33 +102,33 @@ extension Session {
 
 /// An entry in a lock queue that consists of keys, as etcd's own clients create it. Used for exclusive locks on servers without fenced locks.
 struct EtcdLockEntry: LockEntry {
-    let candidacy: ElectionCandidate
+    let candidate: ElectionCandidate
     let since: Revision
     let lock: HeldLock
-    var condition: Transaction.Condition? { candidacy.condition(since: since) }
+    var condition: Transaction.Condition? { candidate.condition(since: since) }
 
     /// - Parameter tryOnly: whether to leave the queue, and throw ``HoldfastError/Code/taken``, if another client has the lock.
     static func enter(
         _ name: String, tryOnly: Bool, isBounded: Bool, _ session: Session
     ) async throws(HoldfastError) -> Self {
-        let candidacy = ElectionCandidate(session: session, election: Key(name), isLock: true)
-        if !tryOnly { try candidacy.checkWaiting(isBounded: isBounded, "lock \(name)") }
+        let candidate = ElectionCandidate(session: session, election: Key(name), isLock: true)
+        if !tryOnly { try candidate.checkWaiting(isBounded: isBounded, "lock \(name)") }
         do throws(HoldfastError) {
-            let since = try await candidacy.enter("")
-            if tryOnly, try await candidacy.last(before: since) != nil {
+            let since = try await candidate.enter("")
+            if tryOnly, try await candidate.last(before: since) != nil {
                 throw HoldfastError(.taken, .notApplied, "lock \(name) is held")
             }
-            let token = FencingToken("lock", candidacy.election.bytes, since.number)
-            return Self(candidacy: candidacy, since: since, lock: HeldLock(name: name, token: token))
+            let token = FencingToken("lock", candidate.election.bytes, since.number)
+            return Self(candidate: candidate, since: since, lock: HeldLock(name: name, token: token))
         } catch {
-            await candidacy.leave()
+            await candidate.leave()
             throw error
         }
     }
 
-    func wait(within time: Duration?) async throws { try await candidacy.win(since: since, within: time) }
+    func wait(within time: Duration?) async throws { try await candidate.win(since: since, within: time) }
 
-    func leave() async { await candidacy.leave() }
+    func leave() async { await candidate.leave() }
 }
 
 /// An entry in the queue of a fenced lock, which Holdfast's own lock service provides.
@@ -156,10 +156,10 @@ struct FencedLockEntry: LockEntry {
     private static func ask(
         _ request: AcquireRequest, _ session: Session, _ grants: FencingContext, isFinal: Bool
     ) async throws(HoldfastError) -> Self {
-        let answer: AcquireResponse = try await session.client.write(
+        let response: AcquireResponse = try await session.client.write(
             .locksAcquire, request, within: isFinal ? session.remaining : nil, grants: grants, isFinal: isFinal)
-        let token = FencingToken("held", Array(request.name.utf8), answer.token)
-        return Self(session: session, lock: HeldLock(name: request.name, token: token), isHeld: answer.held)
+        let token = FencingToken("held", Array(request.name.utf8), response.token)
+        return Self(session: session, lock: HeldLock(name: request.name, token: token), isHeld: response.held)
     }
 
     func wait(within time: Duration?) async throws {
@@ -168,7 +168,7 @@ struct FencedLockEntry: LockEntry {
             .locksWait, message, attemptFor: .seconds(5), within: time ?? .seconds(1 << 30))
     }
 
-    func leave() async { await session.giveUp(.locksRelease, message, answeredBy: PlaceResponse.self) }
+    func leave() async { await session.giveUp(.locksRelease, message, respondedBy: PlaceResponse.self) }
 
     private var message: PlaceRequest {
         var request = PlaceRequest()

@@ -41,8 +41,8 @@ public struct Alarm: Hashable, Sendable {
 extension HoldfastClient {
     /// Returns all active alarms.
     public func alarms() async throws(HoldfastError) -> [Alarm] {
-        let answer: AlarmResponse = try await read(.alarm, AlarmRequest())
-        return answer.alarms.map(Alarm.init)
+        let response: AlarmResponse = try await read(.alarm, AlarmRequest())
+        return response.alarms.map(Alarm.init)
     }
 
     /// Clears an alarm. Remove its cause first: otherwise the alarm is raised again or, worse, the problem stays undetected.

@@ -8,8 +8,8 @@ extension HoldfastClient {
     ///   even if the cluster has no leader.
     public func members(_ consistency: Consistency = .linearizable) async throws(HoldfastError) -> [Member] {
         let request = MemberListRequest(linearizable: consistency == .linearizable)
-        let answer: MemberListResponse = try await read(.memberList, request)
-        return answer.members.map(Member.init).sorted { $0.id < $1.id }
+        let response: MemberListResponse = try await read(.memberList, request)
+        return response.members.map(Member.init).sorted { $0.id < $1.id }
     }
 
     /// Adds a member, which must then be started. It becomes a voter when it has caught up.
@@ -20,8 +20,8 @@ extension HoldfastClient {
     @discardableResult
     public func addMember(peerURLs: [String], asLearner: Bool = false) async throws(HoldfastError) -> Member {
         let request = MemberAddRequest(peerURLs: peerURLs, isLearner: asLearner)
-        let answer: MemberAddResponse = try await write(.memberAdd, request, takesID: false)
-        guard let member = answer.member else {
+        let response: MemberAddResponse = try await write(.memberAdd, request, takesID: false)
+        guard let member = response.member else {
             throw HoldfastError(.failed, .unknown, "invalid response from the member: the new member is missing in it")
         }
         return Member(member)

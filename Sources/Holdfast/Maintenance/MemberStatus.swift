@@ -45,7 +45,7 @@ extension HoldfastClient {
     ///
     /// The response can come from any of the ``Configuration/endpoints``. For a specific member, use a client with only its endpoint.
     public func status() async throws(HoldfastError) -> MemberStatus {
-        let answer: StatusResponse = try await read(.status, StatusRequest())
-        return MemberStatus(answer)
+        let response: StatusResponse = try await read(.status, StatusRequest())
+        return MemberStatus(response)
     }
 }

@@ -18,9 +18,9 @@ extension UniqueNames {
         var request = DefineNamespaceRequest()
         request.namespace = policy.message(namespace, version: version)
         request.dryRun = isRehearsal
-        let answer: DefineNamespaceResponse
+        let response: DefineNamespaceResponse
         do throws(HoldfastError) {
-            answer = try await client.write(.uniqueDefine, request, takesID: false)
+            response = try await client.write(.uniqueDefine, request, takesID: false)
         } catch {
             guard version == 0, [.exists, .stalePolicy].contains(error.code), let known = try await definition() else {
                 throw error
@@ -34,16 +34,16 @@ extension UniqueNames {
             return NamePolicyEffect(version: known.version, moved: 0, conflicts: [])
         }
         return NamePolicyEffect(
-            version: Int(clamping: answer.version), moved: Int(clamping: answer.moved),
-            conflicts: answer.collisions.map(\.original))
+            version: Int(clamping: response.version), moved: Int(clamping: response.moved),
+            conflicts: response.collisions.map(\.original))
     }
 
     /// Returns the current definition of the namespace; nil if it does not exist.
     public func definition() async throws(HoldfastError) -> NamespaceDefinition? {
         var request = NamespacesRequest()
         request.name = namespace
-        let answer: NamespacesResponse = try await client.read(.uniqueNamespaces, request)
-        return answer.namespaces.first.map(NamespaceDefinition.init)
+        let response: NamespacesResponse = try await client.read(.uniqueNamespaces, request)
+        return response.namespaces.first.map(NamespaceDefinition.init)
     }
 }
 
@@ -52,9 +52,9 @@ extension HoldfastClient {
     public func namespaces() async throws(HoldfastError) -> [NamespaceDefinition] {
         var (found, request) = ([NamespaceDefinition](), NamespacesRequest())
         while true {
-            let answer: NamespacesResponse = try await read(.uniqueNamespaces, request)
-            found += answer.namespaces.map(NamespaceDefinition.init)
-            guard answer.more, let last = answer.namespaces.last else { return found }
+            let response: NamespacesResponse = try await read(.uniqueNamespaces, request)
+            found += response.namespaces.map(NamespaceDefinition.init)
+            guard response.more, let last = response.namespaces.last else { return found }
             request.after = last.name
         }
     }

@@ -87,8 +87,8 @@ public struct UniqueNames: Sendable {
         var request = FindClaimsRequest()
         request.namespace = namespace
         request.values = [value]
-        let answer: ClaimsResponse = try await client.read(.uniqueFind, request)
-        return answer.claims.first { $0.state == .taken }.map(Claim.init)
+        let response: ClaimsResponse = try await client.read(.uniqueFind, request)
+        return response.claims.first { $0.state == .taken }.map(Claim.init)
     }
 
     private func change(_ action: ClaimChange.Action, _ value: String, _ owner: String) -> ClaimChange {
@@ -103,8 +103,8 @@ public struct UniqueNames: Sendable {
     private func make(_ change: ClaimChange) async throws(HoldfastError) -> Claim? {
         var request = ChangeClaimsRequest()
         request.changes = [change]
-        let answer: ClaimsResponse = try await client.write(.uniqueChange, request)
-        return answer.claims.first.map(Claim.init)
+        let response: ClaimsResponse = try await client.write(.uniqueChange, request)
+        return response.claims.first.map(Claim.init)
     }
 }
 
@@ -128,8 +128,8 @@ extension UniqueNames {
         var request = FindClaimsRequest()
         request.namespace = namespace
         request.values = [value]
-        let answer: ClaimsResponse = try await client.read(.uniqueFind, request)
-        guard let found = answer.claims.first else {
+        let response: ClaimsResponse = try await client.read(.uniqueFind, request)
+        guard let found = response.claims.first else {
             throw HoldfastError(.failed, .notApplied, "invalid response from the member: the name is missing in it")
         }
         return switch found.state {
@@ -155,10 +155,10 @@ extension UniqueNames {
         request.owner = owner ?? ""
         while found.count < limit {
             request.limit = Int64(limit - found.count)
-            let answer: ClaimsResponse = try await client.read(.uniqueList, request)
-            found += answer.claims.map(Claim.init)
-            guard !answer.next.isEmpty else { break }
-            request.after = answer.next
+            let response: ClaimsResponse = try await client.read(.uniqueList, request)
+            found += response.claims.map(Claim.init)
+            guard !response.next.isEmpty else { break }
+            request.after = response.next
         }
         return found
     }

@@ -6,8 +6,8 @@ extension PartitionGroup {
     public func plan() async throws(HoldfastError) -> PartitionPlan {
         var request = PartitionsRequest()
         request.group = name
-        let answer: PartitionPlanResponse = try await client.read(.partitionsPlan, request)
-        return PartitionPlan(answer)
+        let response: PartitionPlanResponse = try await client.read(.partitionsPlan, request)
+        return PartitionPlan(response)
     }
 
     /// Approves or rejects a plan, or rolls it back.

@@ -8,8 +8,8 @@ extension PartitionGroup {
         var request = PartitionsRequest()
         request.group = name
         request.partitions = [UInt64(clamping: partition)]
-        let answer: FindPartitionsResponse = try await client.read(.partitionsFind, request)
-        return answer.places.first?.explanation ?? ""
+        let response: FindPartitionsResponse = try await client.read(.partitionsFind, request)
+        return response.places.first?.explanation ?? ""
     }
 
     /// Returns the owners of all partitions at an earlier revision. Fails with ``HoldfastError/Code/compacted`` if that is no longer available.

@@ -17,8 +17,8 @@ public struct PartitionGroup: Sendable {
     public func table() async throws(HoldfastError) -> PartitionTable {
         var request = PartitionsRequest()
         request.group = name
-        let answer: PartitionTableResponse = try await client.read(.partitionsTable, request)
-        return PartitionTable(routes: PartitionRoutes(answer), revision: client.revision(answer.header))
+        let response: PartitionTableResponse = try await client.read(.partitionsTable, request)
+        return PartitionTable(routes: PartitionRoutes(response), revision: client.revision(response.header))
     }
 
     /// Provides the owners of all partitions, now and after every change, while `body` runs.
@@ -95,9 +95,9 @@ extension PartitionGroup {
             condition.when(.unchanged(Key(table.routes.prefix + Array("settings".utf8)), since: table.revision))
             request.transaction = condition.request.encoded()
         }
-        let answer: PartitionsResponse = try await client.write(.partitionsConfigure, request)
+        let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
         // The response contains the result of a transaction only if the request had a condition.
-        guard table != nil, (try? TxnResponse(decoding: answer.transaction))?.succeeded != true else { return }
+        guard table != nil, (try? TxnResponse(decoding: response.transaction))?.succeeded != true else { return }
         throw HoldfastError(
             .failedPrecondition, .notApplied,
             "the settings of group \(name) have changed since they were read: read them again, and retry"

@@ -37,16 +37,16 @@ struct PartitionWorker {
 
     /// Runs until the task is cancelled or something fails.
     mutating func run() async throws {
-        let (events, told) = AsyncStream.makeStream(of: Event.self)
+        let (events, reported) = AsyncStream.makeStream(of: Event.self)
         try await withThrowingTaskGroup(of: Void.self) { children in
             let group = group
             children.addTask {
                 do {
                     try await group.withTables { tables in
-                        for try await table in tables { told.yield(.table(table)) }
+                        for try await table in tables { reported.yield(.table(table)) }
                     }
                 } catch {
-                    told.yield(.failed(error))
+                    reported.yield(.failed(error))
                 }
             }
             defer { children.cancelAll() }
@@ -54,10 +54,10 @@ struct PartitionWorker {
                 switch event {
                 case .table(let table):
                     self.table = table
-                    for partition in 0..<table.count { settle(partition, &children, told) }
+                    for partition in 0..<table.count { settle(partition, &children, reported) }
                 case .ended(let partition):
                     tasks[partition]?.hasEnded = true
-                    settle(partition, &children, told)
+                    settle(partition, &children, reported)
                 case .failed(let error): throw error
                 }
             }
@@ -67,7 +67,7 @@ struct PartitionWorker {
 
     /// Starts or cancels the work on a partition, or releases the partition, as the table requires.
     private mutating func settle(
-        _ number: Int, _ children: inout ThrowingTaskGroup<Void, any Error>, _ told: AsyncStream<Event>.Continuation
+        _ number: Int, _ children: inout ThrowingTaskGroup<Void, any Error>, _ reported: AsyncStream<Event>.Continuation
     ) {
         guard let place = table?.routes[number] else { return }
         let isMine = place.owner == member
@@ -76,18 +76,18 @@ struct PartitionWorker {
             if isSame, !place.isRecalled { return }
             guard task.hasEnded else { return task.recall.finish() }
             tasks[number] = nil
-            if isSame { return release(task.partition, &children, told) }
+            if isSame { return release(task.partition, &children, reported) }
         }
         guard isMine else { return }
         let token = FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
         let partition = Partition(group: group.name, number: number, token: token)
-        guard !place.isRecalled else { return release(partition, &children, told) }
-        begin(partition, &children, told)
+        guard !place.isRecalled else { return release(partition, &children, reported) }
+        begin(partition, &children, reported)
     }
 
     private mutating func begin(
         _ partition: Partition, _ children: inout ThrowingTaskGroup<Void, any Error>,
-        _ told: AsyncStream<Event>.Continuation
+        _ reported: AsyncStream<Event>.Continuation
     ) {
         let (recalled, recall) = AsyncStream.makeStream(of: Never.self)
         tasks[partition.number] = Task(partition: partition, recall: recall)
@@ -97,9 +97,9 @@ struct PartitionWorker {
                 try await FencingContext.$current.withValue(FencingContext.current.adding(partition.token)) {
                     try await Self.run(work, on: partition, until: recalled)
                 }
-                told.yield(.ended(partition.number))
+                reported.yield(.ended(partition.number))
             } catch {
-                told.yield(.failed(error))
+                reported.yield(.failed(error))
             }
         }
     }
@@ -126,7 +126,7 @@ struct PartitionWorker {
 
     private func release(
         _ partition: Partition, _ children: inout ThrowingTaskGroup<Void, any Error>,
-        _ told: AsyncStream<Event>.Continuation
+        _ reported: AsyncStream<Event>.Continuation
     ) {
         var request = ReleasePartitionsRequest()
         request.group = group.name
@@ -138,7 +138,7 @@ struct PartitionWorker {
             do throws(HoldfastError) {
                 let _: PartitionsResponse = try await client.write(.partitionsRelease, sent)
             } catch {
-                told.yield(.failed(error))
+                reported.yield(.failed(error))
             }
         }
     }

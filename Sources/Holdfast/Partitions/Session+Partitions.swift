@@ -43,7 +43,7 @@ extension Session {
     }
 
     private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup) async throws -> Int64 {
-        let patience = ContinuousClock.now + timeToLive
+        let timeLimit = ContinuousClock.now + timeToLive
         while true {
             do throws(HoldfastError) {
                 return try await ask(request, FencingContext.current, isFinal: false)
@@ -56,7 +56,7 @@ extension Session {
                     await leave(group, joined)
                 }
                 // A member that lost its session and joins again may still be in the group until the old session has ended.
-                guard error.code == .taken, ContinuousClock.now < patience else { throw error }
+                guard error.code == .taken, ContinuousClock.now < timeLimit else { throw error }
             }
             try await Task.sleep(for: .milliseconds(100))
         }
@@ -65,9 +65,9 @@ extension Session {
     private func ask(
         _ request: JoinPartitionsRequest, _ grants: FencingContext, isFinal: Bool
     ) async throws(HoldfastError) -> Int64 {
-        let answer: PartitionsResponse = try await client.write(
+        let response: PartitionsResponse = try await client.write(
             .partitionsJoin, request, within: isFinal ? remaining : nil, grants: grants, isFinal: isFinal)
-        return answer.member
+        return response.member
     }
 
     private func leave(_ group: PartitionGroup, _ member: Int64) async {
@@ -75,6 +75,6 @@ extension Session {
         request.group = group.name
         request.member = member
         request.leave = true
-        await giveUp(.partitionsRelease, request, answeredBy: PartitionsResponse.self)
+        await giveUp(.partitionsRelease, request, respondedBy: PartitionsResponse.self)
     }
 }

@@ -35,8 +35,8 @@ public struct WorkQueue: Sendable {
         let range = KeyRange.prefix(items)
         var request = RangeRequest(key: range.start, rangeEnd: range.end)
         (request.sortTarget, request.sortOrder, request.limit) = (.create, .ascend, 1)
-        let answer: RangeResponse = try await client.read(.kvRange, request)
-        return Read(answer.kvs.first.map(KeyValue.init), at: client.revision(answer.header))
+        let response: RangeResponse = try await client.read(.kvRange, request)
+        return Read(response.kvs.first.map(KeyValue.init), at: client.revision(response.header))
     }
 }
 

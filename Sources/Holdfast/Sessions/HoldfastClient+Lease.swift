@@ -10,37 +10,37 @@ extension HoldfastClient {
     public func grantLease(timeToLive: Duration, id: LeaseID? = nil) async throws(HoldfastError) -> Lease {
         let (seconds, attoseconds) = timeToLive.components
         let request = LeaseGrantRequest(ttl: seconds + (attoseconds > 0 ? 1 : 0), id: id?.number ?? 0)
-        let answer: LeaseGrantResponse = try await write(.leaseGrant, request)
-        let granted = Duration.seconds(answer.ttl)
-        return Lease(id: LeaseID(answer.id), timeToLive: granted, remaining: granted)
+        let response: LeaseGrantResponse = try await write(.leaseGrant, request)
+        let granted = Duration.seconds(response.ttl)
+        return Lease(id: LeaseID(response.id), timeToLive: granted, remaining: granted)
     }
 
     /// Renews a lease for its full TTL, and returns the TTL. Fails with ``HoldfastError/Code/notFound`` if the lease has ended.
     @discardableResult
     public func renew(_ lease: LeaseID) async throws(HoldfastError) -> Duration {
-        let answer: LeaseKeepAliveResponse = try await read(
+        let response: LeaseKeepAliveResponse = try await read(
             .leaseKeepAlive, LeaseKeepAliveRequest(id: lease.number))
-        guard answer.ttl > 0 else { throw Self.missing(lease) }
-        return .seconds(answer.ttl)
+        guard response.ttl > 0 else { throw Self.missing(lease) }
+        return .seconds(response.ttl)
     }
 
     /// Returns a lease with its remaining time. Fails with ``HoldfastError/Code/notFound`` if the lease has ended.
     ///
     /// - Parameter withKeys: whether to return the keys that are attached to it.
     public func lease(_ lease: LeaseID, withKeys: Bool = false) async throws(HoldfastError) -> Lease {
-        let answer: LeaseTimeToLiveResponse = try await read(
+        let response: LeaseTimeToLiveResponse = try await read(
             .leaseTimeToLive, LeaseTimeToLiveRequest(id: lease.number, keys: withKeys))
         // etcd returns a negative TTL for a lease that does not exist, and 0 for one that is about to expire.
-        guard answer.ttl >= 0 else { throw Self.missing(lease) }
+        guard response.ttl >= 0 else { throw Self.missing(lease) }
         return Lease(
-            id: lease, timeToLive: .seconds(answer.grantedTTL), remaining: .seconds(answer.ttl),
-            keys: answer.keys.map { Key($0) })
+            id: lease, timeToLive: .seconds(response.grantedTTL), remaining: .seconds(response.ttl),
+            keys: response.keys.map { Key($0) })
     }
 
     /// Returns the IDs of all leases.
     public func leases() async throws(HoldfastError) -> [LeaseID] {
-        let answer: LeaseLeasesResponse = try await read(.leaseLeases, LeaseLeasesRequest())
-        return answer.leases.map { LeaseID($0.id) }
+        let response: LeaseLeasesResponse = try await read(.leaseLeases, LeaseLeasesRequest())
+        return response.leases.map { LeaseID($0.id) }
     }
 
     /// Revokes a lease, and deletes all keys that are attached to it. Sessions revoke their leases themselves.

@@ -74,9 +74,9 @@ struct SessionLease: Sendable {
             lease: LeaseID(id), timeToLive: timeToLive, client: client,
             clock: SessionClock(client.configuration.time))
         // Start the renewals before this task resumes, because it may wait for a thread for longer than the TTL.
-        _ = try await client.runtime.perform(request) { [timeToLive] answer, engine in
-            let granted = (try? LeaseGrantResponse(decoding: answer.message))?.ttl ?? 0
-            session.clock.renewed(sentAt: answer.sentAt, timeToLive: min(timeToLive, .seconds(granted)))
+        _ = try await client.runtime.perform(request) { [timeToLive] response, engine in
+            let granted = (try? LeaseGrantResponse(decoding: response.message))?.ttl ?? 0
+            session.clock.renewed(sentAt: response.sentAt, timeToLive: min(timeToLive, .seconds(granted)))
             engine.keep(session)
         }
         return session

@@ -20,7 +20,7 @@ package final class SessionTime: Sendable {
     }
 
     /// Sets the function that is called when a test advances the clock; nil removes it.
-    func tell(_ owner: ClientRuntime, _ listener: (@Sendable () -> Void)?) {
+    func report(_ owner: ClientRuntime, _ listener: (@Sendable () -> Void)?) {
         listeners.withLock { $0[ObjectIdentifier(owner)] = listener }
     }
 }

@@ -40,8 +40,8 @@ public struct Topic: Sendable {
         var request = PublishRequest()
         request.topic = name
         request.payloads = messages.map(\.bytes)
-        let answer: PublishResponse = try await client.write(.topicsPublish, request)
-        return answer.offset
+        let response: PublishResponse = try await client.write(.topicsPublish, request)
+        return response.offset
     }
 
     /// Stores how far a consumer has read, so that it can continue there with ``Start/consumer(_:)``.

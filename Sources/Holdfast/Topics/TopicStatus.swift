@@ -39,8 +39,8 @@ extension Topic {
     public func status() async throws(HoldfastError) -> TopicStatus {
         var request = DescribeTopicsRequest()
         request.topic = name
-        let answer: DescribeTopicsResponse = try await client.read(.topicsDescribe, request)
-        guard let found = answer.topics.first else {
+        let response: DescribeTopicsResponse = try await client.read(.topicsDescribe, request)
+        guard let found = response.topics.first else {
             throw HoldfastError(.notFound, .notApplied, "topic \(name) does not exist")
         }
         return TopicStatus(found)
@@ -52,9 +52,9 @@ extension HoldfastClient {
     public func topics() async throws(HoldfastError) -> [TopicStatus] {
         var (found, request) = ([TopicStatus](), DescribeTopicsRequest())
         while true {
-            let answer: DescribeTopicsResponse = try await read(.topicsDescribe, request)
-            found += answer.topics.map(TopicStatus.init)
-            guard answer.more, let last = answer.topics.last else { return found }
+            let response: DescribeTopicsResponse = try await read(.topicsDescribe, request)
+            found += response.topics.map(TopicStatus.init)
+            guard response.more, let last = response.topics.last else { return found }
             request.after = last.topic
         }
     }

@@ -39,8 +39,8 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Transaction.Outcome {
         var transaction = Transaction()
         build(&transaction)
-        let answer: TxnResponse = try await write(.kvTxn, transaction.request)
-        let (revision, responses) = (revision(answer.header), answer.responses.map(Transaction.Response.init))
-        return answer.succeeded ? .succeeded(revision, responses) : .otherwise(revision, responses)
+        let response: TxnResponse = try await write(.kvTxn, transaction.request)
+        let (revision, responses) = (revision(response.header), response.responses.map(Transaction.Response.init))
+        return response.succeeded ? .succeeded(revision, responses) : .otherwise(revision, responses)
     }
 }

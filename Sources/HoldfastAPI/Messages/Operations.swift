@@ -84,9 +84,9 @@ public struct OutcomeResponse: DescribedMessage {
     /// The message of that status, or why the outcome is unknown.
     public var message = ""
     /// The full name of the write's response message, such as `etcdserverpb.PutResponse`.
-    public var answerType = ""
+    public var responseType = ""
     /// The encoded response message.
-    public var answer: [UInt8] = []
+    public var result: [UInt8] = []
     /// Whether the response lacks the keys and values that the write read, because they were too large to be cached.
     public var shortened = false
 
@@ -96,7 +96,7 @@ public struct OutcomeResponse: DescribedMessage {
     public static let fields: [MessageField<Self>] = [
         .header(\.header), .enumeration(2, "state", "holdfast.v1.OutcomeResponse.State", \.state),
         .int64(3, "revision", \.revision), .uint32(4, "status", \.status), .string(5, "message", \.message),
-        .string(6, "answer_type", \.answerType), .bytes(7, "answer", \.answer), .bool(8, "shortened", \.shortened),
+        .string(6, "answer_type", \.responseType), .bytes(7, "answer", \.result), .bool(8, "shortened", \.shortened),
     ]
 }
 

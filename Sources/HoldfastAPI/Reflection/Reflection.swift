@@ -38,12 +38,12 @@ public struct Reflection: Sendable {
         return APISchema.files.filter { names.contains($0.name) }
     }
 
-    public func answer(_ request: ReflectionRequest) -> ReflectionResponse {
-        ReflectionResponse(to: request, answer: answer(request.question))
+    public func respond(_ request: ReflectionRequest) -> ReflectionResponse {
+        ReflectionResponse(to: request, result: respond(request.query))
     }
 
-    private func answer(_ question: ReflectionRequest.Question?) -> ReflectionResponse.Answer {
-        switch question {
+    private func respond(_ query: ReflectionRequest.Query?) -> ReflectionResponse.Content {
+        switch query {
         case .listServices: return .services(services)
         case .fileByName(let name):
             guard let place = files.firstIndex(where: { $0.descriptor.name == name }) else {
@@ -66,7 +66,7 @@ public struct Reflection: Sendable {
             .map(\.encoded)
     }
 
-    private static func notFound(_ name: String) -> ReflectionResponse.Answer {
+    private static func notFound(_ name: String) -> ReflectionResponse.Content {
         .failure(code: 5, message: "not found: \(name.prefix(128))")
     }
 }

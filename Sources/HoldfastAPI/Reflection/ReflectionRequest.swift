@@ -3,7 +3,7 @@ public import Protobuf
 
 /// A request of the reflection service, which is the same in both of its versions.
 public struct ReflectionRequest: ProtobufMessage {
-    public enum Question: Hashable, Sendable {
+    public enum Query: Hashable, Sendable {
         case fileByName(String)
         /// The file that defines a service, method, message, field or enum.
         case fileContainingSymbol(String)
@@ -14,42 +14,42 @@ public struct ReflectionRequest: ProtobufMessage {
     }
 
     public var host = ""
-    public var question: Question?
+    public var query: Query?
     /// The value of `list_services`, which has no meaning.
     private var listArgument = ""
 
     public init() {}
 
-    public init(host: String = "", question: Question? = nil) {
+    public init(host: String = "", query: Query? = nil) {
         self.host = host
-        self.question = question
+        self.query = query
     }
 
     public mutating func merge(from reader: inout ProtobufReader) throws(ProtobufError) {
         while let field = try reader.nextField() {
             switch field {
             case 1: try reader.read(into: &host)
-            case 3: if let text = try reader.readString() { question = .fileByName(text) }
-            case 4: if let text = try reader.readString() { question = .fileContainingSymbol(text) }
+            case 3: if let text = try reader.readString() { query = .fileByName(text) }
+            case 4: if let text = try reader.readString() { query = .fileContainingSymbol(text) }
             case 5:
                 var named: ExtensionName?
                 try reader.read(into: &named)
-                if let named { question = .fileContainingExtension(type: named.type, number: named.number) }
-            case 6: if let text = try reader.readString() { question = .extensionNumbers(ofType: text) }
+                if let named { query = .fileContainingExtension(type: named.type, number: named.number) }
+            case 6: if let text = try reader.readString() { query = .extensionNumbers(ofType: text) }
             case 7:
                 guard let text = try reader.readString() else { continue }
                 listArgument = text
-                question = .listServices
+                query = .listServices
             default: try reader.skipField()
             }
         }
         // The fields are a oneof, so only the last one counts.
-        if question != .listServices { listArgument = "" }
+        if query != .listServices { listArgument = "" }
     }
 
     public func encode(to bytes: inout [UInt8]) {
         bytes.appendField(1, host)
-        switch question {
+        switch query {
         case nil: break
         case .fileByName(let name): bytes.appendElement(3, name)
         case .fileContainingSymbol(let symbol): bytes.appendElement(4, symbol)

@@ -3,7 +3,7 @@ public import Protobuf
 
 /// A response of the reflection service, which is the same in both of its versions.
 public struct ReflectionResponse: ProtobufMessage {
-    public enum Answer: Hashable, Sendable {
+    public enum Content: Hashable, Sendable {
         /// Encoded `FileDescriptorProto` messages: the requested file, and the files that it depends on.
         case files([[UInt8]])
         case services([String])
@@ -13,14 +13,14 @@ public struct ReflectionResponse: ProtobufMessage {
 
     public var host = ""
     public var request: ReflectionRequest?
-    public var answer: Answer?
+    public var result: Content?
 
     public init() {}
 
-    public init(to request: ReflectionRequest, answer: Answer) {
+    public init(to request: ReflectionRequest, result: Content) {
         host = request.host
         self.request = request
-        self.answer = answer
+        self.result = result
     }
 
     public mutating func merge(from reader: inout ProtobufReader) throws(ProtobufError) {
@@ -31,15 +31,15 @@ public struct ReflectionResponse: ProtobufMessage {
             case 4:
                 var files: Files?
                 try reader.read(into: &files)
-                answer = files.map { .files($0.descriptors) }
+                result = files.map { .files($0.descriptors) }
             case 6:
                 var services: Services?
                 try reader.read(into: &services)
-                answer = services.map { .services($0.services.map(\.name)) }
+                result = services.map { .services($0.services.map(\.name)) }
             case 7:
                 var failure: Failure?
                 try reader.read(into: &failure)
-                answer = failure.map { .failure(code: $0.code, message: $0.message) }
+                result = failure.map { .failure(code: $0.code, message: $0.message) }
             default: try reader.skipField()
             }
         }
@@ -48,7 +48,7 @@ public struct ReflectionResponse: ProtobufMessage {
     public func encode(to bytes: inout [UInt8]) {
         bytes.appendField(1, host)
         bytes.appendField(2, request)
-        switch answer {
+        switch result {
         case nil: break
         case .files(let descriptors): bytes.appendMessage(4) { $0.appendElements(1, descriptors) }
         case .services(let names):

@@ -23,13 +23,13 @@ public struct SystemThread: ~Copyable {
 
     /// Starts the thread. The name has at most 15 bytes. All signals except those for faults, such as SIGSEGV, are blocked.
     ///
-    /// - Parameter isPatient: lowers the thread's priority: it gets about a tenth of the processor time while other threads need it.
+    /// - Parameter hasLowPriority: lowers the thread's priority: it gets about a tenth of the processor time while other threads need it.
     public init(
-        name: String, isPatient: Bool = false, _ body: @escaping @Sendable () -> Void
+        name: String, hasLowPriority: Bool = false, _ body: @escaping @Sendable () -> Void
     ) throws(SystemError) {
         let context = Unmanaged.passRetained(
             Body {
-                if isPatient { clinux_thread_step_back() }
+                if hasLowPriority { clinux_thread_step_back() }
                 body()
             })
         var id: UInt64 = 0

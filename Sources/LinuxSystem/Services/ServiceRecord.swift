@@ -13,19 +13,19 @@ public struct ServiceRecord: Hashable, Sendable {
 
     /// Looks up the SRV records of `name`, for example `_etcd-server._tcp.example.org`, with the system's resolver. May block for seconds.
     public static func lookUp(_ name: String) -> Result<[ServiceRecord], ResolveError> {
-        var answer = [UInt8](repeating: 0, count: answerBytesMax)
+        var response = [UInt8](repeating: 0, count: responseBytesMax)
         var failure: UnsafePointer<CChar>?
-        let count = clinux_query_services(name, &answer, Int32(answer.count), &failure)
+        let count = clinux_query_services(name, &response, Int32(response.count), &failure)
         guard count >= 0 else {
             return .failure(ResolveError(name, failure.map { String(cString: $0) } ?? "no answer"))
         }
-        guard let records = read(answer[..<Int(count)]) else {
+        guard let records = read(response[..<Int(count)]) else {
             return .failure(ResolveError(name, "malformed response from the DNS server"))
         }
         return .success(records)
     }
 
-    private static let answerBytesMax = 65_535
+    private static let responseBytesMax = 65_535
     private static let serviceType: UInt16 = 33
 
     /// Parses a DNS message (RFC 1035 §4); nil if it is malformed. Returns the SRV records in the order of the message and skips all others.
@@ -34,14 +34,14 @@ public struct ServiceRecord: Hashable, Sendable {
         func number(_ place: Int) -> UInt16? {
             place + 2 <= bytes.count ? UInt16(bytes[place]) << 8 | UInt16(bytes[place + 1]) : nil
         }
-        guard bytes.count >= 12, let questions = number(4), let answers = number(6) else { return nil }
+        guard bytes.count >= 12, let queries = number(4), let responses = number(6) else { return nil }
         var place = 12
-        for _ in 0..<questions {
+        for _ in 0..<queries {
             guard let end = readName(bytes, at: place)?.end else { return nil }
             place = end + 4
         }
         var records: [ServiceRecord] = []
-        for _ in 0..<answers {
+        for _ in 0..<responses {
             guard let end = readName(bytes, at: place)?.end, let type = number(end), let length = number(end + 8) else {
                 return nil
             }

@@ -77,11 +77,11 @@ public struct BackupDownload {
         let request = AuthenticateRequest(name: user.name, password: user.password)
         switch link.perform(EtcdMethod.authenticate.path, request.encoded(), metadata: metadata, until: deadline) {
         case .failed(let failure): throw failure
-        case .answered(let bytes):
-            guard let answer = try? AuthenticateResponse(decoding: bytes, limits: .response) else {
-                throw CallError(.malformedAnswer("the response to the login cannot be decoded"), reach: .unknown)
+        case .responded(let bytes):
+            guard let response = try? AuthenticateResponse(decoding: bytes, limits: .response) else {
+                throw CallError(.malformedResponse("the response to the login cannot be decoded"), reach: .unknown)
             }
-            metadata.append("token", answer.token, isSensitive: true)
+            metadata.append("token", response.token, isSensitive: true)
             return metadata
         }
     }
@@ -94,32 +94,32 @@ final class BackupSink {
     private var hash = SHA256()
     /// The last part received. The final part is the hash and is not hashed itself.
     private var piece: [UInt8] = []
-    private var complaint: CommandError?
+    private var problem: CommandError?
 
     init(_ file: consuming File) { self.file = file }
 
     /// Processes the next encoded `SnapshotResponse`.
     func take(_ message: UnsafeRawBufferPointer) {
-        guard complaint == nil else { return }
+        guard problem == nil else { return }
         do throws(CommandError) {
-            let answer: SnapshotResponse
+            let response: SnapshotResponse
             do throws(ProtobufError) {
-                answer = try SnapshotResponse(decoding: message)
+                response = try SnapshotResponse(decoding: message)
             } catch {
                 throw CommandError("invalid response: \(error)")
             }
             hash.add(piece)
-            piece = answer.blob
-            try CommandError.translating { () throws(SystemError) in try file.write(answer.blob, at: written) }
-            written += answer.blob.count
+            piece = response.blob
+            try CommandError.translating { () throws(SystemError) in try file.write(response.blob, at: written) }
+            written += response.blob.count
         } catch {
-            complaint = error
+            problem = error
         }
     }
 
     /// Verifies that the backup is complete and makes it durable.
     func finish() throws(CommandError) {
-        if let complaint { throw complaint }
+        if let problem { throw problem }
         guard SHA256Digest(piece) == hash.digest else {
             throw CommandError("the received backup is damaged: its SHA-256 does not match. Try again")
         }

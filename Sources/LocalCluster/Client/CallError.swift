@@ -13,7 +13,7 @@ public struct CallError: Error, Sendable, CustomStringConvertible {
         /// The member returned an error.
         case status(Status, trailers: Metadata)
         /// The call was executed, but the response is invalid.
-        case malformedAnswer(String)
+        case malformedResponse(String)
     }
 
     public var cause: Cause
@@ -39,7 +39,7 @@ public struct CallError: Error, Sendable, CustomStringConvertible {
         case .timedOut: "no response in time"
         case .disconnected(let reason): "connection closed: \(reason)"
         case .status(let status, _): "\(status.code): \(status.message)"
-        case .malformedAnswer(let reason): "invalid response: \(reason)"
+        case .malformedResponse(let reason): "invalid response: \(reason)"
         }
     }
 }

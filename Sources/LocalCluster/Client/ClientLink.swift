@@ -6,15 +6,15 @@ internal import TLS
 /// One connection of a ``UnaryClient``: the socket, and the gRPC state machine that uses it.
 struct ClientLink: ~Copyable {
     enum Outcome {
-        case answered([UInt8])
+        case responded([UInt8])
         case failed(CallError)
     }
 
     /// The current call and its result so far.
     private struct Current {
         var id: CallID
-        var answer: [UInt8]?
-        /// Receives each message of a stream as it arrives. `answer` is then the last message.
+        var result: [UInt8]?
+        /// Receives each message of a stream as it arrives. `result` is then the last message.
         var take: ((UnsafeRawBufferPointer) -> Void)?
         var end: (status: Status, trailers: Metadata, reach: ClientEvent.Reach)?
     }
@@ -37,9 +37,9 @@ struct ClientLink: ~Copyable {
         socket = try Self.connect(to: address, until: deadline)
         self.tls = tls
         var bounds = GRPC.Limits()
-        bounds.messageBytesMax = limits.answerBytesMax
-        bounds.largeMessageBytesMax = limits.answerBytesMax
-        bounds.assembledBytesMax = limits.answerBytesMax
+        bounds.messageBytesMax = limits.responseBytesMax
+        bounds.largeMessageBytesMax = limits.responseBytesMax
+        bounds.assembledBytesMax = limits.responseBytesMax
         connection = ClientConnection(
             authority: address.description, isSecure: tls != nil, limits: bounds, now: Clocks.monotonic())
     }
@@ -109,11 +109,11 @@ struct ClientLink: ~Copyable {
         guard let current, let end = current.end else { return nil }
         self.current = nil
         if end.status.code == .ok {
-            guard let answer = current.answer else {
+            guard let response = current.result else {
                 let status = Status(.internal, "the response has no message")
                 return .failed(CallError(.status(status, trailers: end.trailers), reach: .unknown))
             }
-            return .answered(answer)
+            return .responded(response)
         }
         if let loss { return .failed(CallError(.disconnected(loss), reach: end.reach)) }
         if end.status.code == .deadlineExceeded, deadline.hasPassed {
@@ -223,7 +223,7 @@ struct ClientLink: ~Copyable {
             case .message(let id, let message):
                 guard current?.id == id else { continue }
                 current?.take?(message)
-                current?.answer = [UInt8](message)
+                current?.result = [UInt8](message)
             case .finished(let id, let status, let reach):
                 if current?.id == id { current?.end = (status, connection.received, reach) }
             case .closed(let closure):

@@ -3,26 +3,26 @@ internal import Synchronization
 
 /// A status request to one member on a separate thread, so that several members can be queried in parallel.
 final class MemberRequest {
-    private final class Answer: Sendable {
+    private final class Response: Sendable {
         let report = Mutex<MemberReport?>(nil)
     }
 
     private let member: MemberSpec
-    private let answer = Answer()
+    private let result = Response()
     private var thread: SystemThread?
 
     init(_ member: MemberSpec, timeout: Duration) throws(SystemError) {
         self.member = member
-        let answer = answer
+        let response = response
         thread = try SystemThread(name: "ask \(member.name)") {
             let report = MemberProbe(member).ask(timeout: timeout, withRead: false)
-            answer.report.withLock { $0 = report }
+            response.report.withLock { $0 = report }
         }
     }
 
     /// Blocks until the member has responded or the request has timed out.
     func wait() -> MemberReport {
         if let thread = thread.take() { thread.join() }
-        return answer.report.withLock { $0 } ?? MemberReport(name: member.name)
+        return result.report.withLock { $0 } ?? MemberReport(name: member.name)
     }
 }

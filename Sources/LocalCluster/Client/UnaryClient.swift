@@ -14,7 +14,7 @@ public final class UnaryClient {
         /// The time limit for connecting, if the call's own timeout is not shorter. Beyond: ``CallError/Cause/rejected(_:)``.
         public var connectTimeout = Duration.seconds(1)
         /// The maximum size of a response. Beyond: ResourceExhausted.
-        public var answerBytesMax = 64 << 20
+        public var responseBytesMax = 64 << 20
 
         public init() {}
     }
@@ -35,15 +35,15 @@ public final class UnaryClient {
     public func disconnect() { link = nil }
 
     /// Calls a method and decodes the response.
-    public func call<Request: ProtobufMessage, Answer: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: Request, answering: Answer.Type = Answer.self,
+    public func call<Request: ProtobufMessage, Response: ProtobufMessage>(
+        _ method: EtcdMethod, _ request: Request, responding: Response.Type = Response.self,
         metadata: Metadata = Metadata(), timeout: Duration
-    ) throws(CallError) -> Answer {
+    ) throws(CallError) -> Response {
         let bytes = try call(method.path, request.encoded(), metadata: metadata, timeout: timeout)
         do throws(ProtobufError) {
-            return try Answer(decoding: bytes, limits: .response)
+            return try Response(decoding: bytes, limits: .response)
         } catch {
-            throw CallError(.malformedAnswer("\(error)"), reach: .unknown)
+            throw CallError(.malformedResponse("\(error)"), reach: .unknown)
         }
     }
 
@@ -55,9 +55,9 @@ public final class UnaryClient {
         var link = try usableLink(until: deadline)
         let outcome = link.perform(path, message, metadata: metadata, until: deadline)
         switch outcome {
-        case .answered(let answer):
+        case .responded(let response):
             if link.isReusable { self.link = consume link }
-            return answer
+            return response
         case .failed(let failure):
             if case .status = failure.cause, link.isReusable { self.link = consume link }
             throw failure

@@ -93,13 +93,13 @@ public final class ChildProgram {
 
     /// Requests the process to exit, even if it is paused, and waits. Kills it if it has not exited in time.
     public func stop(within time: Duration) throws(SystemError) -> Stopped {
-        try askToEnd()
+        try requestStop()
         if let ending = try waitForEnd(within: time) { return Stopped(ending: ending, wasForced: false) }
         return Stopped(ending: try kill(), wasForced: true)
     }
 
     /// Requests the process to exit, even if it is paused, without waiting.
-    public func askToEnd() throws(SystemError) {
+    public func requestStop() throws(SystemError) {
         try child.send(.terminate)
         try child.send(.resume)
     }

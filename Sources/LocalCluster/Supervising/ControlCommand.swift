@@ -3,14 +3,14 @@ internal import LinuxSystem
 /// The commands that control a running cluster from another terminal. Each returns the text to print.
 public enum ControlCommand {
     /// Longer than the time that the supervisor gives its members to stop.
-    private static let stopPatience = Duration.seconds(30)
+    private static let stopTimeout = Duration.seconds(30)
     private static let statusTimeout = Duration.milliseconds(1500)
 
     /// `cluster status`: shows the leader, the data directory, and the table of members.
     public static func status(data: String) throws(CommandError) -> String {
         let cluster = try RunningCluster(in: data)
         let members = cluster.state.layout.members
-        let reports = try cluster.askMembers(timeout: statusTimeout)
+        let reports = try cluster.probeMembers(timeout: statusTimeout)
         var rows = zip(members, reports).map { row($0, cluster.state.process(of: $0), $1) }
         for member in members { rows[member.number - 1].diskBytes = cluster.directory.dataBytes(of: member) }
         let view = ClusterView(rows: rows, reports: reports)
@@ -29,7 +29,7 @@ public enum ControlCommand {
     public static func stop(data: String) throws(CommandError) -> String {
         let cluster = try RunningCluster(in: data)
         _ = try cluster.ask(.stop)
-        let deadline = Deadline(after: stopPatience)
+        let deadline = Deadline(after: stopTimeout)
         while cluster.supervisor.isAlive {
             guard !deadline.hasPassed else {
                 throw CommandError(

@@ -3,7 +3,7 @@ internal import LinuxSystem
 /// Stops several members together: requests all of them to exit, waits, and kills those that have not exited in time.
 struct MemberStop {
     /// The time limit for all members together. A member that exits writes nothing that could take longer.
-    static let patience = Duration.seconds(10)
+    static let timeLimit = Duration.seconds(10)
 
     private let processes: [ChildProgram]
 
@@ -14,9 +14,9 @@ struct MemberStop {
     /// - Parameter isHurried: whether to stop waiting and kill the remaining members.
     func run(screen: Screen, isHurried: () -> Bool) -> Bool {
         var isClean = true
-        for process in processes { try? process.askToEnd() }
+        for process in processes { try? process.requestStop() }
         var left = processes
-        let deadline = Deadline(after: Self.patience)
+        let deadline = Deadline(after: Self.timeLimit)
         while !left.isEmpty, !deadline.hasPassed, !isHurried() {
             left.removeAll { process in
                 guard let ending = try? process.poll() else { return false }
@@ -24,7 +24,7 @@ struct MemberStop {
                 if ending != .exited(code: 0), ending != .killed(by: .terminate) {
                     isClean = false
                     screen.note("\(process.name) \(EndingText.text(ending)); last lines of \(process.logPath):")
-                    for line in process.lastLogLines() { screen.say("    \(line)") }
+                    for line in process.lastLogLines() { screen.emit("    \(line)") }
                 }
                 return true
             }

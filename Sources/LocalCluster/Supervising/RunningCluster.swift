@@ -3,7 +3,7 @@ internal import LinuxSystem
 /// A cluster whose supervisor runs in another process.
 struct RunningCluster: ~Copyable {
     /// Ample, because a supervisor polls several times per second.
-    private static let replyPatience = Duration.seconds(10)
+    private static let replyTimeout = Duration.seconds(10)
 
     let directory: ClusterDirectory
     let state: ClusterState
@@ -46,7 +46,7 @@ struct RunningCluster: ~Copyable {
     private borrowing func exchange(_ request: ControlRequest) throws(SystemError) -> ControlReply? {
         let control = try ControlFolder(in: directory)
         let number = try control.submit(request)
-        let deadline = Deadline(after: Self.replyPatience)
+        let deadline = Deadline(after: Self.replyTimeout)
         while true {
             if let reply = try control.takeReply(to: number) { return reply }
             guard supervisor.isAlive, !deadline.hasPassed else { break }
@@ -58,12 +58,12 @@ struct RunningCluster: ~Copyable {
     }
 
     /// The reports of all members, in member order. The members are queried in parallel.
-    borrowing func askMembers(timeout: Duration) throws(CommandError) -> [MemberReport] {
+    borrowing func probeMembers(timeout: Duration) throws(CommandError) -> [MemberReport] {
         let members = state.layout.members
         return try CommandError.translating { () throws(SystemError) in
-            var questions: [MemberRequest] = []
-            for member in members { questions.append(try MemberRequest(member, timeout: timeout)) }
-            return questions.map { $0.wait() }
+            var queries: [MemberRequest] = []
+            for member in members { queries.append(try MemberRequest(member, timeout: timeout)) }
+            return queries.map { $0.wait() }
         }
     }
 }

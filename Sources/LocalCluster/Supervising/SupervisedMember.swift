@@ -8,7 +8,7 @@ final class SupervisedMember {
     private(set) var process: ChildProgram?
     private var reason = MemberCondition.Reason.notStarted
     /// Whether the current process has responded to a status request.
-    private var hasAnswered = false
+    private var hasResponded = false
 
     init(_ spec: MemberSpec, launch: ChildProgram.Launch) throws(SystemError) {
         self.spec = spec
@@ -17,7 +17,7 @@ final class SupervisedMember {
     }
 
     func start() throws(SystemError) {
-        hasAnswered = false
+        hasResponded = false
         watcher.forget()
         process = try ChildProgram(name: spec.name, launch)
     }
@@ -46,10 +46,10 @@ final class SupervisedMember {
         }
         let statistics = process.statistics
         let report = watcher.report
-        let isAnswering = report?.status != nil
-        hasAnswered = hasAnswered || isAnswering
+        let isResponding = report?.status != nil
+        hasResponded = hasResponded || isResponding
         let condition: MemberCondition =
-            statistics?.state == "T" ? .paused : isAnswering ? .up : hasAnswered ? .unresponsive : .starting
+            statistics?.state == "T" ? .paused : isResponding ? .up : hasResponded ? .unresponsive : .starting
         return (
             MemberRow(spec, condition: condition, pid: process.pid, process: statistics, report: report),
             condition == .up ? report : nil

@@ -10,7 +10,7 @@ final class Supervisor {
     /// The interval at which members and requests are checked.
     static let lookMilliseconds: Int32 = 100
     /// If the cluster is not ready after this time, the supervisor prints where the members' logs are.
-    static let patience = Duration.seconds(15)
+    static let timeLimit = Duration.seconds(15)
 
     /// The interval at which the terminal's table is redrawn if only numbers have changed.
     static let refreshNanoseconds: UInt64 = 500_000_000
@@ -24,7 +24,7 @@ final class Supervisor {
     private let members: [SupervisedMember]
     private var state: ClusterState
     private var isReady = false
-    private var isImpatient = false
+    private var isStartOverdue = false
     private var mustStop = false
     /// Member names by ID, as far as the members have reported them.
     private var names: [UInt64: String] = [:]
@@ -60,12 +60,12 @@ final class Supervisor {
         do throws(SystemError) {
             try signals.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 0) }
             for member in members { try member.start() }
-            noteProcesses()
+            recordProcesses()
             while !mustStop {
                 _ = try poll.wait(milliseconds: Self.lookMilliseconds)
                 while try signals.next() != nil { mustStop = true }
                 try reportEnds()
-                try answerRequests()
+                try serveRequests()
                 show()
                 if !isReady, members.allSatisfy({ $0.process == nil }) {
                     screen.note("all members ended before the cluster was ready")
@@ -105,13 +105,13 @@ final class Supervisor {
             let reports = members.compactMap { $0.look().report }
             if reports.count == members.count, KnownLeader.isAgreed(reports) {
                 isReady = true
-                screen.say(
+                screen.emit(
                     ReadyText.text(
                         state.layout, view, dataPath: directory.path, shownPath: directory.shownPath,
                         seconds: Screen.seconds(Clocks.monotonic() - startedAt)))
                 lastSummary = view.summary
-            } else if !isImpatient, Clocks.monotonic() - startedAt > Self.patience.nanoseconds {
-                isImpatient = true
+            } else if !isStartOverdue, Clocks.monotonic() - startedAt > Self.timeLimit.nanoseconds {
+                isStartOverdue = true
                 screen.note("the cluster is not ready yet; the members' logs are \(directory.path)/m*.log")
             }
         }
@@ -135,11 +135,11 @@ final class Supervisor {
             guard let (process, ending) = try member.noticeEnd() else { continue }
             anyEnded = true
             screen.note("\(member.spec.name) \(EndingText.text(ending)); last lines of \(process.logPath):")
-            for line in process.lastLogLines() { screen.say("    \(line)") }
+            for line in process.lastLogLines() { screen.emit("    \(line)") }
             screen.note(
                 "\(member.spec.name) is not restarted automatically; run: \(command("start \(member.spec.name)"))")
         }
-        if anyEnded { noteProcesses() }
+        if anyEnded { recordProcesses() }
     }
 
     private func command(_ command: String) -> String {
@@ -148,7 +148,7 @@ final class Supervisor {
 
     // MARK: Requests
 
-    private func answerRequests() throws(SystemError) {
+    private func serveRequests() throws(SystemError) {
         for (number, request) in try control.takeRequests() {
             try control.reply(to: number, carryOut(request))
         }
@@ -164,7 +164,7 @@ final class Supervisor {
             case .change(let change, let selector):
                 let spec = try selector.resolve(in: state.layout, leadership: look().leadership)
                 let text = try carryOut(change, members[spec.number - 1])
-                noteProcesses()
+                recordProcesses()
                 return ControlReply(isDone: true, text: text)
             }
         } catch {
@@ -197,8 +197,8 @@ final class Supervisor {
             case (.start, true): throw CommandError("\(name) is paused; to resume it: \(command("resume \(name)"))")
             case (.start, false): throw CommandError("\(name) is already running")
             }
-        } catch let complaint as CommandError {
-            throw complaint
+        } catch let problem as CommandError {
+            throw problem
         } catch {
             throw CommandError("\(error)")
         }
@@ -207,7 +207,7 @@ final class Supervisor {
     // MARK: State and shutdown
 
     /// Stores the current processes in the state file. An error is only reported, because running members matter more than this file.
-    private func noteProcesses() {
+    private func recordProcesses() {
         for member in members { state.setProcess(member.process?.mark, of: member.spec) }
         do throws(CommandError) { try directory.write(state) } catch { screen.note("\(error)") }
     }

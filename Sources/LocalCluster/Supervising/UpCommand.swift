@@ -3,7 +3,7 @@ internal import LinuxSystem
 /// `cluster up`: checks that the cluster can run here, and runs it.
 public enum UpCommand {
     /// The time limit for the members of a killed supervisor to end.
-    private static let leftoverPatience = Duration.seconds(5)
+    private static let leftoverTimeout = Duration.seconds(5)
 
     /// Runs the cluster until a stop is requested; returns the exit code. Call it on the first thread, before any other thread is started.
     public static func run(_ options: UpOptions, environment: [String: String]) throws(CommandError) -> Int32 {
@@ -21,7 +21,7 @@ public enum UpCommand {
         if options.isFresh { try directory.removeData() }
 
         let state = ClusterState(layout: layout, supervisor: ProcessIdentity(of: ThisProcess.id))
-        screen.say("Starting \(layout.members.map(\.name).joined(separator: ", ")) in \(directory.path) …")
+        screen.emit("Starting \(layout.members.map(\.name).joined(separator: ", ")) in \(directory.path) …")
         let launches = layout.members.map { member in
             let flags = layout.flags(
                 for: member, dataDirectory: directory.dataPath(of: member), timing: options.timing)
@@ -56,7 +56,7 @@ public enum UpCommand {
         }
         let left = stored?.processes.compactMap { $0 } ?? []
         for mark in left where mark.isAlive { mark.kill() }
-        let deadline = Deadline(after: leftoverPatience)
+        let deadline = Deadline(after: leftoverTimeout)
         while let mark = left.first(where: \.isAlive) {
             guard !deadline.hasPassed else {
                 throw CommandError(

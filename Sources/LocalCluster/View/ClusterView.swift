@@ -40,6 +40,6 @@ public struct ClusterView: Hashable, Sendable {
                     : "the cluster tolerates the failure of \(spare) member\(spare == 1 ? "" : "s")"
             }
         return ["\(up) of \(rows.count) members up; \(meaning)"]
-            + rows.flatMap { row in row.complaints.map { "\(row.name) reports: \($0)" } }
+            + rows.flatMap { row in row.problems.map { "\(row.name) reports: \($0)" } }
     }
 }

@@ -17,7 +17,7 @@ public struct MemberRow: Hashable, Sendable {
     /// The size of the member's files, whether or not it runs.
     public var diskBytes: Int?
     /// The problems that the member reports.
-    public var complaints: [String] = []
+    public var problems: [String] = []
     public var pid: Int32?
     public var processorNanoseconds: UInt64?
     public var residentBytes: Int?
@@ -44,6 +44,6 @@ public struct MemberRow: Hashable, Sendable {
         revision = report.revision
         storeBytes = status.dbSize
         storeBytesMax = status.dbSizeQuota == 0 ? nil : status.dbSizeQuota
-        complaints = status.errors
+        problems = status.errors
     }
 }

@@ -17,13 +17,13 @@ final class Screen {
     var columns: Int? { isTerminal ? Terminal.size(of: .output)?.columns : nil }
 
     /// Prints permanent lines.
-    func say(_ text: String) {
+    func emit(_ text: String) {
         Terminal.write(wipe() + text + "\n" + shown.map { $0 + "\n" }.joined(), to: .output)
         tableLines = shown.count
     }
 
     /// Prints a permanent line after the number of seconds since the start.
-    func note(_ text: String) { say("\(Self.stamp(Clocks.monotonic() - start))  \(text)") }
+    func note(_ text: String) { emit("\(Self.stamp(Clocks.monotonic() - start))  \(text)") }
 
     /// Replaces the table on the terminal. Does nothing if the output is not a terminal.
     func show(_ lines: [String]) {

@@ -8,8 +8,8 @@ public struct OperationCounts: Hashable, Sendable {
 
     public init() {}
 
-    mutating func count(_ answer: WriteAnswer) {
-        switch answer {
+    mutating func count(_ response: WriteResult) {
+        switch response {
         case .put: puts &+= 1
         case .deleteRange: deletes &+= 1
         case .transaction(let result): count(result)

@@ -1,6 +1,6 @@
 /// The complete outcome of a ``WriteRequest``.
 public struct WriteOutcome: Hashable, Sendable {
-    public var answer: Result<WriteAnswer, StoreError>
+    public var result: Result<WriteResult, StoreError>
     /// The store's revision after the request, for the response header.
     public var revision: Revision
     /// All changes in order. The index of a change is its position within its revision.
@@ -9,12 +9,12 @@ public struct WriteOutcome: Hashable, Sendable {
     public var changesHash: UInt64
 
     public init(
-        answer: Result<WriteAnswer, StoreError>,
+        result: Result<WriteResult, StoreError>,
         revision: Revision,
         changes: [Change] = [],
         changesHash: UInt64
     ) {
-        self.answer = answer
+        self.result = result
         self.revision = revision
         self.changes = changes
         self.changesHash = changesHash

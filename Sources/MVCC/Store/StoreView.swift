@@ -48,7 +48,7 @@ public struct StoreView: Sendable {
     public func read(_ transaction: Transaction) throws(StoreError) -> TransactionResult {
         var copy = VersionedStore(self)
         guard case .done(let outcome) = copy.apply(.transaction(transaction), leaseExists: { _ in false }),
-            case .transaction(let result) = try outcome.answer.get()
+            case .transaction(let result) = try outcome.result.get()
         else { unreachable("a transaction without a bound is done and has the answer of a transaction") }
         return result
     }

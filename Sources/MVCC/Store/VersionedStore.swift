@@ -14,13 +14,13 @@ public struct VersionedStore: Sendable {
 
     private struct Unfinished: Sendable {
         var run: TransactionRun
-        var answers: Answers
+        var results: ResultKind
         /// The copy that is being changed, once all checks have passed.
         var building: StoreView?
     }
 
     /// The type of result to build.
-    private enum Answers: Sendable { case transaction, deleteRange }
+    private enum ResultKind: Sendable { case transaction, deleteRange }
 
     /// An empty store at revision 1.
     public init() { self.init(StoreView()) }
@@ -61,11 +61,11 @@ public struct VersionedStore: Sendable {
                 return .done(try compact(compaction, by: author))
             case .deleteRange(let operation):
                 let run = TransactionRun(Transaction(success: [.deleteRange(operation)]), after: revision)
-                var work = Unfinished(run: run, answers: .deleteRange)
+                var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
                 let run = TransactionRun(transaction, after: revision)
-                var work = Unfinished(run: run, answers: .transaction)
+                var work = Unfinished(run: run, results: .transaction)
                 return advance(&work, leaseExists, &budget)
             }
         } catch {
@@ -170,7 +170,7 @@ public struct VersionedStore: Sendable {
         case .client: view.users.compact(to: compaction.revision)
         case .registry: view.system.compact(to: compaction.revision)
         }
-        return WriteOutcome(answer: .success(.compact), revision: revision, changesHash: StableHash().value)
+        return WriteOutcome(result: .success(.compact), revision: revision, changesHash: StableHash().value)
     }
 
     /// The work is passed as `inout`, because with a copy each step would copy everything that the previous ones have collected.
@@ -228,7 +228,7 @@ public struct VersionedStore: Sendable {
 
     private mutating func finish(_ step: TransactionRun.Step, _ work: Unfinished) -> WriteProgress {
         guard case .finished(let result) = step else { unreachable("a write without a bound comes to its end") }
-        switch work.answers {
+        switch work.results {
         case .transaction:
             return .done(publish(work.run.writing, .transaction(result)))
         case .deleteRange:
@@ -240,17 +240,17 @@ public struct VersionedStore: Sendable {
     }
 
     /// Sets the revision of the view, which makes the changes visible.
-    private mutating func publish(_ writing: PendingRevision, _ answer: WriteAnswer) -> WriteOutcome {
+    private mutating func publish(_ writing: PendingRevision, _ result: WriteResult) -> WriteOutcome {
         view.revision = writing.revisionNow(view)
-        counts.count(answer)
+        counts.count(result)
         return WriteOutcome(
-            answer: .success(answer),
+            result: .success(result),
             revision: view.revision,
             changes: writing.changes,
             changesHash: writing.hash.value)
     }
 
     private func rejection(_ error: StoreError) -> WriteOutcome {
-        WriteOutcome(answer: .failure(error), revision: revision, changesHash: StableHash().value)
+        WriteOutcome(result: .failure(error), revision: revision, changesHash: StableHash().value)
     }
 }

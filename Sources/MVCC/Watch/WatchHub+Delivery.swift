@@ -7,7 +7,7 @@ extension WatchHub {
     /// A revision that is being delivered to its watchers.
     ///
     /// The recipients are determined when the delivery starts. Watchers that are added later either read the revision themselves or start after it.
-    struct Telling: Sendable {
+    struct DeliveryInProgress: Sendable {
         struct Audience: Sendable {
             let changes: [Change]
             let watchers: WatcherList
@@ -29,17 +29,17 @@ extension WatchHub {
     /// Each change that is read and each delivery reduces `budget`. Returns false if the budget is used up and there is more to deliver.
     public mutating func advance(
         on view: StoreView, budget: inout Int,
-        _ tell: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
+        _ report: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
     ) -> Bool {
         while true {
             if users.isEmpty, system.isEmpty {
-                telling = nil
+                delivering = nil
                 coming = view.revision.next
                 return true
             }
-            if var current = telling.take() {
-                guard goOn(&current, &budget, tell) else {
-                    telling = current
+            if var current = delivering.take() {
+                guard goOn(&current, &budget, report) else {
+                    delivering = current
                     return false
                 }
             }
@@ -55,7 +55,7 @@ extension WatchHub {
             let audiences =
                 audiences(of: coming, in: users, .all, on: view, &budget)
                 + audiences(of: coming, in: system, .prefix(SystemKeyspace.prefix), on: view, &budget)
-            if !audiences.isEmpty { telling = Telling(revision: coming, audiences: audiences) }
+            if !audiences.isEmpty { delivering = DeliveryInProgress(revision: coming, audiences: audiences) }
             coming = coming.next
         }
     }
@@ -71,12 +71,12 @@ extension WatchHub {
 
     private func audiences(
         of revision: Revision, in index: WatcherIndex, _ range: KeyRange, on view: StoreView, _ budget: inout Int
-    ) -> [Telling.Audience] {
+    ) -> [DeliveryInProgress.Audience] {
         guard !index.isEmpty else { return [] }
         let changes = view.changes(at: revision, in: range, withPrevious: true, budget: &budget)
         return index.audiences(of: changes).map { audience in
             let bytes = audience.places.reduce(0) { $0 + changes[$1].byteCount }
-            return Telling.Audience(
+            return DeliveryInProgress.Audience(
                 changes: changes, watchers: audience.watchers, places: audience.places,
                 cost: audience.places.count + bytes / Self.bytesPerCost)
         }
@@ -87,33 +87,33 @@ extension WatchHub {
 
     /// Returns false if the budget is used up before all watchers have received the revision.
     private mutating func goOn(
-        _ telling: inout Telling, _ budget: inout Int,
-        _ tell: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
+        _ delivering: inout DeliveryInProgress, _ budget: inout Int,
+        _ report: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
     ) -> Bool {
-        while telling.audience < telling.audiences.count {
-            let audience = telling.audiences[telling.audience]
+        while delivering.audience < delivering.audiences.count {
+            let audience = delivering.audiences[delivering.audience]
             let entries = audience.watchers.entries
-            while telling.entry < entries.count {
+            while delivering.entry < entries.count {
                 guard budget > 0 else { return false }
-                let (id, isIn) = entries[telling.entry]
-                telling.entry += 1
-                guard isIn, let places = wanted(audience, by: id, at: telling.revision) else {
+                let (id, isIn) = entries[delivering.entry]
+                delivering.entry += 1
+                guard isIn, let places = wanted(audience, by: id, at: delivering.revision) else {
                     budget -= 1
                     continue
                 }
                 budget -= audience.cost
-                watchers[id]?.progress = .synced(from: telling.revision.next)
-                tell(id, telling.revision, audience.changes, places)
+                watchers[id]?.progress = .synced(from: delivering.revision.next)
+                report(id, delivering.revision, audience.changes, places)
             }
-            telling.audience += 1
-            telling.entry = 0
+            delivering.audience += 1
+            delivering.entry = 0
         }
         return true
     }
 
     /// The changes that a watcher still has to receive; nil for none. It may have been removed or have read on by itself since the delivery started.
     @inline(__always)
-    private func wanted(_ audience: Telling.Audience, by id: WatcherID, at revision: Revision) -> [Int]? {
+    private func wanted(_ audience: DeliveryInProgress.Audience, by id: WatcherID, at revision: Revision) -> [Int]? {
         guard case .synced(let from) = watchers[id]?.progress, from <= revision,
             let (puts, deletes) = watchers[id].map({ ($0.interest.wantsPuts, $0.interest.wantsDeletes) })
         else { return nil }

@@ -40,12 +40,12 @@ public struct WatchHub: Sendable {
     }
 
     /// The first revision that some synced watchers have not received.
-    public var next: Revision { telling?.revision ?? coming }
+    public var next: Revision { delivering?.revision ?? coming }
 
     /// The first revision that no watcher has received.
     var coming: Revision
     /// The revision that only some watchers have received.
-    var telling: Telling?
+    var delivering: DeliveryInProgress?
     var watchers = WatcherTable<Watcher>()
     var users = WatcherIndex()
     var system = WatcherIndex()
@@ -104,9 +104,9 @@ public struct WatchHub: Sendable {
         guard let watcher = watchers[id] else { return }
         switch watcher.progress {
         case .synced(let from):
-            let untold = max(from, next)
+            let undelivered = max(from, next)
             leave(id, watcher.interest)
-            watchers[id]?.progress = .behind(next: first ?? untold)
+            watchers[id]?.progress = .behind(next: first ?? undelivered)
         case .behind(let next): watchers[id]?.progress = .behind(next: first ?? next)
         }
     }
@@ -126,13 +126,13 @@ public struct WatchHub: Sendable {
 
     /// The number of revisions that a watcher has not received; 0 if it is up to date.
     public func lag(of id: WatcherID, on view: StoreView) -> Int64 {
-        let told: Revision
+        let reported: Revision
         switch watchers[id]?.progress {
         case nil: return 0
-        case .synced(let from): told = max(from, next)
-        case .behind(let next): told = next
+        case .synced(let from): reported = max(from, next)
+        case .behind(let next): reported = next
         }
-        return max(0, view.revision.number - told.number + 1)
+        return max(0, view.revision.number - reported.number + 1)
     }
 
     // MARK: Watchers that are behind

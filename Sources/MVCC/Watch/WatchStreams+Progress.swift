@@ -52,17 +52,17 @@ extension WatchStreams {
     }
 
     /// Sends a progress notification to each watcher that requested them and has received nothing recently. Call it at regular intervals.
-    public mutating func tellProgressOfIdle(to taker: some WatchEventSink) {
+    public mutating func reportProgressOfIdle(to receiver: some WatchEventSink) {
         for place in streams.indices where streams[place] != nil {
             let stream = WatchStreamID(place)
-            guard taker.mayReadOn(stream) else { continue }
+            guard receiver.mayReadOn(stream) else { continue }
             for number in numbers(of: stream) {
                 guard let watcher = streams[place]?.watchers[number], let own = watchers[watcher], own.wantsProgress
                 else { continue }
-                if !own.wasToldLately, let through = hub.syncedThrough(watcher) {
-                    taker.takeProgress(through: through, for: own.address)
+                if !own.wasReportedLately, let through = hub.syncedThrough(watcher) {
+                    receiver.takeProgress(through: through, for: own.address)
                 }
-                watchers[watcher]?.wasToldLately = false
+                watchers[watcher]?.wasReportedLately = false
             }
         }
     }

@@ -19,18 +19,20 @@ extension WatchStreams {
 
     /// Delivers new events to synced watchers, and then a piece of history to those that are behind. Call it once per turn,
     /// after all entries were applied.
-    public mutating func advance(on view: StoreView, to taker: some WatchEventSink) -> Turn {
+    public mutating func advance(on view: StoreView, to receiver: some WatchEventSink) -> Turn {
         var turn = Turn(wantsAnother: false)
         if !closed.isEmpty { clearAway() }
-        let isDone = tellSynced(view, taker, &turn)
-        catchUp(view, taker, &turn)
+        let isDone = deliverToSynced(view, receiver, &turn)
+        catchUp(view, receiver, &turn)
         turn.wantsAnother =
-            !isDone || !closed.isEmpty || waiting.all.contains { stands($0) && taker.mayReadOn($0.stream) }
+            !isDone || !closed.isEmpty || waiting.all.contains { stands($0) && receiver.mayReadOn($0.stream) }
         return turn
     }
 
     /// Returns false if there is more to deliver.
-    private mutating func tellSynced(_ view: StoreView, _ taker: some WatchEventSink, _ turn: inout Turn) -> Bool {
+    private mutating func deliverToSynced(_ view: StoreView, _ receiver: some WatchEventSink, _ turn: inout Turn)
+        -> Bool
+    {
         guard hub.next <= view.revision else { return true }
         var missing: [(watcher: WatcherID, from: Revision)] = []
         var overwhelmed: [(stream: WatchStreamID, revision: Revision)] = []
@@ -43,15 +45,15 @@ extension WatchStreams {
             guard let (address, hasMissed) = owners[watcher].map({ ($0.address, $0.hasMissed) }),
                 gone.isEmpty || !gone.contains(address.stream)
             else { return }
-            if hasMissed || taker.isFull(address.stream) {
+            if hasMissed || receiver.isFull(address.stream) {
                 #if Mutations
                     if hasMutation(.dropsEventsOfFullStream) { return }
                 #endif
                 guard !hasMissed else { return }
                 owners[watcher]?.hasMissed = true
                 missing.append((watcher, revision))
-            } else if taker.take(changes, at: places, of: revision, for: address) {
-                owners[watcher]?.wasToldLately = true
+            } else if receiver.take(changes, at: places, of: revision, for: address) {
+                owners[watcher]?.wasReportedLately = true
             } else {
                 overwhelmed.append((address.stream, revision))
             }
@@ -78,18 +80,18 @@ extension WatchStreams {
     }
 
     /// Gives turns to streams with watchers that are behind, one watcher at a time, until the budget is used up.
-    private mutating func catchUp(_ view: StoreView, _ taker: some WatchEventSink, _ turn: inout Turn) {
+    private mutating func catchUp(_ view: StoreView, _ receiver: some WatchEventSink, _ turn: inout Turn) {
         var budget = limits.historyPerTurn
         while budget > 0, let next = waiting.popFirst() {
             guard stands(next) else { continue }
             let stream = next.stream
             streams[stream.place]?.ticket = 0
             // A full stream waits for its client instead of a turn, so thousands of them do not delay the others.
-            guard taker.mayReadOn(stream) else {
+            guard receiver.mayReadOn(stream) else {
                 streams[stream.place]?.isParked = true
                 continue
             }
-            catchUpFirst(of: stream, view, taker, &budget, &turn)
+            catchUpFirst(of: stream, view, receiver, &budget, &turn)
             if streams[stream.place]?.behind.isEmpty == false { standInLine(stream) }
         }
     }
@@ -97,7 +99,7 @@ extension WatchStreams {
     private func stands(_ place: Place) -> Bool { streams[place.stream.place]?.ticket == place.ticket }
 
     private mutating func catchUpFirst(
-        of stream: WatchStreamID, _ view: StoreView, _ taker: some WatchEventSink, _ budget: inout Int,
+        of stream: WatchStreamID, _ view: StoreView, _ receiver: some WatchEventSink, _ budget: inout Int,
         _ turn: inout Turn
     ) {
         guard let number = streams[stream.place]?.behind.popFirst(),
@@ -107,14 +109,14 @@ extension WatchStreams {
         case nil: break
         case .compacted(let floor):
             remove(number, of: stream)
-            taker.takeCompacted(floor, for: own.address)
+            receiver.takeCompacted(floor, for: own.address)
         case .read(let pieces, _):
             if !pieces.isEmpty {
-                guard taker.take(pieces, readAt: view.revision, for: own.address) else {
+                guard receiver.take(pieces, readAt: view.revision, for: own.address) else {
                     turn.overwhelmed.append((stream, pieces.first?.revision ?? view.revision))
                     return
                 }
-                watchers[watcher]?.wasToldLately = true
+                watchers[watcher]?.wasReportedLately = true
             }
             if hub.isBehind(watcher) { streams[stream.place]?.behind.append(number) }
         }

@@ -30,7 +30,7 @@ public struct WatchStreams: Sendable {
         /// The approximate memory of the watcher.
         let bytes: UInt32
         /// Whether a response was sent since the last progress interval.
-        var wasToldLately = false
+        var wasReportedLately = false
         /// Whether a revision could not be delivered in this turn. No later one may be delivered before it.
         var hasMissed = false
     }
@@ -109,10 +109,10 @@ public struct WatchStreams: Sendable {
         }
     }
 
-    /// The watch ID for a new watcher: a free one if `asked` is 0, otherwise `asked`; nil if that is in use.
-    public mutating func number(for asked: Int64, of stream: WatchStreamID) -> Int64? {
+    /// The watch ID for a new watcher: a free one if `requested` is 0, otherwise `requested`; nil if that is in use.
+    public mutating func number(for requested: Int64, of stream: WatchStreamID) -> Int64? {
         guard var own = streams[stream.place] else { return nil }
-        if asked != 0 { return own.watchers[asked] == nil ? asked : nil }
+        if requested != 0 { return own.watchers[requested] == nil ? requested : nil }
         while own.watchers[own.nextNumber] != nil { own.nextNumber += 1 }
         defer {
             own.nextNumber += 1

@@ -12,8 +12,8 @@ public struct MemberStatus: Hashable, Sendable {
     public var next: LogIndex
     public var flow: Flow
     /// Whether the leader received a message from the member within the last election timeout.
-    public var isHeard: Bool
-    /// Whether `isHeard` is true and the member's log keeps up: within an election timeout, it received everything that was in the leader's log
+    public var isRecentlyActive: Bool
+    /// Whether `isRecentlyActive` is true and the member's log keeps up: within an election timeout, it received everything that was in the leader's log
     /// (dissertation §4.2.1).
     public var isCaughtUp: Bool
 }

@@ -35,12 +35,12 @@ extension RaftNode {
         switch state {
         case .follower, .preCandidate: break
         case .candidate: countVotes(&effects)
-        case .leader: noteOwnEntries(through: durableIndex)
+        case .leader: recordOwnEntries(through: durableIndex)
         }
     }
 
     /// Counts a leader's own durable entries towards the quorum.
-    mutating func noteOwnEntries(through index: LogIndex) {
+    mutating func recordOwnEntries(through index: LogIndex) {
         guard let slot = state.leadership.slot(of: id) else { return }
         guard state.leadership.progress[slot].match < index else { return }
         state.leadership.progress[slot].match = index

@@ -13,7 +13,7 @@ extension RaftNode {
 
     /// Whether this member has an active leader: a message from it arrived within the minimum election timeout.
     /// Always true on a leader, which steps down by its own quorum check.
-    var hearsLeader: Bool {
+    var hasLeaderContact: Bool {
         switch state {
         case .follower(let leader): leader != nil && ticksSinceLeader < options.electionTicks
         case .preCandidate, .candidate: false
@@ -87,9 +87,9 @@ extension RaftNode {
         var tally = Tally()
         tally.record(id, granted: true)
         state = .preCandidate(tally)
-        let question = Message.Body.preVote(lastIndex: log.lastIndex, lastTerm: log.lastTerm)
+        let query = Message.Body.preVote(lastIndex: log.lastIndex, lastTerm: log.lastTerm)
         for member in configuration.members where member != id && configuration.isVoter(member) {
-            effects.send.append(Envelope(to: member, message: Message(term: term, body: question)))
+            effects.send.append(Envelope(to: member, message: Message(term: term, body: query)))
         }
     }
 
@@ -108,7 +108,7 @@ extension RaftNode {
     }
 
     /// Responds whether this member would vote for `sender` in the term after `senderTerm`.
-    mutating func answerPreVote(
+    mutating func handlePreVoteRequest(
         _ candidate: LogEnd, in senderTerm: Term, from sender: MemberID, _ effects: inout Effects
     ) {
         let granted = senderTerm >= term && isUpToDate(candidate) && !keepsLeader && !holdsVote
@@ -137,17 +137,17 @@ extension RaftNode {
 
     private var keepsLeader: Bool {
         #if Mutations
-            if hearsLeader, hasMutation(.preVotesDespiteLeader) { return false }
+            if hasLeaderContact, hasMutation(.preVotesDespiteLeader) { return false }
         #endif
-        return hearsLeader
+        return hasLeaderContact
     }
 
-    mutating func preVoteAnswered(
+    mutating func handlePreVoteResponse(
         granted: Bool, campaign: Term, by sender: MemberID, _ effects: inout Effects
     ) {
         #if Mutations
             if granted, role == .candidate, hasMutation(.countsLatePreVote) {
-                return voteAnswered(granted: true, by: sender, &effects)
+                return handleVoteResponse(granted: true, by: sender, &effects)
             }
         #endif
         guard case .preCandidate(var tally) = state, campaign == term.next else { return }
@@ -162,7 +162,7 @@ extension RaftNode {
 
     /// Figure 3.1, RequestVote receiver. A learner votes too: it may have been promoted by an entry that it has not received yet.
     /// The candidate's configuration decides which votes count.
-    mutating func answerVote(_ candidate: LogEnd, from sender: MemberID, _ effects: inout Effects) {
+    mutating func handleVoteRequest(_ candidate: LogEnd, from sender: MemberID, _ effects: inout Effects) {
         let isFree = vote == sender || (vote == nil && leader == nil)
         let granted = isFree && isUpToDate(candidate)
         if granted {
@@ -179,7 +179,7 @@ extension RaftNode {
         promise(.voteReply(granted: granted), to: sender, &effects)
     }
 
-    mutating func voteAnswered(granted: Bool, by sender: MemberID, _ effects: inout Effects) {
+    mutating func handleVoteResponse(granted: Bool, by sender: MemberID, _ effects: inout Effects) {
         guard case .candidate(var tally) = state else { return }
         #if Mutations
             if granted, tally.granted.contains(sender), hasMutation(.countsRepeatedVotes) { tally.recordAgain(sender) }

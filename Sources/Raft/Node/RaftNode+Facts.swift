@@ -104,7 +104,7 @@ extension RaftNode {
 
     /// The latest round that a majority of the voters has responded to; in a joint configuration, a majority of each half.
     /// Other members count only if they are known to have the log up to `index`.
-    public func roundAnswered(byHoldersOf index: LogIndex) -> UInt64 {
+    public func roundAcknowledged(byHoldersOf index: LogIndex) -> UInt64 {
         guard case .leader(let leadership) = state else { return 0 }
         return leadership.value.reached { $0.member == id ? .max : $0.match >= index ? $0.round : 0 }
     }
@@ -127,7 +127,7 @@ extension RaftNode {
                 }
             return MemberStatus(
                 member: progress.member, match: progress.match, next: progress.next, flow: flow,
-                isHeard: progress.isHeard(within: options.electionTicks),
+                isRecentlyActive: progress.isRecentlyActive(within: options.electionTicks),
                 isCaughtUp: progress.isReady(within: options.electionTicks))
         }
     }

@@ -33,7 +33,7 @@ extension RaftNode {
         if unpersistedFrom == nil { unpersistedFrom = index }
         log.append(Entry(index: index, term: term, stamp: max(log.lastStamp, now), kind: kind, payload: payload))
         #if Mutations
-            if hasMutation(.leaderAcknowledgesBeforeDurable) { noteOwnEntries(through: index) }
+            if hasMutation(.leaderAcknowledgesBeforeDurable) { recordOwnEntries(through: index) }
         #endif
         return index
     }
@@ -71,7 +71,7 @@ extension RaftNode {
         promotePendingVoters()
         sendAppends(&effects)
         confirmReads(&effects)
-        askTransferTarget(&effects)
+        promptTransferTarget(&effects)
         stepDownIfRemoved(&effects)
     }
 
@@ -89,7 +89,7 @@ extension RaftNode {
         let before = commitIndex
         commitIndex = reached
         invariant(state.leadership.uncommittedBytes >= 0, "no more bytes commit than were appended")
-        if configurations.latestIndex > before { noteConfigurationCommit() }
+        if configurations.latestIndex > before { recordConfigurationCommit() }
     }
 
     private var reachedByQuorum: LogIndex {

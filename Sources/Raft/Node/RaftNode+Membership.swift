@@ -119,7 +119,7 @@ extension RaftNode {
     }
 
     /// After a configuration change commits, the leader sends to removed members for one more election timeout.
-    mutating func noteConfigurationCommit() {
+    mutating func recordConfigurationCommit() {
         guard configurations.latestIndex <= commitIndex else { return }
         #if Mutations
             if hasMutation(.appliesConfigurationOnCommit) { rebuildProgress() }
@@ -149,7 +149,7 @@ extension RaftNode {
     /// so that the cluster does not have to wait for an election timeout.
     mutating func stepDownIfRemoved(_ effects: inout Effects) {
         guard configurations.latestIndex <= commitIndex, !configuration.isVoter(id) else { return }
-        if let heir = mostUpToDateVoter { askToCampaign(heir, &effects) }
+        if let heir = mostUpToDateVoter { requestCampaign(heir, &effects) }
         becomeFollower(in: term, leader: nil, &effects)
     }
 }

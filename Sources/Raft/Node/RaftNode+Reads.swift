@@ -36,7 +36,7 @@ extension RaftNode {
             if state.leadership.reads.isConfirming {
                 guard isLeaseHeld || isRoundConfirmed else { return }
                 let index = state.leadership.reads.confirmingIndex
-                for batch in state.leadership.reads.finish() { answer(batch, index: index, &effects) }
+                for batch in state.leadership.reads.finish() { respond(batch, index: index, &effects) }
             }
             guard mayServeReads, !state.leadership.reads.waiting.isEmpty else { return }
             state.leadership.reads.begin(at: commitIndex)
@@ -52,8 +52,8 @@ extension RaftNode {
     /// Whether a majority of each half has responded to the round. If this member is a voter, it counts as having responded.
     private var isRoundConfirmed: Bool {
         guard case .leader(let leadership) = state else { return false }
-        let answered = leadership.value.reached { $0.member == id ? .max : $0.round }
-        let isConfirmed = answered >= leadership.value.reads.confirmingRound
+        let responded = leadership.value.reached { $0.member == id ? .max : $0.round }
+        let isConfirmed = responded >= leadership.value.reads.confirmingRound
         #if Mutations
             if !isConfirmed, hasMutation(.readsWithoutLeadershipCheck) { return true }
         #endif
@@ -69,7 +69,7 @@ extension RaftNode {
         return !leadership.value.isLeaseSurrendered
     }
 
-    private func answer(_ batch: ReadQueue.Batch, index: LogIndex, _ effects: inout Effects) {
+    private func respond(_ batch: ReadQueue.Batch, index: LogIndex, _ effects: inout Effects) {
         if let origin = batch.origin {
             promiseTerm(.readReply(batch.reads, index: index), to: origin, &effects)
         } else {
@@ -88,32 +88,32 @@ extension RaftNode {
 
     /// Sends the waiting reads as one batch, unless a batch is already in flight.
     mutating func forwardReads(_ effects: inout Effects) {
-        guard forwardedReads.asked.isEmpty, !forwardedReads.waiting.isEmpty else { return }
+        guard forwardedReads.requested.isEmpty, !forwardedReads.waiting.isEmpty else { return }
         let count = min(forwardedReads.waiting.count, options.readsForwardedMax)
-        forwardedReads.asked = Array(forwardedReads.waiting.prefix(count))
+        forwardedReads.requested = Array(forwardedReads.waiting.prefix(count))
         forwardedReads.waiting.removeFirst(count)
-        askForReads(&effects)
+        requestReadIndex(&effects)
     }
 
-    private mutating func askForReads(_ effects: inout Effects) {
+    private mutating func requestReadIndex(_ effects: inout Effects) {
         guard let leader else { return }
         forwardedReads.ticks = 0
-        promiseTerm(.readRequest(forwardedReads.asked), to: leader, &effects)
+        promiseTerm(.readRequest(forwardedReads.requested), to: leader, &effects)
     }
 
     /// Retries when no response arrives: the request or the response may be lost, and a repeated request is harmless.
     mutating func tickForwardedReads(_ effects: inout Effects) {
-        guard !forwardedReads.asked.isEmpty else { return }
+        guard !forwardedReads.requested.isEmpty else { return }
         forwardedReads.ticks += 1
-        if forwardedReads.ticks >= options.heartbeatTicks { askForReads(&effects) }
+        if forwardedReads.ticks >= options.heartbeatTicks { requestReadIndex(&effects) }
     }
 
     /// A response for any other batch than the current one is a duplicate and is ignored.
-    mutating func readsAnswered(
+    mutating func handleReadIndexResponse(
         _ reads: [ReadID], index: LogIndex?, by sender: MemberID, _ effects: inout Effects
     ) {
-        guard sender == leader, !reads.isEmpty, reads == forwardedReads.asked else { return }
-        forwardedReads.asked = []
+        guard sender == leader, !reads.isEmpty, reads == forwardedReads.requested else { return }
+        forwardedReads.requested = []
         if let index {
             for read in reads { effects.readsReady.append(ReadyRead(id: read, index: index)) }
         } else {
@@ -124,7 +124,7 @@ extension RaftNode {
 
     mutating func dropForwardedReads(_ effects: inout Effects) {
         guard !forwardedReads.isEmpty else { return }
-        effects.readsDropped.append(contentsOf: forwardedReads.asked)
+        effects.readsDropped.append(contentsOf: forwardedReads.requested)
         effects.readsDropped.append(contentsOf: forwardedReads.waiting)
         forwardedReads = ForwardedReads()
     }

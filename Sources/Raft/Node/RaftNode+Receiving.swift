@@ -9,7 +9,7 @@ extension RaftNode {
         switch message.body {
         case .preVote(let lastIndex, let lastTerm):
             // The sender has not started that term and may never do so, so a pre-vote request changes nothing here (§9.6).
-            answerPreVote(LogEnd(lastTerm, lastIndex), in: message.term, from: sender, &effects)
+            handlePreVoteRequest(LogEnd(lastTerm, lastIndex), in: message.term, from: sender, &effects)
             return
         case .requestVote(_, _, let isTransfer):
             // A member with an active leader ignores vote requests, unless the leader itself requested the election (§4.2.3).
@@ -18,7 +18,7 @@ extension RaftNode {
         case .preVoteReply(let granted, let campaign):
             // A member in an older term can grant a pre-vote. The response names the campaign that it belongs to.
             if message.term <= term {
-                return preVoteAnswered(granted: granted, campaign: campaign, by: sender, &effects)
+                return handlePreVoteResponse(granted: granted, campaign: campaign, by: sender, &effects)
             }
         case .voteReply, .append, .appendAccepted, .appendRejected, .heartbeat, .heartbeatReply, .installSnapshot,
             .snapshotReply, .timeoutNow, .readRequest, .readReply, .logLost:
@@ -26,11 +26,11 @@ extension RaftNode {
         }
         if message.term > term {
             #if Mutations
-                if state.isLeader, message.body.isAnswerToLeader, hasMutation(.leaderIgnoresHigherTerm) { return }
+                if state.isLeader, message.body.isResponseToLeader, hasMutation(.leaderIgnoresHigherTerm) { return }
             #endif
             becomeFollower(in: message.term, leader: nil, &effects)
         } else if message.term < term {
-            answerStale(message, from: sender, &effects)
+            respondToStale(message, from: sender, &effects)
             return
         }
         if state.isLeader {
@@ -45,9 +45,9 @@ extension RaftNode {
         case .requestVote: promise(.voteReply(granted: false), to: sender, &effects)
         case .appendAccepted(let match): appendAccepted(match, by: sender, &effects)
         case .appendRejected(let rejection): appendRejected(rejection, by: sender, &effects)
-        case .heartbeatReply(let round): heartbeatAnswered(round, by: sender, &effects)
+        case .heartbeatReply(let round): handleHeartbeatResponse(round, by: sender, &effects)
         case .snapshotReply(let index, let snapshotTerm, let offset):
-            snapshotAnswered(index, snapshotTerm, offset: offset, by: sender, &effects)
+            handleSnapshotResponse(index, snapshotTerm, offset: offset, by: sender, &effects)
         case .readRequest(let reads): readRequested(reads, by: sender, &effects)
         case .logLost(let end): logLost(end, by: sender)
         // Late responses to this leader's campaign, and messages that only another leader of this term could send, which cannot exist.
@@ -58,21 +58,21 @@ extension RaftNode {
     private mutating func receiveAsOther(_ body: Message.Body, from sender: MemberID, _ effects: inout Effects) {
         switch body {
         case .requestVote(let lastIndex, let lastTerm, _):
-            answerVote(LogEnd(lastTerm, lastIndex), from: sender, &effects)
-        case .voteReply(let granted): voteAnswered(granted: granted, by: sender, &effects)
+            handleVoteRequest(LogEnd(lastTerm, lastIndex), from: sender, &effects)
+        case .voteReply(let granted): handleVoteResponse(granted: granted, by: sender, &effects)
         case .append(let append):
-            guard hearLeader(sender, &effects) else { return }
+            guard recordLeaderContact(sender, &effects) else { return }
             receiveAppend(append, from: sender, &effects)
         case .heartbeat(let commit, _, let round):
-            guard hearLeader(sender, &effects) else { return }
+            guard recordLeaderContact(sender, &effects) else { return }
             learnCommit(commit)
             if round > 0 { promiseTerm(.heartbeatReply(round: round), to: sender, &effects) }
             if promisedEnd != nil { promiseTerm(.logLost(end: logEnd), to: sender, &effects) }
         case .installSnapshot(let chunk, _):
-            guard hearLeader(sender, &effects) else { return }
+            guard recordLeaderContact(sender, &effects) else { return }
             receiveSnapshotChunk(chunk, from: sender, &effects)
         case .timeoutNow: timeoutNow(from: sender, &effects)
-        case .readReply(let reads, let index): readsAnswered(reads, index: index, by: sender, &effects)
+        case .readReply(let reads, let index): handleReadIndexResponse(reads, index: index, by: sender, &effects)
         case .readRequest(let reads): promise(.readReply(reads, index: nil), to: sender, &effects)
         // Responses to a leader that this member no longer is, and pre-vote messages, which were handled before.
         case .preVote, .preVoteReply, .appendAccepted, .appendRejected, .heartbeatReply, .snapshotReply, .logLost: break
@@ -80,7 +80,7 @@ extension RaftNode {
     }
 
     /// Responds to a leader or candidate of an older term, so that it steps down. Ignores all other messages of older terms.
-    private mutating func answerStale(_ message: Message, from sender: MemberID, _ effects: inout Effects) {
+    private mutating func respondToStale(_ message: Message, from sender: MemberID, _ effects: inout Effects) {
         #if Mutations
             if state.isLeader, case .appendAccepted(let match) = message.body,
                 hasMutation(.countsAcknowledgementsOfOlderTerms)
@@ -104,7 +104,7 @@ extension RaftNode {
     }
 
     /// Records the sender as the leader of the current term. Returns false if another leader is known: that is impossible, so the message is ignored.
-    private mutating func hearLeader(_ sender: MemberID, _ effects: inout Effects) -> Bool {
+    private mutating func recordLeaderContact(_ sender: MemberID, _ effects: inout Effects) -> Bool {
         #if Mutations
             if role == .candidate || role == .preCandidate, hasMutation(.candidateIgnoresLeader) { return false }
         #endif
@@ -122,7 +122,7 @@ extension RaftNode {
         #if Mutations
             if hasMutationWithoutMask(.preVotesDespiteLeader) { return false }
         #endif
-        return hearsLeader
+        return hasLeaderContact
     }
 
     private var isTermDurable: Bool {
@@ -151,7 +151,7 @@ extension RaftNode {
 #if Mutations
     extension Message.Body {
         /// Whether the message is a response to a leader.
-        fileprivate var isAnswerToLeader: Bool {
+        fileprivate var isResponseToLeader: Bool {
             switch self {
             case .appendAccepted, .appendRejected, .heartbeatReply, .snapshotReply, .logLost: true
             case .preVote, .preVoteReply, .requestVote, .voteReply, .append, .heartbeat, .installSnapshot, .timeoutNow,

@@ -95,7 +95,7 @@ extension RaftNode {
     }
 
     mutating func appendAccepted(_ match: LogIndex, by sender: MemberID, _ effects: inout Effects) {
-        guard match <= log.lastIndex, let slot = hear(sender) else { return }
+        guard match <= log.lastIndex, let slot = recordContact(sender) else { return }
         let isNews = match > state.leadership.progress[slot].match
         if isNews {
             state.leadership.progress[slot].match = match
@@ -120,7 +120,7 @@ extension RaftNode {
     }
 
     mutating func appendRejected(_ rejection: Message.Rejection, by sender: MemberID, _ effects: inout Effects) {
-        guard let slot = hear(sender) else { return }
+        guard let slot = recordContact(sender) else { return }
         let match = state.leadership.progress[slot].match
         switch state.leadership.progress[slot].flow {
         case .snapshot: return
@@ -156,8 +156,8 @@ extension RaftNode {
             termAtMost: rejection.hintTerm, upTo: min(rejection.hintIndex, rejection.previousIndex.previous))
     }
 
-    mutating func heartbeatAnswered(_ round: UInt64, by sender: MemberID, _ effects: inout Effects) {
-        guard let slot = hear(sender) else { return }
+    mutating func handleHeartbeatResponse(_ round: UInt64, by sender: MemberID, _ effects: inout Effects) {
+        guard let slot = recordContact(sender) else { return }
         if round <= state.leadership.reads.round {
             state.leadership.progress[slot].round = max(state.leadership.progress[slot].round, round)
         }
@@ -181,10 +181,10 @@ extension RaftNode {
     }
 
     /// Records that a message arrived from a member. Returns nil if this leader does not replicate to it.
-    mutating func hear(_ sender: MemberID) -> Int? {
+    mutating func recordContact(_ sender: MemberID) -> Int? {
         guard let slot = state.leadership.slot(of: sender) else { return nil }
         state.leadership.progress[slot].isActive = true
-        state.leadership.progress[slot].ticksSinceHeard = 0
+        state.leadership.progress[slot].ticksSinceContact = 0
         return slot
     }
 }

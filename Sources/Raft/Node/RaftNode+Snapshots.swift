@@ -55,10 +55,10 @@ extension RaftNode {
         effects.lead(.installSnapshot(chunk, stamp: now), in: term, to: member)
     }
 
-    mutating func snapshotAnswered(
+    mutating func handleSnapshotResponse(
         _ index: LogIndex, _ snapshotTerm: Term, offset: UInt64, by sender: MemberID, _ effects: inout Effects
     ) {
-        guard let slot = hear(sender), case .snapshot(var transfer) = state.leadership.progress[slot].flow,
+        guard let slot = recordContact(sender), case .snapshot(var transfer) = state.leadership.progress[slot].flow,
             transfer.metadata.index == index, transfer.metadata.term == snapshotTerm, offset <= transfer.bytes,
             transfer.follows(offset)
         else { return }
@@ -89,7 +89,7 @@ extension RaftNode {
         }
         guard let incoming = incomingSnapshot else { return }
         guard chunk.offset == incoming.offset else {
-            return answerSnapshot(incoming, to: leader, &effects)
+            return acknowledgeSnapshot(incoming, to: leader, &effects)
         }
         isStoringChunk = true
         effects.storeSnapshotChunks.append(chunk)
@@ -114,7 +114,7 @@ extension RaftNode {
         return true
     }
 
-    private func answerSnapshot(_ incoming: IncomingSnapshot, to leader: MemberID?, _ effects: inout Effects) {
+    private func acknowledgeSnapshot(_ incoming: IncomingSnapshot, to leader: MemberID?, _ effects: inout Effects) {
         guard let leader, leader != id else { return }
         promise(
             .snapshotReply(
@@ -127,7 +127,7 @@ extension RaftNode {
         guard var incoming = incomingSnapshot, incoming.isOf(metadata) else { return }
         incoming.offset = next
         incomingSnapshot = incoming
-        answerSnapshot(incoming, to: leader, &effects)
+        acknowledgeSnapshot(incoming, to: leader, &effects)
     }
 
     mutating func snapshotReceived(_ metadata: SnapshotMetadata, _ effects: inout Effects) {
@@ -154,6 +154,6 @@ extension RaftNode {
         isStoringChunk = false
         guard let incoming = incomingSnapshot, incoming.isOf(metadata) else { return }
         incomingSnapshot = nil
-        answerSnapshot(IncomingSnapshot(metadata: incoming.metadata), to: leader, &effects)
+        acknowledgeSnapshot(IncomingSnapshot(metadata: incoming.metadata), to: leader, &effects)
     }
 }

@@ -37,8 +37,8 @@ extension RaftNode {
     private mutating func tickProgress() {
         let (last, ticksMax) = (log.lastIndex, options.electionTicks)
         for slot in state.leadership.progress.indices {
-            if let ticks = state.leadership.progress[slot].ticksSinceHeard {
-                state.leadership.progress[slot].ticksSinceHeard = min(ticks + 1, ticksMax)
+            if let ticks = state.leadership.progress[slot].ticksSinceContact {
+                state.leadership.progress[slot].ticksSinceContact = min(ticks + 1, ticksMax)
             }
             state.leadership.progress[slot].catchUp.tick(ticksMax: ticksMax)
             // Without new entries there are no acknowledgements, so a member that has the whole log counts as caught up.

@@ -31,14 +31,14 @@ extension RaftNode {
     }
 
     /// Asks the target to campaign once it has the whole log.
-    mutating func askTransferTarget(_ effects: inout Effects) {
-        guard case .leader(let leadership) = state, let transfer = leadership.value.transfer, !transfer.isAsked,
+    mutating func promptTransferTarget(_ effects: inout Effects) {
+        guard case .leader(let leadership) = state, let transfer = leadership.value.transfer, !transfer.isRequested,
             let slot = leadership.value.slot(of: transfer.target),
             leadership.value.progress[slot].match == log.lastIndex
         else { return }
-        state.leadership.transfer?.isAsked = true
+        state.leadership.transfer?.isRequested = true
         state.leadership.isLeaseSurrendered = true
-        askToCampaign(transfer.target, &effects)
+        requestCampaign(transfer.target, &effects)
     }
 
     /// Aborts the transfer if the target has not taken over within an election timeout. The leader then accepts proposals again.
@@ -59,7 +59,7 @@ extension RaftNode {
     }
 
     /// Sends the request without waiting for the disk. It contains no promise, and a leader with a full or slow disk must be able to send it.
-    func askToCampaign(_ member: MemberID, _ effects: inout Effects) {
+    func requestCampaign(_ member: MemberID, _ effects: inout Effects) {
         effects.send.append(Envelope(to: member, message: Message(term: term, body: .timeoutNow(stamp: now))))
     }
 }

@@ -25,7 +25,7 @@ struct LeaderState: Hashable, Sendable {
     struct Transfer: Hashable, Sendable {
         var target: MemberID
         var ticks = 0
-        var isAsked = false
+        var isRequested = false
     }
 
     struct AvailableSnapshot: Hashable, Sendable {

@@ -37,7 +37,7 @@ struct Progress: Hashable, Sendable {
     /// `match` at the last heartbeat response. If it is still the same at the next one, messages may be lost.
     var matchAtHeartbeat = LogIndex.zero
     /// Ticks since the last message from the member; nil if there was none in this term.
-    var ticksSinceHeard: Int?
+    var ticksSinceContact: Int?
     var catchUp: CatchUp
     var departure = Departure.none
 
@@ -54,10 +54,10 @@ struct Progress: Hashable, Sendable {
         catchUp = CatchUp(goal: goal)
     }
 
-    func isHeard(within ticks: Int) -> Bool { ticksSinceHeard.map { $0 < ticks } ?? false }
+    func isRecentlyActive(within ticks: Int) -> Bool { ticksSinceContact.map { $0 < ticks } ?? false }
 
     /// Whether the member can become a voter without delaying commits.
-    func isReady(within ticks: Int) -> Bool { catchUp.isReached && isHeard(within: ticks) }
+    func isReady(within ticks: Int) -> Bool { catchUp.isReached && isRecentlyActive(within: ticks) }
 
     mutating func becomeProbe(next: LogIndex) {
         flow = .probe(isPaused: false)

@@ -14,7 +14,7 @@ public final class Listener {
     private var socket: Socket?
     private let raw: Int32
     private var number: UInt32 = 0
-    private var hasComplained = false
+    private var hasLoggedError = false
 
     init(
         _ socket: consuming Socket, on loop: EventLoop, _ limits: ConnectionLimits, tls: TLSContext?,
@@ -62,7 +62,7 @@ public final class Listener {
         let connection = try Connection(
             socket, peer: peer, on: loop, limits, tls: tls?.accept(), mayBePlain: tls != nil && allowsPlain)
         loop.statistics.accepted += 1
-        hasComplained = false
+        hasLoggedError = false
         accepted(connection)
         if connection.handler == nil { connection.close() }
     }
@@ -81,10 +81,10 @@ public final class Listener {
 
     private func rest(because error: SystemError) {
         loop.statistics.acceptPauses += 1
-        if !hasComplained {
+        if !hasLoggedError {
             loop.log("cannot accept connections on \(address), trying again in \(loop.limits.acceptPause): \(error)")
         }
-        hasComplained = true
+        hasLoggedError = true
         loop.changeInterest(raw, number, [])
         loop.schedule(after: loop.limits.acceptPause) { [weak self] in
             guard let self, socket != nil else { return }

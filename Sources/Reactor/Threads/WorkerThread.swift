@@ -15,11 +15,11 @@ public final class WorkerThread {
     public private(set) var outstanding = 0
 
     /// The name has at most 15 bytes and is visible in system tools. A patient thread runs at low priority, so that it does not slow down the loop.
-    public init(name: String, isPatient: Bool = false, for loop: EventLoop) throws(SystemError) {
+    public init(name: String, hasLowPriority: Bool = false, for loop: EventLoop) throws(SystemError) {
         handle = loop.handle
         let inbox = try WorkerInbox()
         self.inbox = inbox
-        thread = try SystemThread(name: name, isPatient: isPatient) { inbox.run() }
+        thread = try SystemThread(name: name, hasLowPriority: hasLowPriority) { inbox.run() }
     }
 
     deinit { stop() }

@@ -9,7 +9,7 @@ public import Storage
 /// so all of them are applied. Others may never have been acknowledged. They take effect too, as any write with an unknown outcome may.
 public struct SurvivingState: Sendable {
     /// Why no state can be recovered.
-    public enum Defect: Error, Hashable, Sendable {
+    public enum Failure: Error, Hashable, Sendable {
         /// The member has not taken part in a cluster yet.
         case empty
         /// Entries after `after` are lost, up to the promised end of the log.
@@ -31,7 +31,7 @@ public struct SurvivingState: Sendable {
     /// - Parameters:
     ///   - node: the node from ``ReplicaRecovery``, before its first step.
     ///   - recovered: the recovered log that came with it.
-    public init(_ node: ReplicaNode, _ recovered: RecoveredLog) throws(Defect) {
+    public init(_ node: ReplicaNode, _ recovered: RecoveredLog) throws(Failure) {
         last = recovered.entries.last?.index ?? recovered.snapshot?.index ?? LogIndex(0)
         term = node.raft.lastTerm
         configuration = node.raft.configuration
@@ -42,7 +42,7 @@ public struct SurvivingState: Sendable {
         guard configuration.contains(node.id) else { throw .notAMember }
         var state = node.state
         for entry in recovered.entries {
-            if let defect = Self.execute(entry, on: &state) { throw .notUnderstood(entry.index, defect) }
+            if let failure = Self.execute(entry, on: &state) { throw .notUnderstood(entry.index, failure) }
         }
         self.state = state
     }
@@ -61,7 +61,7 @@ public struct SurvivingState: Sendable {
                 budget: &budget)
             switch progress {
             case .done: break
-            case .unknownCommand(let defect): return defect
+            case .unknownCommand(let failure): return failure
             case .unfinished: unreachable("no entry uses up a budget without end")
             }
         }
@@ -69,7 +69,7 @@ public struct SurvivingState: Sendable {
     }
 
     /// The state with which this member starts a cluster with the given ID, prepared like a state that is restored from a backup.
-    public func founding(_ clusterID: UInt64) throws(CoordinationState.RestoreError) -> CoordinationState {
+    public func bootstrapping(_ clusterID: UInt64) throws(CoordinationState.RestoreError) -> CoordinationState {
         var bytes: [UInt8] = []
         bytes.appendBigEndian(clusterID)
         bytes.appendBigEndian(last.position)

@@ -8,12 +8,12 @@ public struct Effects: Sendable {
     public var disk: [DiskOperation] = []
     /// Messages to send. Any of them may be lost.
     public var send: [PeerEnvelope] = []
-    /// Senders whose messages were ignored. Notify them and close their connections. See ``ReplicaNode/objection(to:)``.
-    public var turnedAway: [PeerRejection] = []
+    /// Senders whose messages were ignored. Notify them and close their connections. See ``ReplicaNode/rejectionReason(to:)``.
+    public var rejectedPeers: [PeerRejection] = []
     /// Responses to requests. Each request gets at most one.
-    public var answers: [RequestAnswer] = []
+    public var results: [RequestResult] = []
     public var events: [ReplicaEvent] = []
-    /// The steps of the consensus core, in order. Empty unless ``Options/tellsConsensusSteps`` is set.
+    /// The steps of the consensus core, in order. Empty unless ``Options/reportsConsensusSteps`` is set.
     public var consensusSteps: [ConsensusStep] = []
     /// There is more work that should not delay other input. Pass ``Input/proceed`` after serving the sockets.
     public var hasMoreWork = false
@@ -22,14 +22,14 @@ public struct Effects: Sendable {
 }
 
 /// A request's ID and its result.
-public struct RequestAnswer: Sendable {
+public struct RequestResult: Sendable {
     public var id: RequestID
-    public var answer: Reply
+    public var result: Reply
 
     @inlinable
-    public init(id: RequestID, answer: Reply) {
+    public init(id: RequestID, result: Reply) {
         self.id = id
-        self.answer = answer
+        self.result = result
     }
 }
 

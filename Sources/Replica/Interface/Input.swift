@@ -8,7 +8,7 @@ public enum Input: Sendable {
     /// Messages of one peer, in order of arrival.
     case received([PeerMessage], from: Sender)
     /// A peer rejected this member. Ignored unless the rejection names this process.
-    case turnedAway(PeerRejection, by: MemberID)
+    case rejectedByPeer(PeerRejection, by: MemberID)
     /// Client requests, in order of arrival.
     case requests([Request])
     /// The client disconnected. A request that was not handed over yet is dropped; others continue without a response.

@@ -46,12 +46,12 @@ public struct Options: Sendable {
     /// The leader's restrictions on membership changes.
     public var membershipRules = MembershipRules.lenient
     /// The commands that this member supports. Tests set older or newer ones to simulate upgrades.
-    public var vocabulary = CommandSet.current
+    public var commandSet = CommandSet.current
     /// Number of cached results per client, for retried requests. Simulations set other values. All members must have the same value.
-    public var answersKept = ClientRequestLimits.sequencesMax
+    public var resultsKept = ClientRequestLimits.sequencesMax
     /// Whether each step of the consensus core is reported in ``Effects/consensusSteps``. This copies the log's index at every step.
     /// Simulations use it to compare the core with a specification.
-    public var tellsConsensusSteps = false
+    public var reportsConsensusSteps = false
 
     public init() {}
 

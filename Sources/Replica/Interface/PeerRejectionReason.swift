@@ -15,8 +15,8 @@ public struct PeerRejection: Hashable, Sendable {
     public var sender: Sender
     public var because: PeerRejectionReason
 
-    public init(_ sender: Sender, because objection: PeerRejectionReason) {
+    public init(_ sender: Sender, because rejectionReason: PeerRejectionReason) {
         self.sender = sender
-        because = objection
+        because = rejectionReason
     }
 }

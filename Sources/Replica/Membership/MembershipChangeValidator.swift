@@ -74,8 +74,8 @@ struct MembershipChangeValidator {
 
     /// A quorum of the resulting voters must respond to the leader, or this change could be the last one.
     private func checkHealth(of voters: [MemberID]) throws(MembershipError) {
-        let heard = voters.filter { $0 == leader || status(of: $0)?.isHeard ?? false }
-        guard 2 * heard.count > voters.count else { throw .unhealthy }
+        let received = voters.filter { $0 == leader || status(of: $0)?.isRecentlyActive ?? false }
+        guard 2 * received.count > voters.count else { throw .unhealthy }
     }
 
     func status(of member: MemberID) -> MemberStatus? { statuses.first { $0.member == member } }
@@ -104,8 +104,8 @@ extension MembershipChangeValidator {
             if !(voters.count == 1 && voters.allSatisfy(hasStarted)) {
                 try checkStarted(voters, ofVoters: voters.count + 1)
             }
-            try checkAllAreHeard(voters)
-        case .addLearner: try checkAllAreHeard(voters)
+            try checkAllAreActive(voters)
+        case .addLearner: try checkAllAreActive(voters)
         case .remove(let member):
             guard !known.learners.contains(member) else { return }
             let others = voters.filter { $0 != member }
@@ -122,7 +122,7 @@ extension MembershipChangeValidator {
             return
         }
         let last = self.status(of: leader)?.match.position ?? 0
-        guard let status, status.isHeard, status.match.position >= last - last / Self.inSyncShare else {
+        guard let status, status.isRecentlyActive, status.match.position >= last - last / Self.inSyncShare else {
             throw .notCaughtUp(learner)
         }
     }
@@ -138,12 +138,14 @@ extension MembershipChangeValidator {
         guard members.count(where: hasStarted) >= count / 2 + 1 else { throw .notEnoughStarted }
     }
 
-    private func checkAllAreHeard(_ voters: [MemberID]) throws(MembershipError) {
-        guard voters.allSatisfy(isHeard) else { throw .unhealthy }
+    private func checkAllAreActive(_ voters: [MemberID]) throws(MembershipError) {
+        guard voters.allSatisfy(isRecentlyActive) else { throw .unhealthy }
     }
 
-    private func isHeard(_ member: MemberID) -> Bool { member == leader || status(of: member)?.isHeard ?? false }
+    private func isRecentlyActive(_ member: MemberID) -> Bool {
+        member == leader || status(of: member)?.isRecentlyActive ?? false
+    }
 
     /// A member that responds has started, even if it is not recorded yet.
-    private func hasStarted(_ member: MemberID) -> Bool { isStarted(member) || isHeard(member) }
+    private func hasStarted(_ member: MemberID) -> Bool { isStarted(member) || isRecentlyActive(member) }
 }

@@ -12,7 +12,7 @@ struct CorruptionCheck: Sendable {
     private(set) var collecting: (index: LogIndex, since: UInt64)?
     private(set) var hashes: [MemberID: UInt64] = [:]
     /// The sequence number of a proposed checkpoint that is not applied yet.
-    private(set) var asked: UInt64?
+    private(set) var requested: UInt64?
     private(set) var round: UInt64 = 0
     /// The key at which the next scan of the state in memory starts.
     private(set) var key: [UInt8] = []
@@ -20,7 +20,7 @@ struct CorruptionCheck: Sendable {
     private(set) var lastTick: UInt64 = 0
     private(set) var lastThoroughTick: UInt64 = 0
 
-    var isUnderway: Bool { asked != nil || collecting != nil }
+    var isUnderway: Bool { requested != nil || collecting != nil }
 
     /// Called when this member becomes leader. Discards the results of earlier terms.
     mutating func lead(at tick: UInt64, _ index: LogIndex) {
@@ -30,8 +30,8 @@ struct CorruptionCheck: Sendable {
         lastThoroughTick = tick
     }
 
-    mutating func asked(_ sequence: UInt64, thorough: Bool, at tick: UInt64) {
-        asked = sequence
+    mutating func requested(_ sequence: UInt64, thorough: Bool, at tick: UInt64) {
+        requested = sequence
         round += 1
         lastTick = tick
         if thorough { lastThoroughTick = tick }
@@ -39,7 +39,7 @@ struct CorruptionCheck: Sendable {
 
     /// The leader's own checkpoint is applied. From now on it accepts the other members' hashes.
     mutating func collect(at index: LogIndex, since tick: UInt64) {
-        asked = nil
+        requested = nil
         lastIndex = index
         collecting = (index, tick)
         hashes = [:]
@@ -54,7 +54,7 @@ struct CorruptionCheck: Sendable {
 
     mutating func finish() {
         collecting = nil
-        asked = nil
+        requested = nil
         hashes = [:]
     }
 }

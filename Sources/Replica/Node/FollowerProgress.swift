@@ -26,9 +26,9 @@ struct FollowerProgress: Sendable {
         marks = noted
     }
 
-    /// Whether the member made progress less than `patience` ticks ago. True for a member without a record.
-    func isMoving(_ member: MemberID, at tick: UInt64, patience: UInt64) -> Bool {
+    /// Whether the member made progress less than `timeLimit` ticks ago. True for a member without a record.
+    func isMoving(_ member: MemberID, at tick: UInt64, timeLimit: UInt64) -> Bool {
         guard let mark = marks[member] else { return true }
-        return tick - mark.tick < patience
+        return tick - mark.tick < timeLimit
     }
 }

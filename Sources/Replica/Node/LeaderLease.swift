@@ -41,15 +41,15 @@ struct LeaderLease: Sendable {
     }
 
     /// A majority has responded to all rounds up to this one. Its members keep their votes for `pledged` nanoseconds after they received it.
-    mutating func answered(_ round: UInt64, pledged: UInt64, at now: Instant) {
+    mutating func responded(_ round: UInt64, pledged: UInt64, at now: Instant) {
         guard let awaited, round >= awaited.round else { return }
         self.awaited = nil
         let margin = pledged / Self.driftDivisor + Self.clockStep
         let lasts = Duration.nanoseconds(Int64(clamping: pledged > margin ? pledged - margin : 0))
-        end = beginning(of: awaited.sent, answeredAt: now) + lasts
+        end = beginning(of: awaited.sent, completedAt: now) + lasts
     }
 
-    private func beginning(of sent: Instant, answeredAt now: Instant) -> Instant {
+    private func beginning(of sent: Instant, completedAt now: Instant) -> Instant {
         #if Mutations
             if sent < now, hasMutation(.countsLeaderLeaseFromReply) { return now }
         #endif

@@ -38,7 +38,7 @@ struct LeaseWatch: Sendable {
     /// so leases are checked only up to that time.
     mutating func look(at time: UInt64, heldSince held: UInt64?) -> UInt64 {
         #if Mutations
-            if time > lastLook, hasMutation(.judgesLeasesAheadOfInput) { return time }
+            if time > lastLook, hasMutation(.expiresLeasesAheadOfInput) { return time }
         #endif
         // An estimate of cluster time can decrease when a stamp from the leader arrives.
         settled = min(lastLook, time)
@@ -46,7 +46,7 @@ struct LeaseWatch: Sendable {
         return min(settled, held ?? settled)
     }
 
-    mutating func asked(_ sequence: UInt64) { underway = sequence }
+    mutating func requested(_ sequence: UInt64) { underway = sequence }
 
     mutating func applied(_ sequence: UInt64) {
         if underway == sequence { underway = nil }

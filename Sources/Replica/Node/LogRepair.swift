@@ -17,7 +17,7 @@ struct LogRepair: Sendable {
     /// The next missing entry.
     private(set) var wanted: LogEnd
 
-    private var asked: (peer: MemberID, tick: UInt64)?
+    private var requested: (peer: MemberID, tick: UInt64)?
     /// The peers that do not have the wanted entry or did not respond.
     private var passed: Set<MemberID> = []
     private var restUntil: UInt64 = 0
@@ -32,9 +32,9 @@ struct LogRepair: Sendable {
     }
 
     /// The collected entries do not fit the log. Collects them again after a pause.
-    mutating func startOver(at tick: UInt64, patience: UInt64) {
+    mutating func startOver(at tick: UInt64, timeLimit: UInt64) {
         self = LogRepair(promised: promised, fragments: fragments)
-        restUntil = tick + patience
+        restUntil = tick + timeLimit
     }
 
     func rests(at tick: UInt64) -> Bool { tick < restUntil }
@@ -42,35 +42,35 @@ struct LogRepair: Sendable {
     /// All known entries that lead to the promised end.
     var run: EntryRun { EntryRun(after: wanted, known.reversed().flatMap(\.entries)) }
 
-    /// Returns the peer to ask now; nil while a request is outstanding. `patience` is the timeout of a request, in ticks.
-    mutating func nextPeer(among peers: [MemberID], at tick: UInt64, patience: UInt64) -> MemberID? {
-        if let asked {
-            guard tick - asked.tick >= patience || !peers.contains(asked.peer) else { return nil }
-            passed.insert(asked.peer)
-            self.asked = nil
+    /// Returns the peer to ask now; nil while a request is outstanding. `timeLimit` is the timeout of a request, in ticks.
+    mutating func nextPeer(among peers: [MemberID], at tick: UInt64, timeLimit: UInt64) -> MemberID? {
+        if let requested {
+            guard tick - requested.tick >= timeLimit || !peers.contains(requested.peer) else { return nil }
+            passed.insert(requested.peer)
+            self.requested = nil
         }
         guard !peers.isEmpty, tick >= restUntil else { return nil }
         guard let peer = peers.first(where: { !passed.contains($0) }) else {
             rounds += 1
             passed = []
-            restUntil = tick + patience
+            restUntil = tick + timeLimit
             return nil
         }
-        asked = (peer, tick)
+        requested = (peer, tick)
         return peer
     }
 
     /// Returns whether the response contained the wanted entries. Late and duplicate responses are ignored.
     mutating func take(_ reply: RepairReply, from peer: MemberID, at tick: UInt64) -> Bool {
-        guard asked?.peer == peer, reply.wanted == wanted else { return false }
+        guard requested?.peer == peer, reply.wanted == wanted else { return false }
         switch reply {
         case .unknown:
-            asked = nil
+            requested = nil
             passed.insert(peer)
             return false
         case .entries(let run):
             guard !run.entries.isEmpty, run.isContinuous else { return false }
-            asked = nil
+            requested = nil
             passed = []
             rounds = 0
             pool.insert(run)

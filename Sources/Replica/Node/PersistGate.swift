@@ -5,17 +5,17 @@ internal import Raft
 struct PersistGate: Sendable {
     private struct Outstanding: Sendable {
         var id: PersistID
-        var asked: Instant
+        var requested: Instant
         var envelopes: [Envelope]
     }
 
     private var outstanding: [Outstanding] = []
 
     /// When the oldest outstanding persist was requested.
-    var oldestAsked: Instant? { outstanding.first?.asked }
+    var oldestRequested: Instant? { outstanding.first?.requested }
 
-    mutating func asked(_ id: PersistID, at now: Instant) {
-        outstanding.append(Outstanding(id: id, asked: now, envelopes: []))
+    mutating func requested(_ id: PersistID, at now: Instant) {
+        outstanding.append(Outstanding(id: id, requested: now, envelopes: []))
     }
 
     /// Holds the messages until all persists requested so far are complete.

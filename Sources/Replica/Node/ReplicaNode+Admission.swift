@@ -19,21 +19,21 @@ internal import Raft
 ///
 /// The durable term stores the result: it is 0 until the member is recognised.
 extension ReplicaNode {
-    static let foundingTerm = Term(1)
+    static let bootstrapTerm = Term(1)
 
     /// Whether the member takes part in the cluster.
     @inline(__always)
     public var isAdmitted: Bool { raft.facts.durableTerm > .zero }
 
     /// The other initial members, which all have to be blank.
-    private var otherFounders: [MemberID] {
+    private var otherInitialMembers: [MemberID] {
         switch start {
         case .newCluster(let configuration): configuration.members.filter { $0 != id }
         case .existingCluster: []
         }
     }
 
-    private var isFounder: Bool {
+    private var isInitialMember: Bool {
         switch start {
         case .newCluster(let configuration): configuration.contains(id)
         case .existingCluster: false
@@ -48,13 +48,13 @@ extension ReplicaNode {
         if ticks % Self.housekeepingTicks == 0 {
             for member in connected.sorted() { introduce(to: member, &effects) }
         }
-        if ticks % UInt64(options.electionTicks) == 0 { tellWaiting(&effects) }
+        if ticks % UInt64(options.electionTicks) == 0 { reportWaiting(&effects) }
     }
 
-    private mutating func tellWaiting(_ effects: inout Effects) {
-        let missing = otherFounders.filter { !blankFounders.contains($0) }
-        guard missing != waitingTold else { return }
-        waitingTold = missing
+    private mutating func reportWaiting(_ effects: inout Effects) {
+        let missing = otherInitialMembers.filter { !blankInitialMembers.contains($0) }
+        guard missing != waitingReported else { return }
+        waitingReported = missing
         effects.events.append(.waitingForAdmission(from: missing))
     }
 
@@ -67,8 +67,8 @@ extension ReplicaNode {
     private var restoredState: UInt64? { isBlank && state.appliedIndex > 0 ? state.hash : nil }
 
     private mutating func beginIfAllAreBlank(_ effects: inout Effects) {
-        guard isFounder, otherFounders.allSatisfy(blankFounders.contains) else { return }
-        consensus(.abstain(through: Self.foundingTerm), &effects)
+        guard isInitialMember, otherInitialMembers.allSatisfy(blankInitialMembers.contains) else { return }
+        consensus(.abstain(through: Self.bootstrapTerm), &effects)
     }
 
     /// Recognises a new member if possible, and has any registered member recorded.
@@ -76,9 +76,9 @@ extension ReplicaNode {
         let attributes = registration.attributes
         guard attributes.id == sender.member.rawValue, attributes.incarnation == sender.incarnation else { return }
         if registration.isFresh {
-            let verdict = verdict(on: sender, restoredWith: registration.restoredState)
-            let reply = RegistrationReply(storeID: sender.incarnation.storeID, verdict: verdict)
-            noteOtherBeginning(of: sender.member, registration, &effects)
+            let decision = decision(on: sender, restoredWith: registration.restoredState)
+            let reply = RegistrationReply(storeID: sender.incarnation.storeID, decision: decision)
+            reportDifferentStart(of: sender.member, registration, &effects)
             effects.send.append(PeerEnvelope(to: sender.member, message: .registrationReply(reply)))
         }
         record(attributes, of: sender.member, &effects)
@@ -95,18 +95,18 @@ extension ReplicaNode {
         _ = proposeOwn(.stamp, &effects)
     }
 
-    private func verdict(on sender: Sender, restoredWith hash: UInt64?) -> RegistrationReply.Verdict {
+    private func decision(on sender: Sender, restoredWith hash: UInt64?) -> RegistrationReply.Decision {
         if state.members[sender.member.rawValue]?.incarnation.storeID == sender.incarnation.storeID {
             return .recorded(raft.term)
         }
-        return isFounder && isBlank && hash == restoredState ? .blank : .unknown
+        return isInitialMember && isBlank && hash == restoredState ? .blank : .unknown
     }
 
     /// Reports once for each initial member that it starts with another state than this member. Neither will ever recognise the other.
-    private mutating func noteOtherBeginning(
+    private mutating func reportDifferentStart(
         of member: MemberID, _ registration: MemberRegistration, _ effects: inout Effects
     ) {
-        guard raft.term == .zero, otherFounders.contains(member), registration.restoredState != restoredState,
+        guard raft.term == .zero, otherInitialMembers.contains(member), registration.restoredState != restoredState,
             foundedOtherwise.insert(member).inserted
         else { return }
         effects.events.append(.initialStateDiffers(member))
@@ -115,9 +115,9 @@ extension ReplicaNode {
     mutating func take(_ reply: RegistrationReply, from sender: MemberID, _ effects: inout Effects) {
         if reply == .nothing { sendKnownState(to: sender, &effects) }
         guard raft.term == .zero, reply.storeID == storeID else { return }
-        switch reply.verdict {
+        switch reply.decision {
         case .blank:
-            blankFounders.insert(sender)
+            blankInitialMembers.insert(sender)
             beginIfAllAreBlank(&effects)
         case .recorded(let term): consensus(.abstain(through: term), &effects)
         case .unknown: break

@@ -28,7 +28,7 @@ extension ReplicaNode {
         // The consensus core counts a received snapshot as applied at once, but the state contains it only after it is restored.
         guard mode != .failed, !snapshots.isRestoring else { return }
         for request in reads.takeReadable(at: appliedIndex) {
-            effects.answers.append(RequestAnswer(id: request.id, answer: .readable))
+            effects.results.append(RequestResult(id: request.id, result: .readable))
         }
         var isSwept = false
         if !isApplyUnfinished {
@@ -69,7 +69,7 @@ extension ReplicaNode {
             }
             let members = decoded.configuration.members.map(\.rawValue)
             state.configure(index: index, term: term, stamp: stamp, memberIDs: members)
-            answer(decoded, &effects)
+            respond(decoded, &effects)
             incarnations = incarnations.filter { decoded.configuration.contains($0.key) }
             earliestIncarnations = earliestIncarnations.filter { decoded.configuration.contains($0.key) }
             return true
@@ -78,8 +78,8 @@ extension ReplicaNode {
         let command = entry.payload.dropFirst(ProposalHeader.byteCount)
         if isApplyUnfinished {
             progress = state.continueApply(budget: &budget)
-        } else if let defect = options.vocabulary.defect(of: command) {
-            progress = .unknownCommand(defect)
+        } else if let failure = options.commandSet.decodingError(of: command) {
+            progress = .unknownCommand(failure)
         } else {
             progress = state.apply(index: index, term: term, stamp: stamp, payload: command, budget: &budget)
         }
@@ -88,14 +88,14 @@ extension ReplicaNode {
             isApplyUnfinished = true
             budget = 0
             return false
-        case .unknownCommand(let defect):
-            fail(.commandNotUnderstood(entry.index, defect), &effects)
+        case .unknownCommand(let failure):
+            fail(.commandNotUnderstood(entry.index, failure), &effects)
             budget = 0
             return false
         case .done(let outcome):
             isApplyUnfinished = false
-            if case .success(let answer) = outcome.answer { follow(answer, of: entry, &effects) }
-            answer(entry, outcome, &effects)
+            if case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
+            respond(entry, outcome, &effects)
             if mode == .failed { budget = 0 }
             return true
         }
@@ -124,8 +124,8 @@ extension ReplicaNode {
 
     /// Handles results that affect the member itself.
     @inline(__always)
-    private mutating func follow(_ answer: Answer, of entry: Entry, _ effects: inout Effects) {
-        switch answer {
+    private mutating func follow(_ response: CommandResult, of entry: Entry, _ effects: inout Effects) {
+        switch response {
         case .checkpoint(let checkpoint): began(checkpoint, ProposalHeader(frontOf: entry.payload))
         case .compareStates(let result): compared(result, &effects)
         case .raiseFeatureLevel: applyFeatureLevel(&effects)
@@ -134,13 +134,13 @@ extension ReplicaNode {
         }
     }
 
-    private mutating func answer(_ entry: Entry, _ outcome: Outcome, _ effects: inout Effects) {
+    private mutating func respond(_ entry: Entry, _ outcome: Outcome, _ effects: inout Effects) {
         guard let header = ProposalHeader(frontOf: entry.payload), header.origin == id,
             header.incarnationID == incarnationID
         else { return }
         if leaseWatch.isUnderway { leaseWatch.applied(header.sequence) }
         guard let waiter = waiters.remove(header.sequence) else { return }
-        effects.answers.append(RequestAnswer(id: waiter.id, answer: .applied(outcome)))
+        effects.results.append(RequestResult(id: waiter.id, result: .applied(outcome)))
     }
 
     /// Drops applied entries from memory that only a member far behind would need. Such a member gets a snapshot instead.
@@ -173,7 +173,7 @@ extension ReplicaNode {
     /// Whether a member made progress within two election timeouts.
     @inline(__always)
     func isMoving(_ member: MemberID) -> Bool {
-        followers.isMoving(member, at: ticks, patience: 2 * UInt64(options.electionTicks))
+        followers.isMoving(member, at: ticks, timeLimit: 2 * UInt64(options.electionTicks))
     }
 
     /// For members that are catching up, the log may use this many times its usual memory.

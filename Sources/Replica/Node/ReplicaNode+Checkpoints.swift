@@ -15,7 +15,7 @@ extension ReplicaNode {
             options.checkpointTicks > 0
         else { return }
         if let collecting = checkpoints.collecting { return conclude(collecting, &effects) }
-        guard checkpoints.asked == nil else { return }
+        guard checkpoints.requested == nil else { return }
         let isThorough = ticks - checkpoints.lastThoroughTick >= options.checkpointTicks
         let entries = appliedIndex.position - min(appliedIndex.position, checkpoints.lastIndex.position)
         guard isThorough || entries >= options.checkpointEntries else { return }
@@ -25,14 +25,14 @@ extension ReplicaNode {
             checkpoint.bytes = options.checkpointBytes
         }
         guard let sequence = proposeOwn(.checkpoint(checkpoint), &effects) else { return }
-        checkpoints.asked(sequence, thorough: isThorough, at: ticks)
+        checkpoints.requested(sequence, thorough: isThorough, at: ticks)
     }
 
     /// A checkpoint was applied on this member.
     mutating func began(_ checkpoint: Checkpoint, _ header: ProposalHeader?) {
         checkpoints.scrub = Indirect(StateScrub(state, checkpoint))
         guard raft.facts.isLeader, let header, header.origin == id, header.incarnationID == incarnationID,
-            header.sequence == checkpoints.asked
+            header.sequence == checkpoints.requested
         else { return }
         checkpoints.collect(at: appliedIndex, since: ticks)
     }
@@ -68,12 +68,12 @@ extension ReplicaNode {
         let configuration = raft.configuration
         let hashes = checkpoints.hashes
         let isComplete = configuration.members.allSatisfy { hashes[$0] != nil }
-        guard isComplete || ticks - collecting.since >= Self.patienceInElections * UInt64(options.electionTicks) else {
+        guard isComplete || ticks - collecting.since >= Self.timeoutInElections * UInt64(options.electionTicks) else {
             return
         }
         checkpoints.finish()
-        let heard = configuration.voters.count { hashes[$0] != nil }
-        guard isComplete || 2 * heard > configuration.voters.count else { return }
+        let received = configuration.voters.count { hashes[$0] != nil }
+        guard isComplete || 2 * received > configuration.voters.count else { return }
         var result = CheckpointResult(
             index: collecting.index.position, voters: UInt32(configuration.voters.count), values: [])
         for member in configuration.members {
@@ -88,7 +88,7 @@ extension ReplicaNode {
         _ = proposeOwn(.compareStates(result), &effects)
     }
 
-    private static let patienceInElections: UInt64 = 4
+    private static let timeoutInElections: UInt64 = 4
 
     /// Handles the result of a comparison. A member that differs from the majority gives up leadership.
     mutating func compared(_ result: CheckpointResult, _ effects: inout Effects) {

@@ -13,10 +13,10 @@ extension ReplicaNode {
 
     /// The only place that steps the core. The caller must carry out the returned effects.
     mutating func stepCore(_ input: Raft.Input, _ effects: inout Effects) -> Raft.Effects {
-        tellLease()
+        reportLease()
         let wanted = raft.step(input, at: clock.reading(at: now))
         followLease(wanted)
-        if options.tellsConsensusSteps {
+        if options.reportsConsensusSteps {
             effects.consensusSteps.append(
                 ConsensusStep(input: input, after: raft, sent: wanted.send + wanted.sendAfterPersist))
         }
@@ -29,29 +29,29 @@ extension ReplicaNode {
         if let metadata = wanted.restore { restore(metadata, &effects) }
         if !wanted.apply.isEmpty { applying.append(wanted.apply) }
         if let request = wanted.persist {
-            gate.asked(request.id, at: now)
+            gate.requested(request.id, at: now)
             record(storage.step(.persist(request.id, request.persist)), &effects)
         }
         if !wanted.sendAfterPersist.isEmpty, !gate.hold(wanted.sendAfterPersist) {
             send(wanted.sendAfterPersist, &effects)
         }
-        if wanted.persist != nil || wanted.restore != nil { tellConfiguration(&effects) }
+        if wanted.persist != nil || wanted.restore != nil { reportConfiguration(&effects) }
         for ready in wanted.readsReady { reads.ready(ready.id.number, at: ready.index) }
         for read in wanted.readsDropped { hold(reads.take(read.number), &effects) }
         if wanted.snapshotWanted { snapshotWanted(&effects) }
         for request in wanted.readSnapshotChunks { readChunk(request, &effects) }
         for chunk in wanted.storeSnapshotChunks { storeChunk(chunk, &effects) }
-        if wanted.diskIsStuck, let asked = gate.oldestAsked {
-            effects.events.append(.diskSlow(nanoseconds: now.nanosecondsSince(asked)))
+        if wanted.diskIsStuck, let requested = gate.oldestRequested {
+            effects.events.append(.diskSlow(nanoseconds: now.nanosecondsSince(requested)))
         }
         if let change = wanted.leadership { leadershipChanged(change, &effects) }
     }
 
     /// A configuration is in force once it is appended, until its entry is replaced. Both cases come with a persist, so the check runs only then.
-    private mutating func tellConfiguration(_ effects: inout Effects) {
+    private mutating func reportConfiguration(_ effects: inout Effects) {
         let configuration = raft.configuration
-        guard configuration != configurationTold else { return }
-        configurationTold = configuration
+        guard configuration != configurationReported else { return }
+        configurationReported = configuration
         effects.events.append(.configurationChanged(configuration))
     }
 
@@ -85,7 +85,7 @@ extension ReplicaNode {
             if !state.alarms.raised.isEmpty || !raft.mayLead { applyAlarms(&effects) }
             keepChecking(&effects)
         }
-        if ticks % max(1, UInt64(options.electionTicks) / 4) == 0 { tellOwnState(&effects) }
+        if ticks % max(1, UInt64(options.electionTicks) / 4) == 0 { reportOwnState(&effects) }
         if let since = removedSince, ticks - since >= UInt64(options.electionTicks) { return close(&effects) }
         if ticks % UInt64(options.electionTicks) == 0 {
             callIfForgotten(&effects)
@@ -114,7 +114,7 @@ extension ReplicaNode {
                 observe(message, from: sender)
                 consensus(.received(message, from: sender), &effects)
                 observe(message, from: sender)
-                noteKnownState(message, from: origin, &effects)
+                recordKnownState(message, from: origin, &effects)
             case .forward(let forward): take(forward, from: sender, &effects)
             case .forwardRejection(let rejection): take(rejection, from: sender, &effects)
             case .operation(let operation): take(operation, from: sender, &effects)
@@ -123,7 +123,7 @@ extension ReplicaNode {
             case .registrationReply(let reply): take(reply, from: sender, &effects)
             case .checkpointReport(let report): take(report, from: sender)
             case .knownState(let report): take(report, from: origin, &effects)
-            case .repairRequest(let request): answer(request, from: sender, &effects)
+            case .repairRequest(let request): respond(request, from: sender, &effects)
             case .repairReply(let reply): take(reply, from: sender, &effects)
             }
         }
@@ -147,7 +147,7 @@ extension ReplicaNode {
             clock.lead(change.term, lastStamp: raft.lastStamp, at: now)
             forwarded = [:]
             introduced = [:]
-            featureLevelAsked = 0
+            featureLevelRequested = 0
             leadingSince = ticks
             checkpoints.lead(at: ticks, appliedIndex)
             leaseWatch.lead(since: clock.reading(at: now).nanoseconds)
@@ -208,12 +208,12 @@ extension Effects {
     mutating func withdraw() {
         disk = []
         send = []
-        turnedAway = []
-        answers = []
+        rejectedPeers = []
+        results = []
         hasMoreWork = false
     }
 
     mutating func reject(_ id: RequestID, _ rejection: RequestFailureReason) {
-        answers.append(RequestAnswer(id: id, answer: .rejected(rejection)))
+        results.append(RequestResult(id: id, result: .rejected(rejection)))
     }
 }

@@ -17,29 +17,29 @@ internal import Raft
 extension ReplicaNode {
     /// Raises the cluster's feature level as far as requested, if all members, learners included, are recorded as supporting it.
     mutating func keepFeatureLevel(_ effects: inout Effects) {
-        let wanted = max(options.vocabulary.levelRaisedAtOnce, featureLevelWanted)
+        let wanted = max(options.commandSet.levelRaisedAtOnce, featureLevelWanted)
         guard state.featureLevel < wanted, mode == .serving, !isDiskFull,
             let common = state.members.featureLevel(of: raft.configuration.members.map(\.rawValue))
         else { return }
         // A request that was forwarded to the leader may be lost, so it is repeated once per election timeout.
         if !raft.facts.isLeader, ticks % UInt64(options.electionTicks) < Self.housekeepingTicks {
-            featureLevelAsked = 0
+            featureLevelRequested = 0
         }
         let level = min(common, wanted)
-        guard level > max(state.featureLevel, featureLevelAsked) else { return }
+        guard level > max(state.featureLevel, featureLevelRequested) else { return }
         if raft.facts.isLeader {
             guard raft.mayServeReads, raft.transferTarget == nil else { return }
-            if proposeOwn(.raiseFeatureLevel(level), &effects) != nil { featureLevelAsked = level }
+            if proposeOwn(.raiseFeatureLevel(level), &effects) != nil { featureLevelRequested = level }
         } else if level <= featureLevelWanted, let leader = reachableLeader {
             forwardOwn(.raiseFeatureLevel(level), to: leader, &effects)
-            featureLevelAsked = level
+            featureLevelRequested = level
         }
     }
 
     /// Handles a raised feature level. A release that does not support the level stops here with a clear error,
     /// before it reads an unsupported command.
     mutating func applyFeatureLevel(_ effects: inout Effects) {
-        guard state.featureLevel <= options.vocabulary.level else {
+        guard state.featureLevel <= options.commandSet.level else {
             return fail(.releaseTooOld(clusterLevel: state.featureLevel), &effects)
         }
         effects.events.append(.featureLevelRaised(state.featureLevel))
@@ -48,8 +48,8 @@ extension ReplicaNode {
     /// Whether every member supports the command.
     @inline(__always)
     func mayLog(_ command: ArraySlice<UInt8>) -> Bool {
-        if options.vocabulary.allowsEverything(at: state.featureLevel, bytesMax: command.count) { return true }
-        let isKnown = options.vocabulary.levelNeeded(by: command) <= state.featureLevel
+        if options.commandSet.allowsEverything(at: state.featureLevel, bytesMax: command.count) { return true }
+        let isKnown = options.commandSet.levelNeeded(by: command) <= state.featureLevel
         #if Mutations
             if !isKnown, hasMutation(.ignoresFeatureLevel) { return true }
         #endif
@@ -60,11 +60,11 @@ extension ReplicaNode {
     @inline(__always)
     mutating func withholdNewKinds(from writes: [Request], _ effects: inout Effects) -> [Request] {
         let longest = writes.reduce(0) { max($0, $1.commandBytes) }
-        if options.vocabulary.allowsEverything(at: state.featureLevel, bytesMax: longest) { return writes }
+        if options.commandSet.allowsEverything(at: state.featureLevel, bytesMax: longest) { return writes }
         var allowed: [Request] = []
         for request in writes {
             if case .write(let command) = request.operation, !mayLog(command[...]) {
-                withhold(request, options.vocabulary.levelNeeded(by: command[...]), &effects)
+                withhold(request, options.commandSet.levelNeeded(by: command[...]), &effects)
             } else {
                 allowed.append(request)
             }
@@ -78,7 +78,7 @@ extension ReplicaNode {
         let isNew = ticks - ledSince < 2 * UInt64(options.electionTicks)
         let isExpected = behind.allSatisfy { isNew && state.members[$0.rawValue] == nil }
         if isExpected {
-            if level > options.vocabulary.levelRaisedAtOnce { featureLevelWanted = max(featureLevelWanted, level) }
+            if level > options.commandSet.levelRaisedAtOnce { featureLevelWanted = max(featureLevelWanted, level) }
             hold([request], &effects)
         } else {
             effects.reject(request.id, .featureLevel(needed: level, heldBackBy: behind))

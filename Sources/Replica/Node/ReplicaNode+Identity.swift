@@ -9,7 +9,7 @@ extension ReplicaNode {
     /// the first disk from which a message arrived since this member took part in the cluster counts. A later incarnation does not count if it was
     /// only seen and has neither voted for this member nor acknowledged anything to it: it may have been a copy of the directory.
     @inline(__always)
-    public func objection(to sender: Sender) -> PeerRejectionReason? {
+    public func rejectionReason(to sender: Sender) -> PeerRejectionReason? {
         if state.members.isRemoved(sender.member.rawValue) { return .removed }
         let recorded = state.members.incarnation(of: sender.member.rawValue)
         if let recorded {
@@ -26,11 +26,11 @@ extension ReplicaNode {
 
     /// Whether this member has made no promise and has counted none of others. A restored state is of term 0 and does not matter here.
     @inline(__always)
-    var isBlank: Bool { raft.term <= Self.foundingTerm && raft.facts.lastTerm == .zero }
+    var isBlank: Bool { raft.term <= Self.bootstrapTerm && raft.facts.lastTerm == .zero }
 
     mutating func mayListen(to sender: Sender, _ effects: inout Effects) -> Bool {
-        if let objection = objection(to: sender) {
-            effects.turnedAway.append(PeerRejection(sender, because: objection))
+        if let rejectionReason = rejectionReason(to: sender) {
+            effects.rejectedPeers.append(PeerRejection(sender, because: rejectionReason))
             return false
         }
         // Store nothing about unknown members, because any process can claim any ID.
@@ -58,9 +58,9 @@ extension ReplicaNode {
         fail(recorded.storeID == storeID ? .directoryOutdated : .diskLost, &effects)
     }
 
-    mutating func beTurnedAway(_ turned: PeerRejection, by peer: MemberID, _ effects: inout Effects) {
-        guard turned.sender == sender, peer != id else { return }
-        switch turned.because {
+    mutating func handleRejection(_ peerRejection: PeerRejection, by peer: MemberID, _ effects: inout Effects) {
+        guard peerRejection.sender == sender, peer != id else { return }
+        switch peerRejection.because {
         case .removed: beRemoved(&effects)
         case .otherStore: fail(.diskLost, &effects)
         case .staleIncarnation: fail(.directoryOutdated, &effects)

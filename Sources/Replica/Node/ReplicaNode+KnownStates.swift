@@ -13,7 +13,7 @@ internal import Raft
 extension ReplicaNode {
     /// Records the acknowledgement or vote in a message. Only the leader of a term receives acknowledgements, and only a candidate receives votes.
     @inline(__always)
-    mutating func noteKnownState(_ message: Message, from sender: Sender, _ effects: inout Effects) {
+    mutating func recordKnownState(_ message: Message, from sender: Sender, _ effects: inout Effects) {
         switch message.body {
         case .appendAccepted(let match):
             guard raft.facts.isLeader, message.term == raft.facts.term, let term = raft.term(at: match) else { return }
@@ -33,10 +33,10 @@ extension ReplicaNode {
     /// A leader sends no acknowledgements from which others could learn where its log ends, so it reports that itself.
     ///
     /// Members below this feature level do not support the message and would log a warning each time.
-    mutating func tellOwnState(_ effects: inout Effects) {
+    mutating func reportOwnState(_ effects: inout Effects) {
         let end = durableEnd
-        guard raft.facts.isLeader, end != durableEndTold else { return }
-        durableEndTold = end
+        guard raft.facts.isLeader, end != durableEndReported else { return }
+        durableEndReported = end
         for member in connected.sorted()
         where state.members[member.rawValue]?.featureLevel ?? 0 >= CommandSet.current.longCommandLevel {
             sendKnownState(to: member, &effects)
@@ -152,7 +152,7 @@ extension ReplicaNode {
 
     private mutating func takePartAgain(_ effects: inout Effects) {
         isSetBack = false
-        missingTold = []
+        missingReported = []
         for member in peerStates.keys.sorted() {
             guard let peer = peerStates[member] else { continue }
             compare(with: peer.state, &effects)
@@ -171,8 +171,8 @@ extension ReplicaNode {
             }
             introduce(to: member, &effects)
         }
-        guard missing != missingTold else { return }
-        missingTold = missing
+        guard missing != missingReported else { return }
+        missingReported = missing
         effects.events.append(.abstaining(until: missing))
     }
 

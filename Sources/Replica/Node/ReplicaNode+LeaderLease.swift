@@ -23,7 +23,7 @@ extension ReplicaNode {
 
     /// Sets the lease's state in the core, before each of its steps.
     @inline(__always)
-    mutating func tellLease() { raft.lease.isHeld = leaderLease.isHeld(at: leaseClock) }
+    mutating func reportLease() { raft.lease.isHeld = leaderLease.isHeld(at: leaseClock) }
 
     /// Updates the lease after a step of the core.
     @inline(__always)
@@ -43,7 +43,7 @@ extension ReplicaNode {
         guard let clock = leaseClock else { return leaderLease = LeaderLease(after: raft.round) }
         leaderLease.sent(raft.round, at: clock)
         guard leaderLease.isAwaited, let pledged = pledgedByVoters else { return }
-        leaderLease.answered(raft.roundAnswered(byHoldersOf: pledges.settled), pledged: pledged, at: clock)
+        leaderLease.responded(raft.roundAcknowledged(byHoldersOf: pledges.settled), pledged: pledged, at: clock)
     }
 
     /// The shortest time for which all voters keep their votes, in both halves of a joint configuration; nil if a voter has not pledged.

@@ -14,18 +14,18 @@ extension ReplicaNode {
     mutating func keepLeases(_ effects: inout Effects) {
         let time = clusterTime(at: now)
         // The start and the end of a lease are both read from a clock with a limited resolution.
-        let judged = leaseWatch.look(
+        let evaluated = leaseWatch.look(
             at: time - min(time, options.clockStepNanoseconds), heldSince: held.writesSince)
         guard state.leases.count > 0 else { return }
         // All members do this, so the next leader has already checked which leases are due.
-        let due = state.leasesDue(by: judged, atMost: leasesPerEntryMax)
+        let due = state.leasesDue(by: evaluated, atMost: leasesPerEntryMax)
         #if Mutations
             if !due.isEmpty, MutationChoice.mutation == .expiresLeasesOfEarlierLeader { endLeftOver(due, &effects) }
         #endif
         guard raft.facts.isLeader, raft.mayServeReads, raft.transferTarget == nil, mode != .closing, !isDiskFull else {
             return
         }
-        if !due.isEmpty, !leaseWatch.isUnderway { end(due, by: judged, &effects) }
+        if !due.isEmpty, !leaseWatch.isUnderway { end(due, by: evaluated, &effects) }
         if raft.lastStamp.nanoseconds + Self.stampInterval <= time { _ = proposeOwn(.stamp, &effects) }
     }
 
@@ -55,23 +55,23 @@ extension ReplicaNode {
 
     /// Proposes the expiry of due leases. Leases that became due while there was no leader, or soon after, first get a grace period.
     private mutating func end(
-        _ due: [(grant: LeaseGrant, lease: Lease)], by judged: UInt64, _ effects: inout Effects
+        _ due: [(grant: LeaseGrant, lease: Lease)], by evaluated: UInt64, _ effects: inout Effects
     ) {
         let term = raft.term.number
         var expiry = LeaseExpiry(term: term, grants: [])
         var deferral = LeaseGracePeriod(term: term)
         for (grant, lease) in due {
-            if let deadline = deferredDeadline(of: lease), deadline > judged {
+            if let deadline = deferredDeadline(of: lease), deadline > evaluated {
                 deferral.leases.append(LeaseGracePeriod.Deferred(grant: grant, deadline: deadline))
             } else {
                 expiry.grants.append(grant)
             }
         }
         if !deferral.leases.isEmpty, let sequence = proposeOwn(.deferLeases(deferral), &effects) {
-            leaseWatch.asked(sequence)
+            leaseWatch.requested(sequence)
         }
         if !expiry.grants.isEmpty, let sequence = proposeOwn(.expireLeases(expiry), &effects) {
-            leaseWatch.asked(sequence)
+            leaseWatch.requested(sequence)
         }
     }
 

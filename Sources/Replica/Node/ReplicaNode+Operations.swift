@@ -24,7 +24,7 @@ extension ReplicaNode {
     }
 
     /// The leader's decision about an operation.
-    private enum Verdict {
+    private enum Decision {
         case begun
         /// The operation may be possible soon, perhaps on another leader.
         case notNow
@@ -54,18 +54,18 @@ extension ReplicaNode {
     private mutating func begin(
         _ change: MembershipChange, _ header: ProposalHeader, waitedForBy waiter: PendingWrite? = nil,
         _ effects: inout Effects
-    ) -> Verdict {
+    ) -> Decision {
         guard mode == .serving, !isDiskFull, hasBegunTerm, raft.transferTarget == nil else { return .notNow }
         guard !isChanging else { return options.membershipRules.takesTurns ? .notNow : .rejected(.changeInProgress) }
         guard knowsWhoWasRemoved else { return .notNow }
         let recorded = state.members
-        let judge = MembershipChangeValidator(
+        let checker = MembershipChangeValidator(
             configuration: raft.configuration, leader: id, statuses: raft.memberStatuses,
             isRemoved: { recorded.isRemoved($0.rawValue) }, rules: options.membershipRules,
             isStarted: { recorded[$0.rawValue] != nil })
         let steps: ConfigurationChange
         do throws(MembershipError) {
-            steps = try judge.steps(for: change)
+            steps = try checker.steps(for: change)
             guard fitsEntry(steps) else { throw .addressTooLong }
         } catch {
             return mayNotKnowYet(error) ? .notNow : .rejected(error)
@@ -125,14 +125,14 @@ extension ReplicaNode {
 
     /// Answers the membership change that this committed configuration completes.
     /// For a joint change the tag was in the joint configuration before it.
-    mutating func answer(_ entry: ConfigurationEntry, _ effects: inout Effects) {
+    mutating func respond(_ entry: ConfigurationEntry, _ effects: inout Effects) {
         if let header = ProposalHeader(frontOf: entry.tag), header.origin == id, header.incarnationID == incarnationID {
             jointChange = header.sequence
         }
         guard !entry.configuration.isJoint, let sequence = jointChange else { return }
         jointChange = nil
         guard let waiter = waiters.remove(sequence) else { return }
-        effects.answers.append(RequestAnswer(id: waiter.id, answer: .configuration(entry.configuration)))
+        effects.results.append(RequestResult(id: waiter.id, result: .configuration(entry.configuration)))
     }
 
     // MARK: Leadership
@@ -140,7 +140,7 @@ extension ReplicaNode {
     private mutating func handOver(_ request: Request, transferTo target: MemberID?, _ effects: inout Effects) {
         guard let leader = reachableLeader else { return hold([request], &effects) }
         if let target, target == leader {
-            effects.answers.append(RequestAnswer(id: request.id, answer: .leader(leader)))
+            effects.results.append(RequestResult(id: request.id, result: .leader(leader)))
             return
         }
         let header = nextHeader()
@@ -158,7 +158,7 @@ extension ReplicaNode {
         }
     }
 
-    private mutating func beginTransfer(to target: MemberID?, _ effects: inout Effects) -> Verdict {
+    private mutating func beginTransfer(to target: MemberID?, _ effects: inout Effects) -> Decision {
         if let present = raft.transferTarget {
             return target == nil || target == present ? .begun : .rejected(.transferInProgress)
         }
@@ -176,7 +176,7 @@ extension ReplicaNode {
         _ = transfers.removeAll { $0.term < change.term }
         for transfer in over {
             if transfer.target.map({ $0 == leader }) ?? (leader != transfer.leader) {
-                effects.answers.append(RequestAnswer(id: transfer.id, answer: .leader(leader)))
+                effects.results.append(RequestResult(id: transfer.id, result: .leader(leader)))
             } else {
                 effects.reject(transfer.id, .membership(.transferFailed))
             }
@@ -222,12 +222,12 @@ extension ReplicaNode {
 
     private mutating func begin(
         _ operation: ForwardedOperation.Operation, _ header: ProposalHeader, _ effects: inout Effects
-    ) -> Verdict {
+    ) -> Decision {
         switch operation {
         case .change(let change): return begin(change, header, &effects)
         case .transfer(let target):
-            let verdict = beginTransfer(to: target, &effects)
-            guard case .begun = verdict else { return verdict }
+            let decision = beginTransfer(to: target, &effects)
+            guard case .begun = decision else { return decision }
             return transfers.append(header) ? .begun : .rejected(.transferInProgress)
         }
     }

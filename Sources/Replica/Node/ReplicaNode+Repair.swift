@@ -19,21 +19,21 @@ extension ReplicaNode {
         // The entries are already appended and being written to the disk.
         guard raft.term(at: promised.index) != promised.term else { return }
         if let wanted = repair?.wanted, wanted.index <= raft.lastIndex {
-            guard gate.oldestAsked == nil, repair?.rests(at: ticks) == false, let run = repair?.run else { return }
+            guard gate.oldestRequested == nil, repair?.rests(at: ticks) == false, let run = repair?.run else { return }
             consensus(.recoveredEntries(run), &effects)
-            if raft.promisedEnd != nil, gate.oldestAsked == nil {
-                repair?.startOver(at: ticks, patience: UInt64(options.electionTicks))
+            if raft.promisedEnd != nil, gate.oldestRequested == nil {
+                repair?.startOver(at: ticks, timeLimit: UInt64(options.electionTicks))
             }
         } else {
-            askForLost(&effects)
+            requestLostEntries(&effects)
         }
     }
 
-    private mutating func askForLost(_ effects: inout Effects) {
+    private mutating func requestLostEntries(_ effects: inout Effects) {
         guard var repair else { return }
         let rounds = repair.rounds
-        let peer = repair.nextPeer(among: connected.sorted(), at: ticks, patience: UInt64(options.electionTicks))
-        if repair.rounds > rounds, rounds % Self.roundsUntilTold == 0, raft.facts.leader == nil {
+        let peer = repair.nextPeer(among: connected.sorted(), at: ticks, timeLimit: UInt64(options.electionTicks))
+        if repair.rounds > rounds, rounds % Self.roundsUntilReported == 0, raft.facts.leader == nil {
             effects.events.append(.repairStalled(repair.wanted))
         }
         if let peer {
@@ -45,10 +45,10 @@ extension ReplicaNode {
 
     /// A missing entry that no peer has is reported at the first round without success, and then once per this many rounds.
     /// It is not reported while there is a leader, because the leader's snapshot contains entries that are no longer in memory.
-    private static let roundsUntilTold: UInt64 = 60
+    private static let roundsUntilReported: UInt64 = 60
 
     /// Responds with entries that are durable on this member's disk, from its log or from the remains of a damaged one.
-    mutating func answer(_ request: RepairRequest, from sender: MemberID, _ effects: inout Effects) {
+    mutating func respond(_ request: RepairRequest, from sender: MemberID, _ effects: inout Effects) {
         let run =
             raft.durableRun(to: request.wanted, bytesMax: RepairReply.bytesMax)
             ?? repair?.tail(to: request.wanted, bytesMax: RepairReply.bytesMax)

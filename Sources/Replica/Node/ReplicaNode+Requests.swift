@@ -105,7 +105,7 @@ extension ReplicaNode {
         let isTaken = wanted.dropped.isEmpty
         if isTaken { wait(for: writes, from: first, at: id, mayRetry: false) }
         #if Mutations
-            if isTaken { answerRenewals(writes, from: first, &effects) }
+            if isTaken { respondToRenewals(writes, from: first, &effects) }
         #endif
         carryOut(wanted, &effects)
         if !isTaken { hold(writes, &effects) }
@@ -217,7 +217,7 @@ extension ReplicaNode {
 #if Mutations
     extension ReplicaNode {
         /// Mutation: the leader acknowledges a lease renewal as soon as it is appended, before a quorum has it.
-        private mutating func answerRenewals(_ writes: [Request], from first: UInt64, _ effects: inout Effects) {
+        private mutating func respondToRenewals(_ writes: [Request], from first: UInt64, _ effects: inout Effects) {
             guard MutationChoice.mutation == .acknowledgesRenewalBeforeCommit else { return }
             for (offset, request) in writes.enumerated() {
                 guard case .write(let command) = request.operation,
@@ -225,9 +225,9 @@ extension ReplicaNode {
                     hasMutation(.acknowledgesRenewalBeforeCommit),
                     waiters.remove(first + UInt64(offset)) != nil
                 else { continue }
-                let answer = Answer.renewLeases(ids.map { state.leases[$0]?.timeToLive })
-                let outcome = Outcome(answer: .success(answer), revision: state.revision)
-                effects.answers.append(RequestAnswer(id: request.id, answer: .applied(outcome)))
+                let result = CommandResult.renewLeases(ids.map { state.leases[$0]?.timeToLive })
+                let outcome = Outcome(result: .success(result), revision: state.revision)
+                effects.results.append(RequestResult(id: request.id, result: .applied(outcome)))
             }
         }
 
@@ -238,7 +238,7 @@ extension ReplicaNode {
             else { return command }
             var store = state.store
             guard case .done(let outcome) = store.apply(.transaction(transaction), leaseExists: { _ in false }),
-                case .success(.transaction(let result)) = outcome.answer
+                case .success(.transaction(let result)) = outcome.result
             else { return command }
             // A condition that is always false: a missing key has version 0, and no version is lower.
             transaction.comparisons = result.succeeded ? [] : [Comparison(first.range, .less, .version(0))]

@@ -175,12 +175,12 @@ extension ReplicaNode {
             fail(.snapshotNotUnderstood(metadata), &effects)
             return
         }
-        guard state.featureLevel <= options.vocabulary.level else {
+        guard state.featureLevel <= options.commandSet.level else {
             fail(.releaseTooOld(clusterLevel: state.featureLevel), &effects)
             return
         }
         self.state = state
-        self.state.answersKept = options.answersKept
+        self.state.resultsKept = options.resultsKept
         snapshots.restored(metadata, bytes: offset + bytes.count)
         pledgesApplied(through: metadata.index)
         effects.events.append(.restoredFromLeader(metadata))

@@ -61,20 +61,20 @@ public struct ReplicaNode: Sendable {
     /// the member does not know, so it neither votes nor acknowledges entries.
     public internal(set) var isSetBack = false
     /// On a leader: the end of its own log that it last reported to the others.
-    var durableEndTold = LogEnd(.zero, .zero)
+    var durableEndReported = LogEnd(.zero, .zero)
     /// The members named in the last ``ReplicaEvent/abstaining(until:)``.
-    var missingTold: [MemberID] = []
+    var missingReported: [MemberID] = []
     /// After a start: the voters that have not yet reported what they know about this member.
     var awaitedKnownStates: Set<MemberID> = []
     /// While this member is not recognised: the members that reported that they are new too.
-    var blankFounders: Set<MemberID> = []
-    var waitingTold: [MemberID]?
+    var blankInitialMembers: Set<MemberID> = []
+    var waitingReported: [MemberID]?
     /// The initial members that were reported as starting with another state than this member.
     var foundedOtherwise: Set<MemberID> = []
     /// On a leader: the registrations that were proposed in this term.
     var introduced: [MemberID: MemberAttributes] = [:]
     /// The feature level that this member has requested; on a leader, in this term.
-    var featureLevelAsked: UInt32 = 0
+    var featureLevelRequested: UInt32 = 0
     /// The highest feature level that a client's command on this member has needed.
     var featureLevelWanted: UInt32 = 0
     /// The tick at which this member last learned of a leader.
@@ -106,7 +106,7 @@ public struct ReplicaNode: Sendable {
     /// The recovery of lost log entries, while some are missing.
     var repair: LogRepair?
     /// The configuration that was last reported.
-    var configurationTold: Configuration
+    var configurationReported: Configuration
 
     /// The first revision whose events some watcher has not received yet; nil if there is none. Versions that these watchers need are not removed.
     public var watchedFrom: Revision?
@@ -143,14 +143,14 @@ public struct ReplicaNode: Sendable {
             incarnation: MemberIncarnation(
                 storeID: recovered.storeID, number: recovered.incarnation, nonce: random.next()),
             name: description.name, clientURLs: description.clientURLs,
-            featureLevel: options.vocabulary.level, version: description.version)
+            featureLevel: options.commandSet.level, version: description.version)
         nextReadNumber = random.next()
         self.storage = storage
         self.state = state
-        self.state.answersKept = options.answersKept
+        self.state.resultsKept = options.resultsKept
         self.now = now
         raft = RaftNode(id: member, options: options.raft, recovered: base, seed: seed)
-        configurationTold = raft.configuration
+        configurationReported = raft.configuration
         clock = ClusterClock(
             startingAt: now, from: raft.lastStamp, of: raft.lastTerm, step: options.clockStepNanoseconds)
         leaseWatch = LeaseWatch(since: raft.lastStamp.nanoseconds)
@@ -188,7 +188,7 @@ public struct ReplicaNode: Sendable {
         switch input {
         case .tick: tick(&effects)
         case .received(let messages, let sender): receive(messages, from: sender, &effects)
-        case .turnedAway(let turned, let peer): beTurnedAway(turned, by: peer, &effects)
+        case .rejectedByPeer(let peerRejection, let peer): handleRejection(peerRejection, by: peer, &effects)
         case .requests(let requests): admit(requests, &effects)
         case .cancelled(let request): cancel(request)
         case .disk(let completions): completed(completions, &effects)
@@ -219,7 +219,7 @@ public struct ReplicaNode: Sendable {
         case .tick:
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
-        case .received, .turnedAway, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill, .stepDown,
+        case .received, .rejectedPeers, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill, .stepDown,
             .handOver, .close:
             break
         }

@@ -92,7 +92,7 @@ public struct ReplicaRecovery: Sendable {
                 throw .snapshotNotUnderstood(snapshot)
             }
             state = decoded
-            guard state.featureLevel <= options.vocabulary.level else {
+            guard state.featureLevel <= options.commandSet.level else {
                 throw .releaseTooOld(clusterLevel: state.featureLevel)
             }
         }

@@ -19,7 +19,7 @@ public struct MemberRegistration: Hashable, Sendable {
 
 /// The response to the registration of a new member.
 public struct RegistrationReply: Hashable, Sendable {
-    public enum Verdict: Hashable, Sendable {
+    public enum Decision: Hashable, Sendable {
         /// The responding member has not taken part in a cluster yet.
         case blank
         /// A committed entry records the disk as the member's first. The responding member's term is at least the entry's term.
@@ -29,15 +29,15 @@ public struct RegistrationReply: Hashable, Sendable {
 
     /// The disk that was registered.
     public var storeID: UInt64
-    public var verdict: Verdict
+    public var decision: Decision
 
-    public init(storeID: UInt64, verdict: Verdict) {
+    public init(storeID: UInt64, decision: Decision) {
         self.storeID = storeID
-        self.verdict = verdict
+        self.decision = decision
     }
 
     /// Contains no verdict. It only shows that the sender is connected. The recipient responds with a ``KnownStateReport``.
-    static let nothing = RegistrationReply(storeID: 0, verdict: .unknown)
+    static let nothing = RegistrationReply(storeID: 0, decision: .unknown)
 }
 
 extension MemberRegistration {
@@ -77,7 +77,7 @@ extension RegistrationReply {
 
     func encode(into bytes: inout [UInt8]) {
         bytes.appendBigEndian(storeID)
-        switch verdict {
+        switch decision {
         case .blank: bytes.append(Kind.blank.rawValue)
         case .recorded(let term):
             bytes.append(Kind.recorded.rawValue)
@@ -91,12 +91,12 @@ extension RegistrationReply {
             let kind = cursor.readBigEndian(UInt8.self).flatMap(Kind.init(rawValue:))
         else { return nil }
         switch kind {
-        case .blank: self.init(storeID: storeID, verdict: .blank)
-        case .unknown: self.init(storeID: storeID, verdict: .unknown)
+        case .blank: self.init(storeID: storeID, decision: .blank)
+        case .unknown: self.init(storeID: storeID, decision: .unknown)
         case .recorded:
             // Reject implausibly high numbers, as in all messages.
             guard let term = cursor.readBigEndian(UInt64.self), term > 0, term < 1 << 62 else { return nil }
-            self.init(storeID: storeID, verdict: .recorded(Term(term)))
+            self.init(storeID: storeID, decision: .recorded(Term(term)))
         }
     }
 }

@@ -37,7 +37,8 @@ enum RestoredDirectory {
                 }
                 let cluster = settings.initialCluster
                 let origin = MemberIdentity(
-                    clusterID: cluster.clusterID, member: member, way: .founding, configuration: cluster.configuration)
+                    clusterID: cluster.clusterID, member: member, way: .bootstrapping,
+                    configuration: cluster.configuration)
                 try fill(directory, with: state, as: origin, settings)
                 try SnapshotError.translating { () throws(SystemError) in
                     try parent.rename(temporary, to: name)
@@ -61,15 +62,15 @@ enum RestoredDirectory {
         let options = MemberServer.storageOptions(settings, freeBytes: (try? directory.freeBytes()) ?? .max)
         let identity = Identity(clusterID: origin.clusterID, memberID: origin.member, storeID: SystemRandom.seed())
         let executor = DiskExecutor(directory)
-        var founding = InitialLogBuilder(
+        var bootstrapping = InitialLogBuilder(
             storage: DurableLog(options: options, identity: identity), state: state,
             configuration: origin.configuration)
-        var progress = founding.begin()
+        var progress = bootstrapping.begin()
         while true {
             switch progress {
             case .working(let operations):
                 invariant(!operations.isEmpty, "a log that is not made yet waits for its disk")
-                progress = founding.completed(executor.perform(operations))
+                progress = bootstrapping.completed(executor.perform(operations))
             case .founded: return
             case .failed(let failure):
                 throw SnapshotError(StorageFailureText.describe(failure, directory: "the new directory"))

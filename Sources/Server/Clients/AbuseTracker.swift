@@ -14,18 +14,18 @@ struct AbuseTracker {
         /// The connection ended normally, after using this percentage of the tolerated misuse.
         /// A connection without any request is a small offense too: load balancers probe like that every few seconds,
         /// and only clients that do it hundreds of times are a burden.
-        case end(percentUsed: Int, hasAsked: Bool)
+        case end(percentUsed: Int, hasRequested: Bool)
 
         fileprivate var points: UInt32 {
             switch self {
             case .abuse: AbuseTracker.pointsOfAbuse
-            case .end(let percent, let hasAsked):
-                max(hasAsked ? 0 : 1, AbuseTracker.pointsOfAbuse * UInt32(min(100, max(0, percent))) / 100)
+            case .end(let percent, let hasRequested):
+                max(hasRequested ? 0 : 1, AbuseTracker.pointsOfAbuse * UInt32(min(100, max(0, percent))) / 100)
             }
         }
     }
 
-    enum Verdict: Equatable {
+    enum Decision: Equatable {
         case welcome
         /// The connection is not read for this time. Call ``AbuseTracker/hasWaited(_:)`` when the wait ends.
         case waits(Duration)
@@ -68,7 +68,7 @@ struct AbuseTracker {
     }
 
     /// Decides about a new connection.
-    mutating func judge(_ peer: SocketAddress, now: Instant) -> Verdict {
+    mutating func evaluate(_ peer: SocketAddress, now: Instant) -> Decision {
         let host = peer.origin
         guard entries[host] != nil else { return .welcome }
         settle(host, now)

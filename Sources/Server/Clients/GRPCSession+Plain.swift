@@ -12,7 +12,7 @@ extension GRPCSession {
     }
 
     /// Part of a response was sent.
-    func hasAnswered() {
+    func hasResponded() {
         countBacklog()
         markDirty()
     }

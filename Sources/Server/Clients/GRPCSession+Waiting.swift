@@ -120,7 +120,7 @@ extension GRPCSession {
         let isOpen = server.progress(of: call) != nil
         if isOpen {
             forget(call)
-            noteEnd(of: call, .unavailable)
+            recordEnd(of: call, .unavailable)
         }
         var trailing = Metadata()
         trailing.append("holdfast-outcome", RequestError.Outcome.unknown.rawValue)

@@ -23,7 +23,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private var hasLeft = false
     /// The client broke the protocol, or exceeded the limits for useless requests.
     private var wasAbused = false
-    private var hasAsked = false
+    private var hasRequested = false
     var streams: [CallID: any ResponseStream] = [:]
     /// Requests that are not gRPC, and those whose responses were completed in this turn.
     var exchanges: [CallID: HTTPSession] = [:]
@@ -72,7 +72,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         if case .socket(let connection) = carrier {
             connection.handler = nil
             let percentUsed = server.tolerancePercentUsed(now: member.loop.now.nanoseconds)
-            member.noteAbuse(wasAbused ? .abuse : .end(percentUsed: percentUsed, hasAsked: hasAsked), of: connection)
+            member.recordAbuse(
+                wasAbused ? .abuse : .end(percentUsed: percentUsed, hasRequested: hasRequested), of: connection)
         }
         postponed = PostponedResponses()
         server.socketClosed()
@@ -156,8 +157,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     func respond(_ call: CallID, _ message: [UInt8]) {
-        guard server.hasRoom(for: call, messageBytes: message.count) else { return reject(call, Self.lostAnswer) }
-        noteEnd(of: call, .ok, withMessage: true)
+        guard server.hasRoom(for: call, messageBytes: message.count) else { return reject(call, Self.lostResponse) }
+        recordEnd(of: call, .ok, withMessage: true)
         server.respond(call, message)
         countBacklog()
         markDirty()
@@ -166,30 +167,30 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Sends a response. If it is the stored result of an earlier attempt, a trailer says so.
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
         guard replay != .none else { return respond(call, message) }
-        guard server.sendMessage(call, message) != .rejected else { return reject(call, Self.lostAnswer) }
+        guard server.sendMessage(call, message) != .rejected else { return reject(call, Self.lostResponse) }
         var trailing = Metadata()
         trailing.append("holdfast-replay", replay == .whole ? "whole" : "shortened")
-        noteEnd(of: call, .ok, withMessage: true)
+        recordEnd(of: call, .ok, withMessage: true)
         server.finish(call, .ok, trailing: trailing)
         countBacklog()
         markDirty()
     }
 
     /// The request may have been a write that was applied: only its response is lost.
-    private static let lostAnswer = RequestError(
+    private static let lostResponse = RequestError(
         .resourceExhausted, "holdfast: the client reads its responses too slowly, and too many wait", outcome: .unknown)
 
     func reject(_ call: CallID, _ rejection: RequestError) {
         var trailing = Metadata()
         trailing.append("holdfast-outcome", rejection.outcome.rawValue)
         if let details = rejection.details { trailing.append("grpc-status-details-bin", details) }
-        noteEnd(of: call, rejection.code)
+        recordEnd(of: call, rejection.code)
         server.finish(call, Status(rejection.code, rejection.message), trailing: trailing)
         markDirty()
     }
 
     func finish(_ call: CallID) {
-        noteEnd(of: call, .ok)
+        recordEnd(of: call, .ok)
         server.finish(call, .ok)
         markDirty()
     }
@@ -208,20 +209,20 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     private func send(_ call: CallID, count: Int, _ body: (inout ServerConnection) -> SendOutcome) -> SendOutcome {
         let outcome = body(&server)
-        if outcome == .rejected { postponed.withoutRoom.append(call) } else { noteSent(call, count) }
+        if outcome == .rejected { postponed.withoutRoom.append(call) } else { recordSent(call, count) }
         countBacklog()
         markDirty()
         return outcome
     }
 
-    private func noteSent(_ call: CallID, _ count: Int) {
+    private func recordSent(_ call: CallID, _ count: Int) {
         if let progress = server.progress(of: call) {
             member.metrics.calls.sentMessages(progress.method, count: count)
         }
     }
 
     /// Call this before the call ends: afterwards its method and start time are not known.
-    func noteEnd(of call: CallID, _ code: StatusCode, withMessage: Bool = false) {
+    func recordEnd(of call: CallID, _ code: StatusCode, withMessage: Bool = false) {
         guard let progress = server.progress(of: call) else { return }
         if withMessage { member.metrics.calls.sentMessages(progress.method) }
         member.metrics.calls.ended(
@@ -229,7 +230,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
-    func beginAnswer(_ call: CallID) {
+    func beginResponse(_ call: CallID) {
         server.sendInitialMetadata(call)
         markDirty()
     }
@@ -318,21 +319,21 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private func take(_ event: ServerEvent) {
         switch event {
         case .request(let call, let method, let message):
-            hasAsked = true
+            hasRequested = true
             member.metrics.calls.began(method)
             member.metrics.calls.receivedMessage(method)
             member.host.request(method, message, Call(self, call))
         case .cancelled(let call):
             forget(call)
-            noteEnd(of: call, .cancelled)
+            recordEnd(of: call, .cancelled)
             server.finish(call, Status(.cancelled))
         case .writable(let call): isWritable(call)
         case .plainRequest(let call, let endStream):
-            hasAsked = true
+            hasRequested = true
             beginExchange(call, endStream: endStream)
         case .content(let call, let bytes, let isLast): exchanges[call]?.received(bytes, isLast: isLast)
         case .call(let call, let method):
-            hasAsked = true
+            hasRequested = true
             member.metrics.calls.began(method)
             member.host.open(method, Call(self, call))
         case .message(let call, let message):

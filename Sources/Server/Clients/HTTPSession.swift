@@ -31,7 +31,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     /// Not used over HTTP/2.
     private var machine: HTTP1Connection
     private var isReadingPaused = false
-    private var hasAsked = false
+    private var hasRequested = false
     private var isRejected = false
     /// A request that waits until the client has read the earlier responses.
     private var held: HTTP1Request?
@@ -81,7 +81,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     }
 
     func closed(_ connection: Connection, _ reason: CloseReason) {
-        if !isRejected { member.noteAbuse(.end(percentUsed: 0, hasAsked: hasAsked), of: connection) }
+        if !isRejected { member.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
         if hasLink { link.close() }
         socket?.closed()
         member.clientConnections.ended(connection.peer)
@@ -137,8 +137,8 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         }
     }
 
-    func answer(_ request: HTTP1Request, given facts: HealthFacts) {
-        let response = HealthEndpoints.answer(request, given: facts, versions: EtcdCompatibility.facts)
+    func respond(_ request: HTTP1Request, given facts: HealthFacts) {
+        let response = HealthEndpoints.respond(request, given: facts, versions: EtcdCompatibility.facts)
         member.metrics.health.note(request, response.status, facts)
         respond(response)
     }
@@ -194,7 +194,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         if !step.write.isEmpty { connection.write(step.write) }
         if step.isRejection {
             isRejected = true
-            member.noteAbuse(.abuse, of: connection)
+            member.recordAbuse(.abuse, of: connection)
         }
         if step.closes {
             if hasLink { link.close() }
@@ -202,7 +202,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
             return
         }
         if let request = step.request {
-            hasAsked = true
+            hasRequested = true
             if connection.isCongested { held = request } else { begin(request) }
         }
         let mustPause = !machine.wantsBytes
@@ -220,6 +220,6 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         originFields = member.settings.origins.fields(for: request)
         hasLink = hasLink || GatewayRoutes.claims(request.path)
         if hasLink { machine.watchForEnd() }
-        member.answer(request, of: self)
+        member.respond(request, of: self)
     }
 }

@@ -7,27 +7,27 @@ internal import Reactor
 extension MemberServer {
     /// Gives a new connection its session. A connection without one is closed.
     func receive(_ connection: Connection) {
-        let verdict = abuse.judge(connection.peer, now: loop.now)
-        guard verdict != .rejected else {
-            return noteRejected(connection, because: "too many protocol errors from its address")
+        let decision = abuse.evaluate(connection.peer, now: loop.now)
+        guard decision != .rejected else {
+            return recordRejected(connection, because: "too many protocol errors from its address")
         }
         guard clientConnections.admit(connection.peer) else {
-            if case .waits = verdict { abuse.hasWaited(connection.peer) }
-            return noteRejected(connection, because: "too many connections")
+            if case .waits = decision { abuse.hasWaited(connection.peer) }
+            return recordRejected(connection, because: "too many connections")
         }
-        if case .waits(let wait) = verdict {
+        if case .waits(let wait) = decision {
             connection.handler = SniffingSession(member: self, connection: connection, heldBackFor: wait)
         } else {
             connection.handler = SniffingSession(member: self, connection: connection)
         }
     }
 
-    func noteAbuse(_ kind: AbuseTracker.Kind, of connection: Connection) {
+    func recordAbuse(_ kind: AbuseTracker.Kind, of connection: Connection) {
         abuse.note(kind, of: connection.peer, now: loop.now)
     }
 
     /// Logs the rejection: at most one line per second, so that clients cannot fill the disk.
-    func noteRejected(_ connection: Connection, because reason: String) {
+    func recordRejected(_ connection: Connection, because reason: String) {
         guard loop.now >= rejectionsLoggedNext else {
             rejectionsNotLogged += 1
             return

@@ -83,7 +83,7 @@ final class PlainExchange {
         }
         session.server.sendPlainHead(call, list, endStream: isWhole)
         if isWhole { end() }
-        session.hasAnswered()
+        session.hasResponded()
     }
 
     func send(_ bytes: [UInt8], isLast: Bool) {
@@ -96,7 +96,7 @@ final class PlainExchange {
         case .gone: return end()
         }
         if isLast { end() }
-        session.hasAnswered()
+        session.hasResponded()
     }
 
     func isWritable() { isCongested = false }

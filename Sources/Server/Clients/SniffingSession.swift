@@ -8,7 +8,7 @@ final class SniffingSession: ConnectionHandler {
     private var timer: TimerID?
     private var isHeldBack = false
     /// What to record for the address if the connection ends in this state.
-    private var offence = AbuseTracker.Kind.end(percentUsed: 0, hasAsked: false)
+    private var abuse = AbuseTracker.Kind.end(percentUsed: 0, hasRequested: false)
 
     private let scope: HTTPSession.Scope
 
@@ -34,7 +34,7 @@ final class SniffingSession: ConnectionHandler {
 
     /// Closes a connection that sends nothing.
     private func awaitWord(of connection: Connection) {
-        timer = member.loop.schedule(after: Self.patience) { [weak self, weak connection] in
+        timer = member.loop.schedule(after: Self.timeLimit) { [weak self, weak connection] in
             self?.timer = nil
             connection?.close()
         }
@@ -46,18 +46,18 @@ final class SniffingSession: ConnectionHandler {
         member.abuse.hasWaited(connection.peer)
     }
 
-    private static let patience: Duration = .seconds(10)
+    private static let timeLimit: Duration = .seconds(10)
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
         seen.append(contentsOf: bytes)
         let session: any ConnectionHandler
-        switch ProtocolSniffer.verdict(on: seen) {
+        switch ProtocolSniffer.decision(on: seen) {
         case .needMoreBytes: return
         case .http2: session = member.makeGRPCSession(.socket(connection), scope: scope)
         case .http1: session = member.makeHTTPSession(connection, scope: scope)
         case .reject(let reason):
-            member.noteRejected(connection, because: reason)
-            offence = .abuse
+            member.recordRejected(connection, because: reason)
+            abuse = .abuse
             connection.close()
             return
         }
@@ -73,8 +73,8 @@ final class SniffingSession: ConnectionHandler {
     func closed(_ connection: Connection, _ reason: CloseReason) {
         stopWaiting()
         stopHoldingBack(connection)
-        if case .insecure(let failure) = reason { member.noteRejected(connection, because: "no TLS: \(failure)") }
-        member.noteAbuse(offence, of: connection)
+        if case .insecure(let failure) = reason { member.recordRejected(connection, because: "no TLS: \(failure)") }
+        member.recordAbuse(abuse, of: connection)
         member.clientConnections.ended(connection.peer)
     }
 

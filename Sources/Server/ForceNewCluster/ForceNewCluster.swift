@@ -63,16 +63,16 @@ enum ForceNewCluster {
         _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(SnapshotError) {
         let old = try origin(in: directory, settings)
-        let survivor = try survivor(old, settings)
-        let own = survivor.configuration.addresses.filter { $0.member == old.member }
+        let survivingState = try survivingState(old, settings)
+        let own = survivingState.configuration.addresses.filter { $0.member == old.member }
         let new = MemberIdentity(
             clusterID: SystemRandom.seed(), member: old.member, way: .forced,
             configuration: Configuration(voters: [old.member], addresses: own))
         let state: CoordinationState
         do throws(CoordinationState.RestoreError) {
-            state = try survivor.founding(new.clusterID)
+            state = try survivingState.bootstrapping(new.clusterID)
         } catch {
-            throw SnapshotError("the revision \(survivor.state.revision.number) cannot be raised any further")
+            throw SnapshotError("the revision \(survivingState.state.revision.number) cannot be raised any further")
         }
         let kept = "before-force-new-cluster-\(String(old.clusterID, radix: 16))"
         try replace(directory, with: state, as: new, keeping: kept, settings)
@@ -80,8 +80,10 @@ enum ForceNewCluster {
             "created a new cluster with only this member, as --force-new-cluster says; data that only other members had is not in it. Never start the others with their old directories again: add them as new members.",
             [
                 "cluster": .identifier(new.clusterID), "old_cluster": .identifier(old.clusterID),
-                "last_index": .unsigned(survivor.last.position), "last_term": .unsigned(survivor.term.number),
-                "old_revision": .integer(survivor.state.revision.number), "revision": .integer(state.revision.number),
+                "last_index": .unsigned(survivingState.last.position),
+                "last_term": .unsigned(survivingState.term.number),
+                "old_revision": .integer(survivingState.state.revision.number),
+                "revision": .integer(state.revision.number),
                 "old_files": .text("\(settings.dataDirectory)/\(kept)"),
             ])
     }
@@ -102,14 +104,14 @@ enum ForceNewCluster {
         } catch {
             throw SnapshotError(error.message)
         }
-        guard let founding = MemberIdentity(founding: settings.initialCluster, as: settings.name) else {
+        guard let bootstrapping = MemberIdentity(bootstrapping: settings.initialCluster, as: settings.name) else {
             throw SnapshotError("--initial-cluster does not contain --name \(settings.name)")
         }
-        return founding
+        return bootstrapping
     }
 
     /// Opens the log as every start does.
-    private static func survivor(
+    private static func survivingState(
         _ old: MemberIdentity, _ settings: ServerSettings
     ) throws(SnapshotError) -> SurvivingState {
         let path = settings.dataDirectory
@@ -139,7 +141,7 @@ enum ForceNewCluster {
                 throw SnapshotError("\(text). If the cluster is lost: \(waysBack)")
             case .ready(let node, let recovered, let operations):
                 _ = executor.perform(operations)
-                do throws(SurvivingState.Defect) {
+                do throws(SurvivingState.Failure) {
                     return try SurvivingState(node, recovered)
                 } catch {
                     throw SnapshotError("\(path): \(describe(error))")
@@ -153,14 +155,14 @@ enum ForceNewCluster {
     private static let waysBack =
         "use another remaining member, or restore a backup (holdfast snapshot restore)"
 
-    private static func describe(_ defect: SurvivingState.Defect) -> String {
-        switch defect {
+    private static func describe(_ failure: SurvivingState.Failure) -> String {
+        switch failure {
         case .empty: "this member has never joined the cluster and has no data"
         case .entriesLost(let last, let promised):
             "the log is damaged: it has entries up to \(last.position) of \(promised.position), and the missing ones may have been acknowledged; \(waysBack). If another member still works, start both without this flag to repair the log"
         case .notAMember: "according to its log, this member is not part of the cluster; \(waysBack)"
-        case .notUnderstood(let index, let defect):
-            "log entry \(index.position): \(defect.message); use the release that wrote it"
+        case .notUnderstood(let index, let failure):
+            "log entry \(index.position): \(failure.message); use the release that wrote it"
         }
     }
 

@@ -12,7 +12,7 @@ final class Forwarder {
     private var targets: ForwardingTargets
     private var listener: Listener?
 
-    private static let patience: Duration = .seconds(5)
+    private static let timeLimit: Duration = .seconds(5)
 
     /// Every place must have the form `host:port`.
     init(_ places: [String], avoidedFor: Duration, on loop: EventLoop, log: Logger) {
@@ -36,7 +36,7 @@ final class Forwarder {
     private func connect(_ link: ForwardedLink, _ order: ArraySlice<Int>) {
         guard link.isWanted else { return }
         guard let target = order.first else { return link.fail() }
-        loop.connect(to: destinations[target], DestinationAttempt.Options(within: Self.patience)) { [unowned self] in
+        loop.connect(to: destinations[target], DestinationAttempt.Options(within: Self.timeLimit)) { [unowned self] in
             switch $0 {
             case .success(let connection):
                 targets.succeeded(target)

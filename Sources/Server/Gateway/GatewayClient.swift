@@ -20,9 +20,9 @@ protocol GatewayClient: AnyObject {
     func endStream(_ rejection: GatewayError?)
 
     /// A call that stays open had too many requests, and accepts more again.
-    func mayAskMore()
+    func maySendMore()
 }
 
 extension GatewayClient {
-    func mayAskMore() {}
+    func maySendMore() {}
 }

@@ -44,7 +44,7 @@ final class GatewayLink {
         var method: EtcdMethod
         var hasBegun = false
         /// The response of a method that has only one.
-        var answer: [UInt8]?
+        var result: [UInt8]?
     }
 
     private struct Held {
@@ -100,7 +100,7 @@ final class GatewayLink {
         // The client may have disconnected meanwhile.
         guard let held = held.take() else { return letNextBegin() }
         begin(held.request)
-        owner?.mayAskMore()
+        owner?.maySendMore()
     }
 
     private func begin(_ request: GatewayRequest) {
@@ -124,14 +124,14 @@ final class GatewayLink {
     /// Whether a call that stays open accepts further requests.
     enum Room {
         case hasRoom
-        /// None before ``GatewayClient/mayAskMore()`` is called.
+        /// None before ``GatewayClient/maySendMore()`` is called.
         case isFull
         /// The last request was not accepted.
         case isOver
     }
 
     /// Sends more requests of a call that stays open.
-    func say(_ messages: [[UInt8]]) -> Room {
+    func emit(_ messages: [[UInt8]]) -> Room {
         if held != nil {
             held?.request.messages += messages
             return .isFull
@@ -240,7 +240,7 @@ final class GatewayLink {
             session?.gatewayIsGone()
             session = nil
         case .writable(let call):
-            if call == current?.call { owner?.mayAskMore() }
+            if call == current?.call { owner?.maySendMore() }
         case .ready, .metadata, .goAway: break
         }
     }
@@ -253,7 +253,7 @@ final class GatewayLink {
         do throws(TranscodingError) {
             if exchange.method.streaming == .unary {
                 try member.gateway.transcoder.append(message, of: exchange.method, to: &json)
-                exchange.answer = json
+                exchange.result = json
                 current = exchange
             } else {
                 try member.gateway.transcoder.appendLine(message, of: exchange.method, to: &json)
@@ -283,7 +283,7 @@ final class GatewayLink {
         if hasBegun {
             owner?.endStream(status.code == .ok ? nil : rejection)
         } else if status.code == .ok {
-            owner?.respond(HTTP1Response(status: 200, fields: [.json], body: exchange.answer ?? Array("{}".utf8)))
+            owner?.respond(HTTP1Response(status: 200, fields: [.json], body: exchange.result ?? Array("{}".utf8)))
         } else {
             owner?.respond(rejection)
         }

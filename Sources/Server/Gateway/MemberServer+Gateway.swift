@@ -8,17 +8,17 @@ internal import WebSocket
 
 /// Requests on the client port that are not gRPC.
 extension MemberServer {
-    func answer(_ request: HTTP1Request, of session: HTTPSession) {
+    func respond(_ request: HTTP1Request, of session: HTTPSession) {
         // As in etcd, the response to OPTIONS is the same for every path.
         if request.method == "OPTIONS" { return session.respond(HTTP1Response(status: 200)) }
-        if request.path == "/metrics" { return answerMetrics(request, of: session) }
+        if request.path == "/metrics" { return serveMetrics(request, of: session) }
         guard session.scope == .everything, GatewayRoutes.claims(request.path) else {
-            return answerHealth(request, of: session)
+            return serveHealth(request, of: session)
         }
         guard settings.servesGateway, let method = gateway.routes.method(at: request.path) else {
             return session.respond(.text(404, "Not Found\n"))
         }
-        if WebSocketHandshake.isAsked(request.values) { return openSocket(method, request, of: session) }
+        if WebSocketHandshake.isRequested(request.values) { return openSocket(method, request, of: session) }
         guard request.method == "POST" else {
             return session.respond(.text(405, "Method Not Allowed\n", fields: [HTTP1Field("Allow", "POST")]))
         }

@@ -24,7 +24,7 @@ final class WebSocketSession: GatewayClient {
     private var closesAt: Instant?
     private var lastSentAt: Instant
 
-    private static let closePatience: Duration = .seconds(5)
+    private static let closeTimeout: Duration = .seconds(5)
     /// Proxies commonly close a connection that is silent for a minute.
     private static let pingInterval: Duration = .seconds(30)
 
@@ -75,7 +75,7 @@ final class WebSocketSession: GatewayClient {
         }
         do throws(GatewayError) {
             let messages = try GatewayRequest.messages(of: method, in: message, member.gateway.transcoder)
-            switch link.say(messages) {
+            switch link.emit(messages) {
             case .hasRoom: break
             case .isFull: connection.pauseReading()
             case .isOver:
@@ -120,7 +120,7 @@ final class WebSocketSession: GatewayClient {
     var isCongested: Bool { connection.isCongested }
     var pendingBytes: Int { connection.pendingOutputBytes }
 
-    func mayAskMore() { connection.resumeReading() }
+    func maySendMore() { connection.resumeReading() }
 
     func respond(_ response: HTTP1Response) {
         write(response.body)
@@ -150,7 +150,7 @@ final class WebSocketSession: GatewayClient {
         // If an invalid request has ended the call, it is still open in the member.
         link.close()
         connection.resumeReading()
-        closesAt = member.loop.now + Self.closePatience
+        closesAt = member.loop.now + Self.closeTimeout
     }
 
     private func send(_ bytes: [UInt8]) {

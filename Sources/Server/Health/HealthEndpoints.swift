@@ -4,7 +4,7 @@ internal import JSON
 /// The endpoints for health and version: `/health`, `/livez`, `/readyz` and `/version`, with the paths, parameters and texts of etcd 3.6.
 ///
 /// A linearizable read takes time, so a response needs two steps: ``reads(for:given:)`` returns the reads to make,
-/// and ``answer(_:given:versions:)`` creates the response once their results are in the facts. Both steps need the same facts:
+/// and ``respond(_:given:versions:)`` creates the response once their results are in the facts. Both steps need the same facts:
 /// if an alarm were cleared in between, the second step would lack the read that it then needs.
 enum HealthEndpoints {
     /// The reads to make before the response; none if the result is known without them.
@@ -34,7 +34,7 @@ enum HealthEndpoints {
     }
 
     /// The response to the request; 404 for a path that is not one of these.
-    static func answer(
+    static func respond(
         _ request: HTTP1Request, given facts: HealthFacts, versions: VersionFacts
     ) -> HTTP1Response {
         let route = Route(path: request.path)

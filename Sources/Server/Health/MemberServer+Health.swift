@@ -11,30 +11,30 @@ internal import Services
 /// `/health`, `/livez`, `/readyz` and `/version`.
 extension MemberServer {
     /// Timeout of a probe's linearizable read.
-    private static let probePatience: Duration = .seconds(5)
+    private static let probeTimeout: Duration = .seconds(5)
 
-    func answerHealth(_ request: HTTP1Request, of session: HTTPSession) {
+    func serveHealth(_ request: HTTP1Request, of session: HTTPSession) {
         var facts = healthFacts()
         let reads = HealthEndpoints.reads(for: request, given: facts)
         if reads.contains(.serializable) {
             facts.serializableRead = host.node == nil ? .failed(reason: "this member is starting") : .succeeded
         }
         guard reads.contains(.linearizable) else {
-            session.answer(request, given: facts)
+            session.respond(request, given: facts)
             return
         }
         guard host.node != nil else {
             facts.linearizableRead = .failed(reason: "this member is starting")
-            session.answer(request, given: facts)
+            session.respond(request, given: facts)
             return
         }
-        host.submit(.read, deadline: loop.now + Self.probePatience) { reply in
+        host.submit(.read, deadline: loop.now + Self.probeTimeout) { reply in
             switch reply {
             case .readable: facts.linearizableRead = .succeeded
             case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)
             case .applied, .configuration, .leader: unreachable("a read is made")
             }
-            session.answer(request, given: facts)
+            session.respond(request, given: facts)
         }
     }
 

@@ -23,8 +23,8 @@ final class JoinProbe {
     private let loop: EventLoop
     private let giveUpAt: Instant
     private let completion: (Outcome) -> Void
-    private var inquiries: [ClusterInfoRequest] = []
-    private var unanswered = 0
+    private var infoRequests: [ClusterInfoRequest] = []
+    private var withoutResponse = 0
     /// The results of this round, in the order of the list.
     private var words: [String] = []
     private var pause: TimerID?
@@ -32,13 +32,13 @@ final class JoinProbe {
     private static let pauseBetweenRounds: Duration = .milliseconds(200)
 
     init(
-        _ settings: ServerSettings, _ certificates: Certificates, on loop: EventLoop, patience: Duration,
+        _ settings: ServerSettings, _ certificates: Certificates, on loop: EventLoop, timeLimit: Duration,
         completion: @escaping (Outcome) -> Void
     ) {
         self.settings = settings
         self.certificates = certificates
         self.loop = loop
-        giveUpAt = loop.now + patience
+        giveUpAt = loop.now + timeLimit
         self.completion = completion
     }
 
@@ -51,23 +51,23 @@ final class JoinProbe {
                 .rejected("--initial-cluster lists only this member; list the members of the existing cluster too"))
         }
         words = Array(repeating: "", count: urls.count)
-        unanswered = urls.count
-        inquiries = []
+        withoutResponse = urls.count
+        infoRequests = []
         for (place, url) in urls.enumerated() { ask(url, place) }
     }
 
     func cancel() {
         if let pause { loop.cancel(pause) }
         pause = nil
-        for inquiry in inquiries { inquiry.cancel() }
-        inquiries = []
+        for infoRequest in infoRequests { infoRequest.cancel() }
+        infoRequests = []
     }
 
     private func ask(_ url: Endpoint, _ place: Int) {
         guard let address = certificates.place(url.description) else {
             return note("cannot connect to it with these TLS settings", of: url, place)
         }
-        inquiries.append(
+        infoRequests.append(
             ClusterInfoRequest(of: address, on: loop) { [weak self] outcome in self?.take(outcome, of: url, place) })
     }
 
@@ -89,8 +89,8 @@ final class JoinProbe {
 
     private func note(_ text: String, of url: Endpoint, _ place: Int) {
         words[place] = "\(url): \(text)"
-        unanswered -= 1
-        guard unanswered == 0 else { return }
+        withoutResponse -= 1
+        guard withoutResponse == 0 else { return }
         guard loop.now < giveUpAt else {
             return end(.rejected("no member of --initial-cluster accepts this one: " + words.joined(separator: "; ")))
         }

@@ -16,7 +16,7 @@ extension MemberIdentity {
     private static let version: UInt32 = 1
 
     /// Why the file contains no valid identity.
-    enum Defect: Error, Hashable {
+    enum Failure: Error, Hashable {
         case damaged
         case newerFormat(UInt32)
     }
@@ -32,8 +32,8 @@ extension MemberIdentity {
         return bytes
     }
 
-    init(decoding bytes: [UInt8]) throws(Defect) {
-        let decoded = bytes.withUnsafeBytes { buffer -> Result<MemberIdentity, Defect> in
+    init(decoding bytes: [UInt8]) throws(Failure) {
+        let decoded = bytes.withUnsafeBytes { buffer -> Result<MemberIdentity, Failure> in
             guard buffer.count >= Self.magic.count + 8, buffer.starts(with: Self.magic) else {
                 return .failure(.damaged)
             }
@@ -63,7 +63,7 @@ extension MemberIdentity {
             if error.errno == .noSuchFile { return nil }
             throw StartError("--data-dir: \(error)", code: 1)
         }
-        do throws(Defect) {
+        do throws(Failure) {
             return try MemberIdentity(decoding: bytes)
         } catch .newerFormat(let version) {
             throw StartError(

@@ -9,7 +9,7 @@ internal import ServerConfiguration
 struct MemberIdentity: Hashable {
     enum Way: UInt8, Hashable {
         /// It is an initial member of the cluster.
-        case founding = 1
+        case bootstrapping = 1
         /// It was added to an existing cluster.
         case joining = 2
         /// It continued alone after its cluster was lost. The ID of the new cluster cannot be derived from flags.
@@ -23,10 +23,10 @@ struct MemberIdentity: Hashable {
     var configuration: Configuration
 
     /// An initial member of a new cluster; nil if the list does not contain it.
-    init?(founding cluster: InitialCluster, as name: String) {
+    init?(bootstrapping cluster: InitialCluster, as name: String) {
         guard let member = cluster.member(named: name) else { return nil }
         self.init(
-            clusterID: cluster.clusterID, member: cluster.id(of: member), way: .founding,
+            clusterID: cluster.clusterID, member: cluster.id(of: member), way: .bootstrapping,
             configuration: cluster.configuration)
     }
 
@@ -39,7 +39,7 @@ struct MemberIdentity: Hashable {
 
     var start: ClusterStart {
         switch way {
-        case .founding, .forced: .newCluster(configuration)
+        case .bootstrapping, .forced: .newCluster(configuration)
         case .joining: .existingCluster
         }
     }
@@ -48,10 +48,10 @@ struct MemberIdentity: Hashable {
     func overruledFlags(in settings: ServerSettings) -> [String] {
         let listed = settings.initialCluster.members.map { $0.peerURLs.map(\.description).sorted() }
         let isOtherList =
-            settings.firstStartObjection != nil
+            settings.firstStartError != nil
             || settings.discovery == nil && Set(listed) != Set(configuration.addresses.map { $0.peerURLs.sorted() })
         switch way {
-        case .founding:
+        case .bootstrapping:
             if isOtherList { return ["--initial-cluster"] }
             return settings.initialCluster.clusterID == clusterID ? [] : ["--initial-cluster-token"]
         case .joining:

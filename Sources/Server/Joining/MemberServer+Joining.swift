@@ -31,7 +31,7 @@ extension MemberServer {
             kept = try MemberIdentity.read(in: directory)
         } catch {
             // If the file is damaged, the flags decide, as at the first start.
-            guard settings.clusterState == .new, settings.firstStartObjection == nil else { throw error }
+            guard settings.clusterState == .new, settings.firstStartError == nil else { throw error }
             kept = nil
         }
         if let kept {
@@ -51,7 +51,7 @@ extension MemberServer {
         }
         // Releases that wrote no `origin` file only had initial members.
         // The directory of another member is rejected, unchanged, when its log is opened.
-        return try founding(settings)
+        return try bootstrapping(settings)
     }
 
     private static func firstOrigin(
@@ -62,19 +62,19 @@ extension MemberServer {
                 "--data-dir: \(directory.path) holds the data of an etcd member (member/), which cannot be opened directly; nothing was changed; choose another directory; to copy the keys, run both clusters and \"holdfast make-mirror\"",
                 code: 1)
         }
-        let founding = try founding(settings)
+        let bootstrapping = try bootstrapping(settings)
         try PeerURLComparison.check(settings, log)
         guard settings.clusterState == .new else { return nil }
-        try keep(founding, in: directory)
-        return founding
+        try keep(bootstrapping, in: directory)
+        return bootstrapping
     }
 
-    private static func founding(_ settings: ServerSettings) throws(StartError) -> MemberIdentity {
-        if let objection = settings.firstStartObjection { throw StartError("\(objection)", code: 2) }
-        guard let founding = MemberIdentity(founding: settings.initialCluster, as: settings.name) else {
+    private static func bootstrapping(_ settings: ServerSettings) throws(StartError) -> MemberIdentity {
+        if let rejectionReason = settings.firstStartError { throw StartError("\(rejectionReason)", code: 2) }
+        guard let bootstrapping = MemberIdentity(bootstrapping: settings.initialCluster, as: settings.name) else {
             throw StartError("--initial-cluster does not contain --name \(settings.name)", code: 2)
         }
-        return founding
+        return bootstrapping
     }
 
     /// If the disk is full, the log waits for space. It may then be created without this file, and the next start uses the flags again.
@@ -129,7 +129,7 @@ extension MemberServer {
         log.info(
             "joining the cluster: requesting this member's ID from the other members",
             ["peer_urls": .text(settings.advertisePeerURLs.map(\.description).joined(separator: ","))])
-        let search = JoinProbe(settings, certificates, on: loop, patience: host.requestTimeout) {
+        let search = JoinProbe(settings, certificates, on: loop, timeLimit: host.requestTimeout) {
             [unowned self] outcome in
             self.search = nil
             switch outcome {

@@ -8,8 +8,8 @@ internal import Transport
 /// Such a member receives messages from a leader that has moved, and cannot respond. So it would never get the log entry with the new address.
 /// It does not need to trust the responses: every peer must prove its identity when it is dialed.
 final class PeerAddressLookup {
-    private var inquiries: [ClusterInfoRequest] = []
-    private var unanswered: Int
+    private var infoRequests: [ClusterInfoRequest] = []
+    private var withoutResponse: Int
     private var freshest: ClusterInfo?
     private let clusterID: UInt64
     private let completion: (ClusterInfo?) -> Void
@@ -24,9 +24,9 @@ final class PeerAddressLookup {
     ) {
         self.clusterID = clusterID
         self.completion = completion
-        unanswered = places.count
+        withoutResponse = places.count
         for place in places {
-            inquiries.append(ClusterInfoRequest(of: place, on: loop) { [weak self] in self?.take($0) })
+            infoRequests.append(ClusterInfoRequest(of: place, on: loop) { [weak self] in self?.take($0) })
         }
     }
 
@@ -36,7 +36,7 @@ final class PeerAddressLookup {
         {
             freshest = account
         }
-        unanswered -= 1
-        if unanswered == 0 { completion(freshest) }
+        withoutResponse -= 1
+        if withoutResponse == 0 { completion(freshest) }
     }
 }

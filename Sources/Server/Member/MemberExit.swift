@@ -64,9 +64,9 @@ enum MemberExit {
                 code: 1,
                 "this release is too old for the cluster: it supports feature level \(Command.featureLevel), and the cluster uses level \(level); no data in \(directory) is lost; start the member with the release that the other members run"
             )
-        case .commandNotUnderstood(let index, let defect):
+        case .commandNotUnderstood(let index, let decodingError):
             self = .failed(
-                code: 1, "log entry \(index.position): \(defect.message); start the release that wrote it")
+                code: 1, "log entry \(index.position): \(decodingError.message); start the release that wrote it")
         }
     }
 }

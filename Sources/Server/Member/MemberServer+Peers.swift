@@ -28,7 +28,7 @@ extension MemberServer {
         }
         links.handler = self
         links.admission = { [unowned self] peer in
-            self.host.node?.objection(to: Sender(peer)).map { Transport.HandshakeError($0) }
+            self.host.node?.rejectionReason(to: Sender(peer)).map { Transport.HandshakeError($0) }
         }
         links.account = { [unowned self] in self.account() }
         self.links = links
@@ -78,14 +78,14 @@ extension MemberServer {
     }
 
     /// Closes the connection of a peer that the replica rejected. The peer receives the reason when it dials again.
-    func turnAway(_ turned: PeerRejection) {
+    func rejectPeer(_ peerRejection: PeerRejection) {
         log.warn(
             "rejected a peer and closed its connection",
             [
-                "peer": .identifier(turned.sender.member.rawValue),
-                "because": .text(Transport.HandshakeError(turned.because).description),
+                "peer": .identifier(peerRejection.sender.member.rawValue),
+                "because": .text(Transport.HandshakeError(peerRejection.because).description),
             ])
-        links?.dropIncoming(from: turned.sender.member)
+        links?.dropIncoming(from: peerRejection.sender.member)
     }
 
     /// Records on disk that the other members rejected this directory as an older copy.
@@ -155,12 +155,12 @@ extension MemberServer: PeerLinksHandler {
         }
     }
 
-    func turnedAway(by member: MemberID, because rejection: Transport.HandshakeError) {
+    func rejectedByPeer(by member: MemberID, because rejection: Transport.HandshakeError) {
         log.warn(
             "peer rejected the connection",
             ["peer": .identifier(member.rawValue), "because": .text(String(describing: rejection))])
-        guard let objection = PeerRejectionReason(rejection), let node = host.node else { return }
-        host.collectedNotices.append(.turnedAway(PeerRejection(node.sender, because: objection), by: member))
+        guard let rejectionReason = PeerRejectionReason(rejection), let node = host.node else { return }
+        host.collectedNotices.append(.rejectedByPeer(PeerRejection(node.sender, because: rejectionReason), by: member))
     }
 }
 
@@ -173,8 +173,8 @@ extension Sender {
 }
 
 extension Transport.HandshakeError {
-    fileprivate init(_ objection: PeerRejectionReason) {
-        switch objection {
+    fileprivate init(_ rejectionReason: PeerRejectionReason) {
+        switch rejectionReason {
         case .removed: self = .removed
         case .otherStore: self = .wrongStore
         case .staleIncarnation: self = .staleIncarnation

@@ -71,20 +71,20 @@ extension MemberServer {
         let boottime = settings.leaderLeaseReads ? Instant(nanoseconds: Clocks.boottime()) : nil
         let (began, applied) = (Clocks.monotonic(), host.node?.appliedIndex)
         guard let effects = host.node?.step(input, now: now ?? loop.now, boottime: boottime) else { return }
-        noteStep(input, began: began, applied: applied)
+        recordStep(input, began: began, applied: applied)
         carryOut(effects)
     }
 
     private func carryOut(_ effects: Replica.Effects) {
         if !effects.disk.isEmpty { disk?.submit(effects.disk) }
         for envelope in effects.send { send(envelope) }
-        for turned in effects.turnedAway { turnAway(turned) }
-        for answer in effects.answers { host.complete(answer) }
+        for peerRejection in effects.rejectedPeers { rejectPeer(peerRejection) }
+        for response in effects.results { host.complete(response) }
         for event in effects.events { handle(event) }
         if effects.hasMoreWork { hasMoreWork = true }
     }
 
-    private func noteDifference(_ result: CheckpointResult) {
+    private func logDifference(_ result: CheckpointResult) {
         for member in result.corrupt {
             let (index, majority) = (LogValue.unsigned(result.index), LogValue.identifier(result.majority ?? 0))
             let hash = LogValue.identifier(result.hash(of: member) ?? 0)
@@ -104,8 +104,8 @@ extension MemberServer {
         }
     }
 
-    private func noteWaiting(for members: [MemberID]) {
-        guard origin?.way == .founding else {
+    private func logWaiting(for members: [MemberID]) {
+        guard origin?.way == .bootstrapping else {
             log.info("waiting for a leader to register this member: a majority of the members must run")
             return
         }
@@ -116,7 +116,7 @@ extension MemberServer {
             ["missing": .text(names.joined(separator: ","))])
     }
 
-    private func noteOtherBeginning(of member: MemberID) {
+    private func reportDifferentStart(of member: MemberID) {
         let cluster = settings.initialCluster
         log.error(
             "an initial member started with different data: restore all members from the same backup, or start all of them with empty data directories",
@@ -153,7 +153,7 @@ extension MemberServer {
                     "first": .unsigned(first.position), "last": .unsigned(last.position),
                     "peer": .identifier(peer.rawValue),
                 ])
-        case .statesDiffer(let result): noteDifference(result)
+        case .statesDiffer(let result): logDifference(result)
         case .featureLevelRaised(let level):
             log.info("raised the feature level: every member supports it", ["level": .count(Int(level))])
         case .diskSetBack(let end, let before, let peer):
@@ -202,8 +202,8 @@ extension MemberServer {
             log.warn(
                 "slow disk: fsync takes too long, transferring leadership to another member",
                 ["ms": .unsigned(nanoseconds / 1_000_000)])
-        case .waitingForAdmission(let members): noteWaiting(for: members)
-        case .initialStateDiffers(let member): noteOtherBeginning(of: member)
+        case .waitingForAdmission(let members): logWaiting(for: members)
+        case .initialStateDiffers(let member): reportDifferentStart(of: member)
         case .removed:
             exitWhenClosed = .removed(id, directory: settings.dataDirectory)
             log.error("this member was removed from the cluster; stopping")

@@ -398,16 +398,16 @@ final class MemberServer {
         }
         step(.handOver)
         for number in sessions.keys.sorted() { sessions[number]?.shutDown() }
-        closeWhenHandedOver(patience: settings.electionMilliseconds / MemberServer.leavePollMilliseconds)
+        closeWhenHandedOver(timeLimit: settings.electionMilliseconds / MemberServer.leavePollMilliseconds)
     }
 
     private static let leavePollMilliseconds = 10
 
     /// Waits until another member is the leader, at most one election timeout, then closes the log.
-    private func closeWhenHandedOver(patience: Int) {
-        if host.node?.raft.isLeader == true, patience > 0, (host.node?.raft.configuration.voters.count ?? 0) > 1 {
+    private func closeWhenHandedOver(timeLimit: Int) {
+        if host.node?.raft.isLeader == true, timeLimit > 0, (host.node?.raft.configuration.voters.count ?? 0) > 1 {
             loop.schedule(after: .milliseconds(MemberServer.leavePollMilliseconds)) { [unowned self] in
-                closeWhenHandedOver(patience: patience - 1)
+                closeWhenHandedOver(timeLimit: timeLimit - 1)
             }
             return
         }

@@ -37,10 +37,10 @@ struct CallMetrics {
         handling[method].observe(nanoseconds)
     }
 
-    func tell(_ text: inout MetricsText) {
-        tell(started, "grpc_server_started_total", "RPCs started.", &text)
-        tell(received, "grpc_server_msg_received_total", "RPC messages received from clients.", &text)
-        tell(sent, "grpc_server_msg_sent_total", "RPC messages sent to clients.", &text)
+    func write(_ text: inout MetricsText) {
+        write(started, "grpc_server_started_total", "RPCs started.", &text)
+        write(received, "grpc_server_msg_received_total", "RPC messages received from clients.", &text)
+        write(sent, "grpc_server_msg_sent_total", "RPC messages sent to clients.", &text)
         text.begin("grpc_server_handled_total", .counter, "RPCs completed, by status code.")
         for (method, labels) in methods.map(Self.labels).enumerated() {
             for code in StatusCode.allCases {
@@ -52,7 +52,7 @@ struct CallMetrics {
         for (method, labels) in methods.map(Self.labels).enumerated() { text.sample(handling[method], labels) }
     }
 
-    private func tell(
+    private func write(
         _ counts: [UInt64], _ name: StaticString, _ help: StaticString, _ text: inout MetricsText
     ) {
         text.begin(name, .counter, help)

@@ -12,7 +12,7 @@ struct DirectoryMetrics {
     }
 
     /// - Parameter node: nil while the member starts.
-    func tell(_ node: ReplicaNode?, _ text: inout MetricsText) {
+    func write(_ node: ReplicaNode?, _ text: inout MetricsText) {
         text.single(
             "holdfast_disk_set_back_total", .counter,
             "1 if this process started from a data directory that was set back to an earlier copy.", wasSetBack ? 1 : 0)

@@ -19,7 +19,7 @@ struct LogTimes {
         commits.observe(ended - min(handedOverAt, ended))
     }
 
-    func tell(_ text: inout MetricsText) {
+    func write(_ text: inout MetricsText) {
         text.begin(
             "etcd_disk_wal_fsync_duration_seconds", .histogram, "Duration of fsync calls for the log, in seconds.")
         text.sample(flushes)

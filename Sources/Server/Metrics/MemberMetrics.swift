@@ -64,7 +64,7 @@ struct SnapshotMetrics {
         durations.observe(time - min(start, time))
     }
 
-    func tell(_ text: inout MetricsText) {
+    func write(_ text: inout MetricsText) {
         text.begin(
             "etcd_debugging_snap_save_total_duration_seconds", .histogram, "Time to write a snapshot, in seconds.")
         text.sample(durations)
@@ -99,7 +99,7 @@ struct TimelinessMetrics {
         ticked = followers > 0 ? now : nil
     }
 
-    func tell(_ text: inout MetricsText) {
+    func write(_ text: inout MetricsText) {
         text.single(
             "etcd_server_slow_apply_total", .counter,
             "How often committed entries waited more than 100 ms to be applied.", slowApplies)
@@ -141,7 +141,7 @@ struct HealthMetrics {
         }
     }
 
-    func tell(_ text: inout MetricsText) {
+    func write(_ text: inout MetricsText) {
         text.single("etcd_server_health_success", .counter, "Number of successful /health requests.", successes)
         text.single("etcd_server_health_failures", .counter, "Number of failed /health requests.", failures)
         text.begin("etcd_server_healthcheck", .gauge, "Last result of each health check: 1 passed, 0 failed.")

@@ -13,7 +13,7 @@ internal import Transport
 /// `/metrics`: counters, and values that are read on request. Names, types and labels that etcd has mean the same here.
 /// Metrics of etcd that do not apply to this server are left out.
 extension MemberServer {
-    func answerMetrics(_ request: HTTP1Request, of session: HTTPSession) {
+    func serveMetrics(_ request: HTTP1Request, of session: HTTPSession) {
         guard request.method == "GET" || request.method == "HEAD" else {
             return session.respond(.text(405, "Method Not Allowed\n", fields: [HTTP1Field("Allow", "GET, HEAD")]))
         }
@@ -24,16 +24,16 @@ extension MemberServer {
 
     func metricsText() -> [UInt8] {
         var text = MetricsText()
-        tellVersions(&text)
-        if let node = host.node { tell(node, &text) }
-        metrics.health.tell(&text)
-        tellPeers(&text)
-        tellWatches(&text)
-        (disk?.logTimes ?? LogTimes()).tell(&text)
+        writeVersions(&text)
+        if let node = host.node { write(node, &text) }
+        metrics.health.write(&text)
+        writePeers(&text)
+        writeWatches(&text)
+        (disk?.logTimes ?? LogTimes()).write(&text)
         // Unused space is released continuously, so there is nothing to defragment.
         text.single("etcd_disk_defrag_inflight", .gauge, "Always 0: the store needs no defragmentation.", 0)
-        metrics.timeliness.tell(&text)
-        metrics.snapshots.tell(&text)
+        metrics.timeliness.write(&text)
+        metrics.snapshots.write(&text)
         text.single(
             "holdfast_disk_verified_bytes_total", .counter,
             "Bytes of log and snapshot files that the disk scrub has read.",
@@ -43,19 +43,19 @@ extension MemberServer {
             metrics.damageFound)
         text.single(
             "holdfast_disk_damage_mended_total", .counter, "Damaged files that were repaired.", metrics.damageRepaired)
-        metrics.directory.tell(host.node, &text)
+        metrics.directory.write(host.node, &text)
         text.single(
             "etcd_network_client_grpc_received_bytes_total", .counter, "Bytes received from gRPC clients.",
             metrics.clientBytesReceived)
         text.single(
             "etcd_network_client_grpc_sent_bytes_total", .counter, "Bytes sent to gRPC clients.",
             metrics.clientBytesSent)
-        metrics.calls.tell(&text)
-        tellProcess(&text)
+        metrics.calls.write(&text)
+        writeProcess(&text)
         return text.bytes
     }
 
-    private func tellVersions(_ text: inout MetricsText) {
+    private func writeVersions(_ text: inout MetricsText) {
         text.begin(
             "etcd_server_version", .gauge, "The etcd version whose API this member provides, as a label. Always 1.")
         text.sample(1, [.init("server_version", EtcdCompatibility.version)])
@@ -70,7 +70,7 @@ extension MemberServer {
         text.sample(1, [.init("version", ServerSettings.version)])
     }
 
-    private func tell(_ node: ReplicaNode, _ text: inout MetricsText) {
+    private func write(_ node: ReplicaNode, _ text: inout MetricsText) {
         let isLearner = node.raft.configuration.learners.contains(id)
         text.single(
             "etcd_server_has_leader", .gauge, "1 if this member knows a leader, otherwise 0.",
@@ -105,8 +105,8 @@ extension MemberServer {
             "Linearizable reads that timed out while waiting for a leader.", host.metrics.readsTimedOut)
         text.single(
             "etcd_debugging_auth_revision", .gauge, "Revision of users and roles.", node.state.auth.revision.number)
-        tell(node.state.view, node.state.store.counts, &text)
-        tell(node.state.leases, &text)
+        write(node.state.view, node.state.store.counts, &text)
+        write(node.state.leases, &text)
         text.single(
             "etcd_server_quota_backend_bytes", .gauge,
             "Maximum store size in bytes (--quota-backend-bytes); 0 means no limit.",
@@ -122,7 +122,7 @@ extension MemberServer {
         }
     }
 
-    private func tell(_ leases: LeaseTable, _ text: inout MetricsText) {
+    private func write(_ leases: LeaseTable, _ text: inout MetricsText) {
         text.single("holdfast_leases", .gauge, "Active leases.", leases.count)
         text.single("etcd_debugging_lease_granted_total", .counter, "Leases granted.", leases.counts.granted)
         text.single("etcd_debugging_lease_revoked_total", .counter, "Leases revoked.", leases.counts.revoked)
@@ -131,7 +131,7 @@ extension MemberServer {
             "etcd_debugging_server_lease_expired_total", .counter, "Leases expired.", leases.counts.expired)
     }
 
-    private func tell(_ view: StoreView, _ counts: OperationCounts, _ text: inout MetricsText) {
+    private func write(_ view: StoreView, _ counts: OperationCounts, _ text: inout MetricsText) {
         let bytes = StoreQuota.bytes(of: view)
         text.single("etcd_mvcc_db_total_size_in_bytes", .gauge, "Store size in bytes, old revisions included.", bytes)
         // Dashboards for etcd before 3.5 use this name.
@@ -157,7 +157,7 @@ extension MemberServer {
             view.compacted.number)
     }
 
-    private func tellPeers(_ text: inout MetricsText) {
+    private func writePeers(_ text: inout MetricsText) {
         let peers = links?.peers ?? []
         let counters = peers.map { ($0, links?.counters(of: $0) ?? LinkCounters()) }
         text.begin("etcd_network_peer_sent_bytes_total", .counter, "Bytes sent to each peer.")
@@ -190,10 +190,10 @@ extension MemberServer {
                 text.sample(count, [.from(peer), .init("reason", rejection.label)])
             }
         }
-        metrics.probes.tell(&text)
+        metrics.probes.write(&text)
     }
 
-    private func tellWatches(_ text: inout MetricsText) {
+    private func writeWatches(_ text: inout MetricsText) {
         let watchers = host.watchers?.watcherCount ?? 0
         let (behind, lag) = host.node.flatMap { host.watchers?.lag(on: $0.state.view) } ?? (0, 0)
         text.single(
@@ -209,10 +209,10 @@ extension MemberServer {
         text.single(
             "holdfast_watch_lag_revisions", .gauge, "Revisions that the slowest watcher has not received yet.",
             lag)
-        host.watchMetrics.tell(&text)
+        host.watchMetrics.write(&text)
     }
 
-    private func tellProcess(_ text: inout MetricsText) {
+    private func writeProcess(_ text: inout MetricsText) {
         if let statistics = try? ProcessStatistics(pid: ThisProcess.id) {
             text.single(
                 "process_resident_memory_bytes", .gauge, "Resident memory size in bytes.", statistics.residentBytes)

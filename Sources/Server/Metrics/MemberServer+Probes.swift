@@ -5,7 +5,7 @@ internal import Transport
 /// Measures round-trip times and clock offsets of the peers.
 extension MemberServer {
     private static let probeFrame = FrameKind(rawValue: 17)
-    private static let probeAnswerFrame = FrameKind(rawValue: 18)
+    private static let probeResponseFrame = FrameKind(rawValue: 18)
 
     func probePeers() {
         guard let links else { return }
@@ -22,12 +22,12 @@ extension MemberServer {
     func takeProbe(_ bytes: UnsafeRawBufferPointer, _ kind: FrameKind, from member: MemberID) -> Bool {
         switch kind {
         case Self.probeFrame:
-            if let answer = PeerProbes.answer(to: bytes, realtime: Clocks.realtime()) {
-                links?.send(answer, kind: Self.probeAnswerFrame, group: Self.group, to: member)
+            if let response = PeerProbes.respond(to: bytes, realtime: Clocks.realtime()) {
+                links?.send(response, kind: Self.probeResponseFrame, group: Self.group, to: member)
             }
             return true
-        case Self.probeAnswerFrame:
-            metrics.probes.answered(
+        case Self.probeResponseFrame:
+            metrics.probes.responded(
                 bytes, by: member, monotonic: Clocks.monotonic(), realtime: Clocks.realtime())
             return true
         default: return false

@@ -6,7 +6,7 @@ internal import Services
 
 extension MemberServer {
     /// Records how long the replica's last step took. `applied` is the last applied index before it.
-    func noteStep(_ input: Replica.Input, began: UInt64, applied: LogIndex?) {
+    func recordStep(_ input: Replica.Input, began: UInt64, applied: LogIndex?) {
         guard let node = host.node else { return }
         let now = Clocks.monotonic()
         metrics.timeliness.stepped(

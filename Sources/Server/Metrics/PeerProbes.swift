@@ -10,7 +10,7 @@ struct PeerProbes {
     private struct Peer {
         var roundTrips = Histogram(doublingFrom: 100_000, count: 16)
         /// The monotonic time of the last probe; nil once it was answered.
-        var asked: UInt64?
+        var requested: UInt64?
         /// How far the peer's clock is ahead, in nanoseconds.
         var clockOffset: Int64?
     }
@@ -19,27 +19,29 @@ struct PeerProbes {
 
     /// The payload of a probe.
     mutating func ask(_ member: MemberID, monotonic: UInt64) -> [UInt8] {
-        peers[member, default: Peer()].asked = monotonic
+        peers[member, default: Peer()].requested = monotonic
         var payload: [UInt8] = []
         payload.appendBigEndian(monotonic)
         return payload
     }
 
     /// The payload of the response to a probe; nil if `probe` is malformed.
-    static func answer(to probe: UnsafeRawBufferPointer, realtime: UInt64) -> [UInt8]? {
+    static func respond(to probe: UnsafeRawBufferPointer, realtime: UInt64) -> [UInt8]? {
         guard probe.count == 8 else { return nil }
         var payload = [UInt8](probe)
         payload.appendBigEndian(realtime)
         return payload
     }
 
-    mutating func answered(_ answer: UnsafeRawBufferPointer, by member: MemberID, monotonic: UInt64, realtime: UInt64) {
-        guard answer.count == 16, let asked = peers[member]?.asked,
-            asked == UInt64(bigEndian: answer.loadUnaligned(as: UInt64.self)), monotonic >= asked
+    mutating func responded(
+        _ response: UnsafeRawBufferPointer, by member: MemberID, monotonic: UInt64, realtime: UInt64
+    ) {
+        guard response.count == 16, let requested = peers[member]?.requested,
+            requested == UInt64(bigEndian: response.loadUnaligned(as: UInt64.self)), monotonic >= requested
         else { return }
-        let theirs = UInt64(bigEndian: answer.loadUnaligned(fromByteOffset: 8, as: UInt64.self))
-        let roundTrip = monotonic - asked
-        peers[member]?.asked = nil
+        let theirs = UInt64(bigEndian: response.loadUnaligned(fromByteOffset: 8, as: UInt64.self))
+        let roundTrip = monotonic - requested
+        peers[member]?.requested = nil
         peers[member]?.roundTrips.observe(roundTrip)
         // The peer read its clock half a round trip ago.
         let (then, isTooLarge) = theirs.addingReportingOverflow(roundTrip / 2)
@@ -50,7 +52,7 @@ struct PeerProbes {
 
     mutating func keepOnly(_ members: [MemberID]) { peers = peers.filter { members.contains($0.key) } }
 
-    func tell(_ text: inout MetricsText) {
+    func write(_ text: inout MetricsText) {
         let known = peers.keys.sorted()
         text.begin(
             "etcd_network_peer_round_trip_time_seconds", .histogram, "Round-trip time to each peer, in seconds.")

@@ -11,14 +11,14 @@ internal import Services
 extension MemberServer {
     func beginReporting() {
         if let watchdog = settings.serviceManager?.watchdogMicroseconds {
-            loop.scheduleRepeating(every: .microseconds(watchdog / 2)) { [unowned self] in tellManager("WATCHDOG=1") }
+            loop.scheduleRepeating(every: .microseconds(watchdog / 2)) { [unowned self] in notifyManager("WATCHDOG=1") }
         }
         report()
     }
 
     private func report() {
         let obstacle = obstacle
-        if let state = serviceReport.check(obstacle: obstacle) { tellManager(state) }
+        if let state = serviceReport.check(obstacle: obstacle) { notifyManager(state) }
         guard !isLeaving else { return }
         guard obstacle != nil else { return logServing() }
         loop.schedule(after: .milliseconds(ServiceReport.checkMilliseconds)) { [unowned self] in report() }
@@ -34,10 +34,10 @@ extension MemberServer {
     }
 
     func reportStopping() {
-        if let state = serviceReport.stop() { tellManager(state) }
+        if let state = serviceReport.stop() { notifyManager(state) }
     }
 
-    private func tellManager(_ state: String) {
+    private func notifyManager(_ state: String) {
         guard let manager = settings.serviceManager, !hasLostManager else { return }
         do throws(SystemError) {
             try manager.socket.send(state)

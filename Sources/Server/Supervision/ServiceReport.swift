@@ -15,7 +15,7 @@ struct ServiceReport: Hashable, Sendable {
     private var phase = Phase.waiting(nil, checks: 0)
 
     /// By how many seconds each request extends the start timeout. The next request is sent much earlier.
-    static let patienceSeconds = 30
+    static let timeoutSeconds = 30
     /// How often a member checks whether it serves, and after how many checks it extends the timeout again.
     static let checkMilliseconds = 50
     static let checksPerRequest = 200
@@ -32,7 +32,7 @@ struct ServiceReport: Hashable, Sendable {
             return nil
         }
         phase = .waiting(obstacle, checks: 0)
-        return "STATUS=\(obstacle)\nEXTEND_TIMEOUT_USEC=\(Self.patienceSeconds * 1_000_000)"
+        return "STATUS=\(obstacle)\nEXTEND_TIMEOUT_USEC=\(Self.timeoutSeconds * 1_000_000)"
     }
 
     mutating func stop() -> String? {

@@ -49,8 +49,8 @@ public enum AllowedOrigins: Hashable, Sendable {
         switch self {
         case .all, .allNaming: origin = "*"
         case .only(let origins):
-            guard let asking = request.values(of: "origin").first, origins.contains(asking) else { return [] }
-            origin = asking
+            guard let requesting = request.values(of: "origin").first, origins.contains(requesting) else { return [] }
+            origin = requesting
         }
         return [
             HTTP1Field("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),

@@ -34,7 +34,7 @@ enum CommandLineFlags {
             guard let rule = FlagTable.rule(named: name) else {
                 return .rejected(SettingsError(flagSubject(name), unknown(name)))
             }
-            if value == nil, rule.shape == .truth { value = "true" }
+            if value == nil, rule.shape == .boolean { value = "true" }
             if value == nil, position < arguments.count {
                 value = arguments[position]
                 position += 1

@@ -4,7 +4,7 @@ struct FlagRule: Hashable, Sendable {
     enum Shape: Hashable, Sendable {
         case text
         case integer
-        case truth
+        case boolean
         case duration
     }
 
@@ -56,7 +56,7 @@ struct FlagRule: Hashable, Sendable {
         switch shape {
         case .text: "a value"
         case .integer: "an integer"
-        case .truth: "true or false"
+        case .boolean: "true or false"
         case .duration: "a duration such as 100ms, 5s or 1h30m"
         }
     }
@@ -66,7 +66,7 @@ struct FlagRule: Hashable, Sendable {
         switch shape {
         case .text: true
         case .integer: SettingsText.readInteger(value) != nil
-        case .truth: SettingsText.readBool(value) != nil
+        case .boolean: SettingsText.readBool(value) != nil
         case .duration: SettingsText.readDuration(value) != nil
         }
     }
@@ -76,7 +76,7 @@ struct FlagRule: Hashable, Sendable {
         switch shape {
         case .text: one == other
         case .integer: SettingsText.readInteger(one) == SettingsText.readInteger(other)
-        case .truth: SettingsText.readBool(one) == SettingsText.readBool(other)
+        case .boolean: SettingsText.readBool(one) == SettingsText.readBool(other)
         case .duration: SettingsText.readDuration(one) == SettingsText.readDuration(other)
         }
     }

@@ -6,21 +6,21 @@ extension FlagTable {
 
     /// Membership, elections, discovery and proxies.
     static let cluster: [FlagRule] = [
-        FlagRule("pre-vote", .truth, only: "true", because: "elections always begin with a pre-vote"),
+        FlagRule("pre-vote", .boolean, only: "true", because: "elections always begin with a pre-vote"),
         // etcd's sample file sets this flag to false.
         FlagRule(
-            "strict-reconfig-check", .truth,
+            "strict-reconfig-check", .boolean,
             meaningless: "a change of members that would lose the quorum is always rejected"),
         FlagRule(
-            "initial-election-tick-advance", .truth,
+            "initial-election-tick-advance", .boolean,
             meaningless: "a starting member waits for a leader for at most a sixth of an election timeout"),
         FlagRule("max-learners", .integer, only: "1", because: fixedLearners),
         FlagRule("experimental-max-learners", .integer, only: "1", because: fixedLearners),
-        FlagRule(.forceNewCluster, .truth),
+        FlagRule(.forceNewCluster, .boolean),
         FlagRule(
             "experimental-wait-cluster-ready-timeout", .duration, meaningless: "a member serves as soon as it can"),
         FlagRule(
-            "experimental-set-member-localaddr", .truth, only: "false",
+            "experimental-set-member-localaddr", .boolean, only: "false",
             because: "the system chooses the local address of connections to other members"),
         FlagRule("downgrade-check-time", .duration, meaningless: "there is no periodic check for a downgrade"),
         FlagRule(
@@ -35,8 +35,8 @@ extension FlagTable {
         FlagRule("discovery-request-timeout", .duration, meaningless: noDiscovery),
         FlagRule("discovery-keepalive-time", .duration, meaningless: noDiscovery),
         FlagRule("discovery-keepalive-timeout", .duration, meaningless: noDiscovery),
-        FlagRule("discovery-insecure-transport", .truth, meaningless: noDiscovery),
-        FlagRule("discovery-insecure-skip-tls-verify", .truth, meaningless: noDiscovery),
+        FlagRule("discovery-insecure-transport", .boolean, meaningless: noDiscovery),
+        FlagRule("discovery-insecure-skip-tls-verify", .boolean, meaningless: noDiscovery),
         FlagRule("discovery-cert", .text, only: "", because: noDiscovery),
         FlagRule("discovery-key", .text, only: "", because: noDiscovery),
         FlagRule("discovery-cacert", .text, only: "", because: noDiscovery),

@@ -24,7 +24,7 @@ enum FlagTable {
         FlagRule(.discoveryService),
         FlagRule(.heartbeatInterval, .integer),
         FlagRule(.electionTimeout, .integer),
-        FlagRule(.leaderLeaseReads, .truth),
+        FlagRule(.leaderLeaseReads, .boolean),
         FlagRule(.snapshotCount, .integer),
         FlagRule(.logVerifyInterval, .duration),
         FlagRule(.maxRequestBytes, .integer),
@@ -34,12 +34,12 @@ enum FlagTable {
         FlagRule("experimental-watch-progress-notify-interval", .duration, sameAs: .watchProgressInterval),
         FlagRule(.leaseMinimum, .duration),
         FlagRule(.quotaBytes, .integer),
-        FlagRule(.compactsNearQuota, .truth),
+        FlagRule(.compactsNearQuota, .boolean),
         FlagRule(.autoCompactionMode),
         FlagRule(.autoCompactionRetention),
         FlagRule(.crossOrigins),
         FlagRule(.hostWhitelist),
-        FlagRule(.enableGateway, .truth),
+        FlagRule(.enableGateway, .boolean),
         FlagRule(.listenMetricsURLs),
         FlagRule(.authToken),
         FlagRule(.authTokenTTL, .integer),
@@ -86,14 +86,14 @@ extension FlagTable {
     /// Experimental flags and feature gates of etcd that are in no other group.
     static let experimental: [FlagRule] = [
         FlagRule("feature-gates", .text, meaningless: "the features behind these gates are always on, or not needed"),
-        FlagRule("experimental-initial-corrupt-check", .truth, meaningless: alwaysCompared),
+        FlagRule("experimental-initial-corrupt-check", .boolean, meaningless: alwaysCompared),
         FlagRule("corrupt-check-time", .duration, meaningless: alwaysCompared),
         FlagRule("experimental-corrupt-check-time", .duration, meaningless: alwaysCompared),
-        FlagRule("experimental-compact-hash-check-enabled", .truth, meaningless: alwaysCompared),
+        FlagRule("experimental-compact-hash-check-enabled", .boolean, meaningless: alwaysCompared),
         FlagRule("compact-hash-check-time", .duration, meaningless: alwaysCompared),
         FlagRule("experimental-compact-hash-check-time", .duration, meaningless: alwaysCompared),
-        FlagRule("experimental-enable-lease-checkpoint", .truth, meaningless: leasesInTheLog),
-        FlagRule("experimental-enable-lease-checkpoint-persist", .truth, meaningless: leasesInTheLog),
+        FlagRule("experimental-enable-lease-checkpoint", .boolean, meaningless: leasesInTheLog),
+        FlagRule("experimental-enable-lease-checkpoint-persist", .boolean, meaningless: leasesInTheLog),
     ]
 }
 
@@ -102,11 +102,11 @@ extension FlagTable {
     static let security: [FlagRule] =
         [
             FlagRule(.certificateFile), FlagRule(.keyFile), FlagRule(.trustedAuthorities),
-            FlagRule(.clientCertificates, .truth), FlagRule(.clientRevocations), FlagRule(.clientAllowedHosts),
+            FlagRule(.clientCertificates, .boolean), FlagRule(.clientRevocations), FlagRule(.clientAllowedHosts),
             FlagRule(.peerCertificateFile), FlagRule(.peerKeyFile), FlagRule(.peerTrustedAuthorities),
-            FlagRule(.peerCertificates, .truth), FlagRule(.peerRevocations), FlagRule(.peerAllowedHosts),
+            FlagRule(.peerCertificates, .boolean), FlagRule(.peerRevocations), FlagRule(.peerAllowedHosts),
             FlagRule(.peerAllowedNames), FlagRule(.peerClientCertificateFile), FlagRule(.peerClientKeyFile),
-            FlagRule(.autoTLS, .truth), FlagRule(.peerAutoTLS, .truth), FlagRule(.selfSignedValidity, .integer),
+            FlagRule(.autoTLS, .boolean), FlagRule(.peerAutoTLS, .boolean), FlagRule(.selfSignedValidity, .integer),
             FlagRule(.cipherSuites), FlagRule(.lowestTLS), FlagRule(.highestTLS),
         ]
         + ["client-cert-file", "client-key-file"].map {
@@ -114,7 +114,7 @@ extension FlagTable {
         }
         + ["peer-skip-client-san-verification", "experimental-peer-skip-client-san-verification"].map {
             FlagRule(
-                $0, .truth, meaningless: "the address of a connecting member is not compared with its certificate")
+                $0, .boolean, meaningless: "the address of a connecting member is not compared with its certificate")
         }
 }
 
@@ -130,15 +130,15 @@ extension FlagTable {
             meaningless: "pings share one limit with the other control frames of a connection"),
         FlagRule("grpc-keepalive-interval", .duration, only: "2h", because: fixedKeepAlive),
         FlagRule("grpc-keepalive-timeout", .duration, only: "20s", because: fixedKeepAlive),
-        FlagRule("socket-reuse-port", .truth, only: "false", because: "a port that is in use is never shared"),
+        FlagRule("socket-reuse-port", .boolean, only: "false", because: "a port that is in use is never shared"),
         FlagRule(
-            "socket-reuse-address", .truth,
+            "socket-reuse-address", .boolean,
             meaningless: "listeners always reuse an address whose old connections are in TIME_WAIT"),
         FlagRule(
             "raft-read-timeout", .duration, meaningless: "connections between members have fixed timeouts"),
         FlagRule(
             "raft-write-timeout", .duration, meaningless: "connections between members have fixed timeouts"),
-        FlagRule("enable-v2", .truth, only: "false", because: "there is no v2 API"),
+        FlagRule("enable-v2", .boolean, only: "false", because: "there is no v2 API"),
         FlagRule("experimental-enable-v2v3", .text, only: "", because: "there is no v2 API"),
         FlagRule("v2-deprecation", .text, meaningless: "there is no v2 store"),
     ]
@@ -164,16 +164,16 @@ extension FlagTable {
         FlagRule("experimental-backend-bbolt-freelist-type", .text, meaningless: noBackend),
         FlagRule("bootstrap-defrag-threshold-megabytes", .integer, meaningless: noDefragmentation),
         FlagRule("experimental-bootstrap-defrag-threshold-megabytes", .integer, meaningless: noDefragmentation),
-        FlagRule("experimental-stop-grpc-service-on-defrag", .truth, meaningless: noDefragmentation),
-        FlagRule("experimental-txn-mode-write-with-shared-buffer", .truth, meaningless: noBackend),
+        FlagRule("experimental-stop-grpc-service-on-defrag", .boolean, meaningless: noDefragmentation),
+        FlagRule("experimental-txn-mode-write-with-shared-buffer", .boolean, meaningless: noBackend),
         FlagRule("compaction-batch-limit", .integer, meaningless: noBatches),
         FlagRule("experimental-compaction-batch-limit", .integer, meaningless: noBatches),
         FlagRule("compaction-sleep-interval", .duration, meaningless: noBatches),
         FlagRule("experimental-compaction-sleep-interval", .duration, meaningless: noBatches),
-        FlagRule("memory-mlock", .truth, only: "false", because: "memory is not locked"),
-        FlagRule("experimental-memory-mlock", .truth, only: "false", because: "memory is not locked"),
+        FlagRule("memory-mlock", .boolean, only: "false", because: "memory is not locked"),
+        FlagRule("experimental-memory-mlock", .boolean, only: "false", because: "memory is not locked"),
         FlagRule(
-            "unsafe-no-fsync", .truth, only: "false",
+            "unsafe-no-fsync", .boolean, only: "false",
             because: "every write is durable on a majority before it is acknowledged"),
     ]
 }
@@ -189,18 +189,18 @@ extension FlagTable {
         FlagRule("logger", .text, meaningless: oneLog),
         FlagRule("log-outputs", .text, only: "default", "stderr", because: oneLog),
         FlagRule("log-package-levels", .text, only: "", because: "one level applies to everything; use --log-level"),
-        FlagRule("debug", .truth, only: "false", because: "use --log-level=debug"),
-        FlagRule("enable-log-rotation", .truth, only: "false", because: noRotation),
+        FlagRule("debug", .boolean, only: "false", because: "use --log-level=debug"),
+        FlagRule("enable-log-rotation", .boolean, only: "false", because: noRotation),
         FlagRule("log-rotation-config-json", .text, meaningless: noRotation),
-        FlagRule("disable-log-sampling", .truth, meaningless: "every line is logged"),
+        FlagRule("disable-log-sampling", .boolean, meaningless: "every line is logged"),
         FlagRule("metrics", .text, meaningless: "all metrics are always served"),
-        FlagRule("enable-pprof", .truth, meaningless: "pprof is for programs written in Go"),
+        FlagRule("enable-pprof", .boolean, meaningless: "pprof is for programs written in Go"),
         FlagRule("warning-apply-duration", .duration, meaningless: noSlowWarning),
         FlagRule("experimental-warning-apply-duration", .duration, meaningless: noSlowWarning),
         FlagRule("warning-unary-request-duration", .duration, meaningless: noSlowWarning),
         FlagRule("experimental-warning-unary-request-duration", .duration, meaningless: noSlowWarning),
-        FlagRule("enable-distributed-tracing", .truth, only: "false", because: noTracing),
-        FlagRule("experimental-enable-distributed-tracing", .truth, only: "false", because: noTracing),
+        FlagRule("enable-distributed-tracing", .boolean, only: "false", because: noTracing),
+        FlagRule("experimental-enable-distributed-tracing", .boolean, only: "false", because: noTracing),
         FlagRule("distributed-tracing-address", .text, meaningless: noTracing),
         FlagRule("experimental-distributed-tracing-address", .text, meaningless: noTracing),
         FlagRule("distributed-tracing-service-name", .text, meaningless: noTracing),

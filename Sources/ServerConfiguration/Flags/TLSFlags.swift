@@ -5,7 +5,7 @@ struct TLSFlags {
     var certificate: SupportedFlag
     var key: SupportedFlag
     var authorities: SupportedFlag
-    var demand: SupportedFlag
+    var requirement: SupportedFlag
     var selfSigned: SupportedFlag
     var revocations: SupportedFlag
     var allowedHosts: SupportedFlag
@@ -15,12 +15,13 @@ struct TLSFlags {
     var folder: String
 
     static let clients = TLSFlags(
-        certificate: .certificateFile, key: .keyFile, authorities: .trustedAuthorities, demand: .clientCertificates,
+        certificate: .certificateFile, key: .keyFile, authorities: .trustedAuthorities,
+        requirement: .clientCertificates,
         selfSigned: .autoTLS, revocations: .clientRevocations, allowedHosts: .clientAllowedHosts,
         folder: "fixtures/client")
     static let peers = TLSFlags(
         certificate: .peerCertificateFile, key: .peerKeyFile, authorities: .peerTrustedAuthorities,
-        demand: .peerCertificates, selfSigned: .peerAutoTLS, revocations: .peerRevocations,
+        requirement: .peerCertificates, selfSigned: .peerAutoTLS, revocations: .peerRevocations,
         allowedHosts: .peerAllowedHosts, allowedNames: .peerAllowedNames,
         dialling: (.peerClientCertificateFile, .peerClientKeyFile), folder: "fixtures/peer")
 
@@ -32,7 +33,7 @@ struct TLSFlags {
         var options = TLSOptions(.server)
         (options.certificateFile, options.keyFile) = (try path(certificate, values), try path(key, values))
         options.trustedCAFile = try path(authorities, values)
-        options.requiresPeerCertificate = isTrue(demand, values)
+        options.requiresPeerCertificate = isTrue(requirement, values)
         options.revocationsFile = try path(revocations, values)
         options.allowedNames = try readAllowedNames(values)
         try readDialling(values, &options)
@@ -51,8 +52,8 @@ struct TLSFlags {
         guard options.selfSigned == nil, options.certificateFile == nil || options.keyFile == nil else {
             return options
         }
-        for flag in [certificate, key, authorities, demand] where values.text(flag)?.isEmpty == false {
-            if flag == demand, !options.requiresPeerCertificate { continue }
+        for flag in [certificate, key, authorities, requirement] where values.text(flag)?.isEmpty == false {
+            if flag == requirement, !options.requiresPeerCertificate { continue }
             let missing = [certificate, key].filter { values.text($0)?.isEmpty != false }.map { "--\($0.rawValue)" }
             throw SettingsError(values.subject(flag), "requires \(missing.joined(separator: " and "))")
         }
@@ -102,7 +103,8 @@ struct TLSFlags {
             throw SettingsError(
                 values.subject(selfSigned),
                 "members would reject each other, because no CA has signed these certificates. "
-                    + "Set --\(certificate.rawValue), or remove --\(authorities.rawValue) and --\(demand.rawValue)")
+                    + "Set --\(certificate.rawValue), or remove --\(authorities.rawValue) and --\(requirement.rawValue)"
+            )
         }
         var hosts: [String] = []
         for endpoint in listening + advertised where endpoint.isSecure && !hosts.contains(endpoint.address) {

@@ -49,7 +49,7 @@ extension AuthService {
         let cost = BcryptCost(member.settings.bcryptCost) ?? .standard
         guard case .login(let name, _) = task.goal else {
             // Only root may use the processor time of this member for hashes.
-            try member.demandRoot(call)
+            try member.requireRoot(call)
             return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
         }
         guard let auth = member.node?.state.auth, auth.isEnabled else { throw RequestError(EtcdError.authNotEnabled) }
@@ -63,7 +63,7 @@ extension AuthService {
     private func workOnPasswords() {
         guard let job = passwords.begin() else { return }
         if passwordThread == nil {
-            passwordThread = try? WorkerThread(name: "passwords", isPatient: true, for: member.loop)
+            passwordThread = try? WorkerThread(name: "passwords", hasLowPriority: true, for: member.loop)
         }
         guard let thread = passwordThread else {
             if let job = passwords.finish() {

@@ -86,11 +86,11 @@ final class AuthService: Service {
         _ request: AuthRoleGrantPermissionRequest, _ call: Call
     ) throws(RequestError) -> AuthCommand {
         guard let permission = request.permission else {
-            try member.demandRoot(call)
+            try member.requireRoot(call)
             throw RequestError(EtcdError.permissionNotGiven)
         }
         guard let access = UInt8(exactly: permission.kind.rawValue).flatMap(KeyPermission.Access.init(rawValue:)) else {
-            try member.demandRoot(call)
+            try member.requireRoot(call)
             throw RequestError(EtcdError.invalidAuthManagement)
         }
         let range = KeyRange(key: permission.key, end: permission.rangeEnd)
@@ -115,13 +115,13 @@ final class AuthService: Service {
             let request: AuthUserGetRequest = try member.decode(message)
             read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
                 let name = UserName(request.name)
-                try member.demand(call) { $0.visibilityError(name, $1) }
+                try member.requirePermission(call) { $0.visibilityError(name, $1) }
                 guard let user = auth[name] else { throw RequestError(EtcdError.userNotFound) }
                 call.respond(AuthUserGetResponse(header: member.header(), roles: user.roles.map(\.text)).encoded())
             }
         case .userList:
             read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                try member.demandRoot(call)
+                try member.requireRoot(call)
                 let users = auth.users.map(\.name.text)
                 call.respond(AuthUserListResponse(header: member.header(), users: users).encoded())
             }
@@ -129,14 +129,14 @@ final class AuthService: Service {
             let request: AuthRoleGetRequest = try member.decode(message)
             read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
                 let name = RoleName(request.role)
-                try member.demand(call) { $0.visibilityError(name, $1) }
+                try member.requirePermission(call) { $0.visibilityError(name, $1) }
                 guard let role = auth[name] else { throw RequestError(EtcdError.roleNotFound) }
                 let permissions = role.permissions.map(Permission.init)
                 call.respond(AuthRoleGetResponse(header: member.header(), permissions: permissions).encoded())
             }
         case .roleList:
             read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                try member.demandRoot(call)
+                try member.requireRoot(call)
                 let roles = auth.roles.map(\.name.text)
                 call.respond(AuthRoleListResponse(header: member.header(), roles: roles).encoded())
             }

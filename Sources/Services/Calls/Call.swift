@@ -75,7 +75,7 @@ public struct Call: Hashable {
     // MARK: Several responses
 
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
-    func beginAnswer() { connection.beginAnswer(id) }
+    func beginResponse() { connection.beginResponse(id) }
 
     /// Sends one of several responses.
     @discardableResult

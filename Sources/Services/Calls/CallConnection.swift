@@ -22,7 +22,7 @@ public protocol CallConnection: AnyObject {
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay)
     func reject(_ call: CallID, _ error: RequestError)
-    func beginAnswer(_ call: CallID)
+    func beginResponse(_ call: CallID)
     func send(_ call: CallID, _ message: [UInt8]) -> SendOutcome
     func send(_ call: CallID, _ batch: MessageBatch) -> SendOutcome
     func finish(_ call: CallID)

@@ -10,11 +10,11 @@ internal import Protobuf
 enum HoldfastResponse {
     static func registry(_ result: RegistryResult, _ header: ResponseHeader) -> [UInt8] {
         var bytes =
-            switch result.answer {
+            switch result.result {
             case .fence(let highest): fence(highest, header)
-            case .hold(let answer): hold(answer, header)
-            case .topic(let answer): topic(answer, header)
-            case .unique(let answer): unique(answer, header)
+            case .hold(let response): hold(response, header)
+            case .topic(let response): topic(response, header)
+            case .unique(let response): unique(response, header)
             case .partitions(let member): partitions(member, header)
             case nil: headerAlone(header)
             }
@@ -33,97 +33,97 @@ enum HoldfastResponse {
     private static func topic(_ result: TopicResult, _ header: ResponseHeader) -> [UInt8] {
         switch result {
         case .configured(let isNew):
-            var answer = ConfigureTopicResponse()
-            (answer.header, answer.created) = (header, isNew)
-            return answer.encoded()
+            var response = ConfigureTopicResponse()
+            (response.header, response.created) = (header, isNew)
+            return response.encoded()
         case .published(let first):
-            var answer = PublishResponse()
-            (answer.header, answer.offset) = (header, first)
-            return answer.encoded()
+            var response = PublishResponse()
+            (response.header, response.offset) = (header, first)
+            return response.encoded()
         case .committed(let offset):
-            var answer = CommitResponse()
-            (answer.header, answer.offset) = (header, offset)
-            return answer.encoded()
+            var response = CommitResponse()
+            (response.header, response.offset) = (header, offset)
+            return response.encoded()
         case .deleted:
-            var answer = DeleteTopicResponse()
-            answer.header = header
-            return answer.encoded()
+            var response = DeleteTopicResponse()
+            response.header = header
+            return response.encoded()
         }
     }
 
     private static func partitions(_ member: Revision, _ header: ResponseHeader) -> [UInt8] {
-        var answer = PartitionsResponse()
-        (answer.header, answer.member) = (header, member.number)
-        return answer.encoded()
+        var response = PartitionsResponse()
+        (response.header, response.member) = (header, member.number)
+        return response.encoded()
     }
 
     /// The number of the field, in every request that changes a registry and in its response.
     private static let transactionField = 15
 
     static func fence(_ highest: Int64, _ header: ResponseHeader) -> [UInt8] {
-        var answer = FenceResponse()
-        answer.header = header
-        answer.highest = highest
-        return answer.encoded()
+        var response = FenceResponse()
+        response.header = header
+        response.highest = highest
+        return response.encoded()
     }
 
     private static func hold(_ result: FencedLockResult, _ header: ResponseHeader) -> [UInt8] {
         switch result {
         case .placed(let token, let isHeld, let behind):
-            var answer = AcquireResponse()
-            answer.header = header
-            answer.token = token
-            answer.held = isHeld
-            answer.behind = UInt64(behind)
-            return answer.encoded()
+            var response = AcquireResponse()
+            response.header = header
+            response.token = token
+            response.held = isHeld
+            response.behind = UInt64(behind)
+            return response.encoded()
         case .released:
-            var answer = PlaceResponse()
-            answer.header = header
-            return answer.encoded()
+            var response = PlaceResponse()
+            response.header = header
+            return response.encoded()
         }
     }
 
     static func operation(_ result: ClientRequestResult, _ header: ResponseHeader) -> [UInt8] {
         switch result {
         case .opened(let client):
-            var answer = OpenResponse()
-            answer.header = header
-            answer.client = client
-            answer.idleMilliseconds = ClientRequestLimits.idleNanoseconds / 1_000_000
-            answer.sequencesKept = UInt64(ClientRequestLimits.sequencesMax)
-            return answer.encoded()
+            var response = OpenResponse()
+            response.header = header
+            response.client = client
+            response.idleMilliseconds = ClientRequestLimits.idleNanoseconds / 1_000_000
+            response.sequencesKept = UInt64(ClientRequestLimits.sequencesMax)
+            return response.encoded()
         case .closed(let isKnown):
-            var answer = CloseResponse()
-            answer.header = header
-            answer.known = isKnown
-            return answer.encoded()
-        case .settled(let settlement): return outcome(settlement, header).encoded()
+            var response = CloseResponse()
+            response.header = header
+            response.known = isKnown
+            return response.encoded()
+        case .settled(let requestOutcome): return outcome(requestOutcome, header).encoded()
         }
     }
 
-    private static func outcome(_ settlement: ClientRequestOutcome, _ header: ResponseHeader) -> OutcomeResponse {
-        var answer = OutcomeResponse()
-        answer.header = header
-        switch settlement {
-        case .forgotten(let rejection): answer.message = RequestError(rejection).message
-        case .notApplied: answer.state = .notApplied
+    private static func outcome(_ requestOutcome: ClientRequestOutcome, _ header: ResponseHeader) -> OutcomeResponse {
+        var response = OutcomeResponse()
+        response.header = header
+        switch requestOutcome {
+        case .forgotten(let rejection): response.message = RequestError(rejection).message
+        case .notApplied: response.state = .notApplied
         case .applied(let result, let revision, let isWhole):
-            answer.state = .applied
-            answer.revision = revision.number
-            answer.shortened = !isWhole
+            response.state = .applied
+            response.revision = revision.number
+            response.shortened = !isWhole
             var first = header
             first.revision = revision.number
             switch result {
-            case .failure(let error): answer.reject(RequestError(error))
-            case .success(.rejected(let rejection)): answer.reject(RequestError(rejection))
-            case .success(let result): (answer.answerType, answer.answer) = message(result, first)
+            case .failure(let error): response.reject(RequestError(error))
+            case .success(.rejected(let rejection)): response.reject(RequestError(rejection))
+            case .success(let result): (response.responseType, response.result) = message(result, first)
             }
         }
-        return answer
+        return response
     }
 
     /// The response that a write received, and the name of its message.
-    private static func message(_ result: Answer, _ header: ResponseHeader) -> (String, [UInt8]) {
+    private static func message(_ result: CommandResult, _ header: ResponseHeader) -> (String, [UInt8]) {
         switch result {
         case .put(let put): ("etcdserverpb.PutResponse", EtcdResponse.put(put, header).encoded())
         case .deleteRange(let delete):
@@ -140,7 +140,7 @@ enum HoldfastResponse {
 
     private static func registryMessage(_ result: RegistryResult, _ header: ResponseHeader) -> (String, [UInt8]) {
         let name =
-            switch result.answer {
+            switch result.result {
             case .fence: FenceResponse.name
             case .hold(.placed): AcquireResponse.name
             case .hold(.released): PlaceResponse.name
@@ -155,7 +155,7 @@ enum HoldfastResponse {
             case nil: "etcdserverpb.TxnResponse"
             }
         // The registry command had no result, so the response is that of the client's transaction.
-        guard result.answer == nil, let transaction = result.transaction else {
+        guard result.result == nil, let transaction = result.transaction else {
             return (name, registry(result, header))
         }
         return (name, EtcdResponse.transaction(transaction, header))

@@ -6,20 +6,20 @@ internal import Protobuf
 
 extension Outcome {
     /// The result of an entry that was successful. Throws the error of one that was not.
-    func success() throws(RequestError) -> Answer {
-        switch answer {
+    func success() throws(RequestError) -> CommandResult {
+        switch response {
         case .failure(let error): throw RequestError(error)
         case .success(.rejected(let rejection)): throw RequestError(rejection)
         case .success(.denied(let rejection)): throw RequestError(rejection)
-        case .success(let answer): return answer
+        case .success(let response): return response
         }
     }
 }
 
 /// Encodes the results of writes as responses.
 enum WriteResponse {
-    static func encoded(_ answer: Answer, _ header: ResponseHeader) -> [UInt8] {
-        switch answer {
+    static func encoded(_ response: CommandResult, _ header: ResponseHeader) -> [UInt8] {
+        switch response {
         case .put(let result): EtcdResponse.put(result, header).encoded()
         case .deleteRange(let result): EtcdResponse.deleteRange(result, header).encoded()
         case .transaction(let result): EtcdResponse.transaction(result, header)

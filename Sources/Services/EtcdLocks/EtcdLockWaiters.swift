@@ -9,7 +9,7 @@ struct EtcdLockWaiters {
     static let callsMax = 16_384
 
     /// The purpose of a request that the member itself makes.
-    enum Errand {
+    enum BackgroundRequest {
         case grant(QueueCall)
         case entry(QueueCall)
         case read(QueueCall)
@@ -23,15 +23,15 @@ struct EtcdLockWaiters {
     }
 
     /// Watches the keys for which calls wait. Nil while no call waits, so that nothing needs to be checked.
-    var board: WatchStreams?
-    let outlet = LockQueueObserver()
+    var watchStreams: WatchStreams?
+    let writer = LockQueueObserver()
     private var calls: [RequestID: QueueCall] = [:]
-    /// The call for each stream of `board`, by the stream's place.
+    /// The call for each stream of `watchStreams`, by the stream's place.
     private var watching: [QueueCall?] = []
     /// Searches of queues for calls. Some of these calls may have ended meanwhile.
     var searches = QueueSearches<QueueCall>()
     /// Requests that failed and are repeated later.
-    private var postponed: [Errand] = []
+    private var postponed: [BackgroundRequest] = []
     /// How many entries are being released.
     private var releases = 0
 
@@ -58,35 +58,35 @@ struct EtcdLockWaiters {
         calls[call.id] = nil
         if calls.isEmpty { searches = QueueSearches() }
         if let stream = call.stream {
-            board?.close(stream)
+            watchStreams?.close(stream)
             watching[stream.place] = nil
             call.stream = nil
         }
-        if board?.streamCount == 0 { board = nil }
+        if watchStreams?.streamCount == 0 { watchStreams = nil }
         call.phase = .ended
     }
 
     /// Makes a call follow changes in a range from revision `first` on, instead of the range that it followed before.
     /// If the call has its own key, its first watcher is for that key and stays until the end.
     mutating func follow(_ interest: WatchFilter, from first: Revision, for call: QueueCall, on view: StoreView) {
-        if board == nil { board = WatchStreams(after: view) }
-        guard let stream = call.stream ?? board?.open() else { return }
+        if watchStreams == nil { watchStreams = WatchStreams(after: view) }
+        guard let stream = call.stream ?? watchStreams?.open() else { return }
         if call.stream == nil {
             call.stream = stream
             while watching.count <= stream.place { watching.append(nil) }
             watching[stream.place] = call
         }
         let isOwn = call.place != nil && call.watchers == Self.own
-        if !isOwn { board?.remove(call.watchers, of: stream) }
+        if !isOwn { watchStreams?.remove(call.watchers, of: stream) }
         call.watchers += 1
-        board?.add(
+        watchStreams?.add(
             interest, from: first, as: call.watchers, to: stream, wantsProgress: false, wantsFragments: false, on: view)
     }
 
     /// Adds the watcher of a call's own key again. A snapshot from another member ends it if revisions that it had not read yet are compacted there.
     mutating func watchOwn(_ interest: WatchFilter, for call: QueueCall, on view: StoreView) {
-        guard let stream = call.stream, board?.interest(of: Self.own, of: stream) == nil else { return }
-        board?.add(
+        guard let stream = call.stream, watchStreams?.interest(of: Self.own, of: stream) == nil else { return }
+        watchStreams?.add(
             interest, from: nil, as: Self.own, to: stream, wantsProgress: false, wantsFragments: false, on: view)
     }
 
@@ -95,16 +95,20 @@ struct EtcdLockWaiters {
 
     // MARK: Errands
 
-    mutating func begin(_ errand: Errand) { if case .release = errand { releases += 1 } }
-
-    mutating func conclude(_ errand: Errand) { if case .release = errand { releases -= 1 } }
-
-    mutating func postpone(_ errand: Errand) {
-        postponed.append(errand)
-        if case .release = errand { releases += 1 }
+    mutating func begin(_ backgroundRequest: BackgroundRequest) {
+        if case .release = backgroundRequest { releases += 1 }
     }
 
-    mutating func takePostponed() -> [Errand] {
+    mutating func conclude(_ backgroundRequest: BackgroundRequest) {
+        if case .release = backgroundRequest { releases -= 1 }
+    }
+
+    mutating func postpone(_ backgroundRequest: BackgroundRequest) {
+        postponed.append(backgroundRequest)
+        if case .release = backgroundRequest { releases += 1 }
+    }
+
+    mutating func takePostponed() -> [BackgroundRequest] {
         guard !postponed.isEmpty else { return [] }
         defer { postponed = [] }
         for case .release in postponed { releases -= 1 }
@@ -152,35 +156,35 @@ final class LockQueueObserver: WatchEventSink {
 }
 
 /// Searches queues for the key before another one, or the oldest, in slices. Thousands of calls with the same question in one turn share one scan.
-struct QueueSearches<Asker> {
-    typealias Search = QueueSearch<Asker>
+struct QueueSearches<Requester> {
+    typealias Search = QueueSearch<Requester>
 
     /// In the order in which they continue.
     private var searches: [Search] = []
     /// The places of the searches that others can still join.
-    private var open: [Search.Question: Int] = [:]
+    private var open: [Search.Query: Int] = [:]
     /// Answers that have not been returned yet.
-    private var answers: [Search.Answer] = []
+    private var results: [Search.Finding] = []
     /// How many keys have been read.
     private(set) var keysRead = 0
 
-    var isEmpty: Bool { searches.isEmpty && answers.isEmpty }
+    var isEmpty: Bool { searches.isEmpty && results.isEmpty }
 
-    /// `created` is the revision at which the asker's own key was created. Only ``QueueSearch/Question/before(_:)`` needs it.
-    mutating func ask(_ question: Search.Question, created: Revision = .zero, by asker: Asker) {
-        let place = open[question] ?? searches.count
+    /// `created` is the revision at which the asker's own key was created. Only ``QueueSearch/Query/before(_:)`` needs it.
+    mutating func ask(_ query: Search.Query, created: Revision = .zero, by requester: Requester) {
+        let place = open[query] ?? searches.count
         if place == searches.count {
-            searches.append(Search(question))
-            open[question] = place
+            searches.append(Search(query))
+            open[query] = place
         }
-        searches[place].join(asker, created: created)
+        searches[place].join(requester, created: created)
     }
 
-    /// Reads about `keysMax` keys, at most `sliceMax` of them for one search, and returns at most `answersMax` answers.
-    mutating func advance(on view: StoreView, keysMax: Int, sliceMax: Int, answersMax: Int) -> [Search.Answer] {
+    /// Reads about `keysMax` keys, at most `sliceMax` of them for one search, and returns at most `responsesMax` answers.
+    mutating func advance(on view: StoreView, keysMax: Int, sliceMax: Int, responsesMax: Int) -> [Search.Finding] {
         if !searches.isEmpty { goOn(view, keysMax, sliceMax) }
-        let first = Array(answers.prefix(answersMax))
-        answers.removeFirst(first.count)
+        let first = Array(results.prefix(responsesMax))
+        results.removeFirst(first.count)
         return first
     }
 
@@ -195,13 +199,13 @@ struct QueueSearches<Asker> {
             // An empty queue takes some time too.
             keysRead += 1
             if let found = waiting[begun].advance(on: view, keysMax: sliceMax, keysRead: &keysRead) {
-                answers += found
+                results += found
             } else {
                 unfinished.append(waiting[begun])
             }
             begun += 1
         }
         searches = Array(waiting[begun...]) + unfinished
-        for (place, search) in searches.enumerated() where search.mayBeJoined { open[search.question] = place }
+        for (place, search) in searches.enumerated() where search.mayBeJoined { open[search.query] = place }
     }
 }

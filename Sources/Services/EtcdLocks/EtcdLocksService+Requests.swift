@@ -10,10 +10,10 @@ internal import Replica
 /// Requests to the replica for calls that wait for locks and elections. They are the member's own,
 /// because their results matter even if the client has disconnected.
 extension EtcdLocksService {
-    func send(_ errand: EtcdLockWaiters.Errand) {
+    func send(_ backgroundRequest: EtcdLockWaiters.BackgroundRequest) {
         let operation: Request.Operation
         var (deadline, requiresLeader) = (member.loop.now + member.requestTimeout, false)
-        switch errand {
+        switch backgroundRequest {
         case .grant(let waiting), .entry(let waiting):
             operation = .write(command: waiting.command)
             requiresLeader = waiting.requiresLeader
@@ -25,10 +25,10 @@ extension EtcdLocksService {
         case .release(let release):
             operation = .write(command: command(of: release).encode())
         }
-        waiters.begin(errand)
+        waiters.begin(backgroundRequest)
         member.submit(operation, deadline: deadline, requiresLeader: requiresLeader) { [unowned self] reply in
-            waiters.conclude(errand)
-            completed(errand, reply)
+            waiters.conclude(backgroundRequest)
+            completed(backgroundRequest, reply)
         }
     }
 
@@ -39,13 +39,13 @@ extension EtcdLocksService {
         return .authorised(Principal(release.user ?? UserName(""), at: auth.revision), command)
     }
 
-    private func completed(_ errand: EtcdLockWaiters.Errand, _ reply: Reply) {
-        switch (errand, reply) {
+    private func completed(_ backgroundRequest: EtcdLockWaiters.BackgroundRequest, _ reply: Reply) {
+        switch (backgroundRequest, reply) {
         case (.grant(let waiting), .applied(let outcome)): granted(waiting, outcome)
         case (.entry(let waiting), .applied(let outcome)): entered(waiting, outcome)
         case (.read(let waiting), .readable): readable(waiting)
         case (.release, .applied): break
-        case (_, .rejected(let rejection)): rejected(errand, rejection)
+        case (_, .rejected(let rejection)): rejected(backgroundRequest, rejection)
         case (_, .applied), (_, .readable), (_, .configuration), (_, .leader):
             unreachable("a write is applied, and a read is made")
         }
@@ -53,7 +53,7 @@ extension EtcdLocksService {
 
     private func granted(_ waiting: QueueCall, _ outcome: Outcome) {
         guard !waiting.hasEnded else { return }
-        switch outcome.answer {
+        switch outcome.result {
         // The lease ID was free when it was picked, so an earlier attempt without a response has granted it.
         case .success(.grantLease), .failure(.leaseExists): break
         case .failure(let error): return end(waiting, RequestError(error))
@@ -73,8 +73,8 @@ extension EtcdLocksService {
     private func entered(_ waiting: QueueCall, _ outcome: Outcome) {
         guard case .acquire(let acquisition) = waiting.task else { return }
         let result: TransactionResult
-        switch outcome.answer {
-        case .success(.transaction(let answer)): result = answer
+        switch outcome.result {
+        case .success(.transaction(let response)): result = response
         case .failure(let error): return end(waiting, RequestError(error))
         case .success(.denied(let rejection)): return end(waiting, RequestError(rejection))
         case .success: unreachable("a transaction answers a transaction")
@@ -92,28 +92,29 @@ extension EtcdLocksService {
         beginWaiting(waiting)
     }
 
-    private func rejected(_ errand: EtcdLockWaiters.Errand, _ rejection: RequestFailureReason) {
-        switch errand {
+    private func rejected(_ backgroundRequest: EtcdLockWaiters.BackgroundRequest, _ rejection: RequestFailureReason) {
+        switch backgroundRequest {
         case .grant(let waiting), .entry(let waiting):
             guard !waiting.hasEnded else { return }
             // A second execution changes nothing, so the request is retried and the client does not notice the change of leader.
-            if rejection == .leaderLost { return send(errand) }
+            if rejection == .leaderLost { return send(backgroundRequest) }
             end(waiting, RequestError(rejection))
         case .read(let waiting):
             guard !waiting.hasEnded else { return }
             guard waiting.isConfirming else { return end(waiting, RequestError(rejection)) }
-            askAgain(errand, rejection, orEnd: waiting)
-        case .release: askAgain(errand, rejection, orEnd: nil)
+            retryRequest(backgroundRequest, rejection, orEnd: waiting)
+        case .release: retryRequest(backgroundRequest, rejection, orEnd: nil)
         }
     }
 
     /// Retries a request later if possible. Only the member waits for it, so a delay does not matter.
-    private func askAgain(
-        _ errand: EtcdLockWaiters.Errand, _ rejection: RequestFailureReason, orEnd waiting: QueueCall?
+    private func retryRequest(
+        _ backgroundRequest: EtcdLockWaiters.BackgroundRequest, _ rejection: RequestFailureReason,
+        orEnd waiting: QueueCall?
     ) {
         switch rejection {
         case .leaderLost, .timedOut, .timedOutBeforeHandOver, .noLeader, .tooManyRequests, .diskFull:
-            waiters.postpone(errand)
+            waiters.postpone(backgroundRequest)
         case .stopping, .tooLarge, .membership, .featureLevel:
             if let waiting { end(waiting, RequestError(rejection)) }
         }
@@ -122,11 +123,11 @@ extension EtcdLocksService {
     /// Repeats postponed requests, except releases of entries that no longer exist.
     func everySecond() {
         guard let view = member.node?.state.view else { return }
-        for errand in waiters.takePostponed() {
-            switch errand {
-            case .release(let release): if release.place.exists(in: view) { send(errand) }
+        for backgroundRequest in waiters.takePostponed() {
+            switch backgroundRequest {
+            case .release(let release): if release.place.exists(in: view) { send(backgroundRequest) }
             case .grant(let waiting), .entry(let waiting), .read(let waiting):
-                if !waiting.hasEnded { send(errand) }
+                if !waiting.hasEnded { send(backgroundRequest) }
             }
         }
     }

@@ -16,18 +16,18 @@ extension EtcdLocksService {
     private static let keysPerTurn = 4_096
     private static let keysPerSlice = 1_024
     /// How many calls receive the result of their search in one turn.
-    private static let answersPerTurn = 256
+    private static let responsesPerTurn = 256
 
     func endTurn() {
         guard !waiters.isEmpty, let view = member.node?.state.view else { return }
-        let outlet = waiters.outlet
-        let turn = waiters.board?.advance(on: view, to: outlet)
+        let writer = waiters.writer
+        let turn = waiters.watchStreams?.advance(on: view, to: writer)
         if turn?.wantsAnother == true { member.loop.requestTurn() }
-        for stream in outlet.takeStirred() {
+        for stream in writer.takeStirred() {
             if let waiting = waiters.call(stream) { stirred(waiting, view) }
         }
         advanceSearches(view)
-        member.noteWatched()
+        member.updateWatchedRevision()
     }
 
     // MARK: Searches
@@ -44,19 +44,19 @@ extension EtcdLocksService {
 
     private func beginSearch(_ waiting: QueueCall) {
         waiting.phase = .searching
-        waiters.searches.ask(waiting.question, created: waiting.place?.created ?? .zero, by: waiting)
+        waiters.searches.ask(waiting.query, created: waiting.place?.created ?? .zero, by: waiting)
         member.loop.requestTurn()
     }
 
     private func advanceSearches(_ view: StoreView) {
         guard !waiters.searches.isEmpty else { return }
-        let answers = waiters.searches.advance(
-            on: view, keysMax: Self.keysPerTurn, sliceMax: Self.keysPerSlice, answersMax: Self.answersPerTurn)
-        for answer in answers {
-            guard case .searching = answer.asker.phase else { continue }
-            switch answer.found {
-            case .success(let keyValue): found(keyValue, at: answer.revision, answer.asker)
-            case .failure(let error): end(answer.asker, RequestError(error))
+        let responses = waiters.searches.advance(
+            on: view, keysMax: Self.keysPerTurn, sliceMax: Self.keysPerSlice, responsesMax: Self.responsesPerTurn)
+        for response in responses {
+            guard case .searching = response.requester.phase else { continue }
+            switch response.found {
+            case .success(let keyValue): found(keyValue, at: response.revision, response.requester)
+            case .failure(let error): end(response.requester, RequestError(error))
             }
         }
         if !waiters.searches.isEmpty { member.loop.requestTurn() }
@@ -76,7 +76,7 @@ extension EtcdLocksService {
                 // Only clients with permission to read the queue may learn that there is no leader.
                 try checkReadable(queue.range, waiting)
                 guard let keyValue else { throw RequestError(EtcdError.electionNoLeader) }
-                finish(waiting, leaderAnswer(keyValue))
+                finish(waiting, leaderResponse(keyValue))
             } catch {
                 end(waiting, error)
             }
@@ -86,7 +86,7 @@ extension EtcdLocksService {
                 keyValue.map { WatchFilter(KeyRange(key: $0.key)) }
                 ?? WatchFilter(queue.range, wantsDeletes: false)
             follow(interest, after: revision, waiting)
-            if let keyValue { tell(keyValue, waiting) }
+            if let keyValue { write(keyValue, waiting) }
         }
     }
 
@@ -106,7 +106,7 @@ extension EtcdLocksService {
         }
         guard case .following = waiting.phase else { return }
         if let leader = waiting.leader, let keyValue = view.get(leader.key), keyValue.created == leader.created {
-            tell(keyValue, waiting)
+            write(keyValue, waiting)
         } else {
             beginSearch(waiting)
         }
@@ -164,14 +164,14 @@ extension EtcdLocksService {
         if let rejection = auth.readError(range, principal) { throw RequestError(rejection) }
     }
 
-    private func leaderAnswer(_ keyValue: MVCC.KeyValue) -> [UInt8] {
+    private func leaderResponse(_ keyValue: MVCC.KeyValue) -> [UInt8] {
         LeaderResponse(header: member.header(), kv: EtcdAPI.KeyValue(keyValue)).encoded()
     }
 
     /// Sends the leader to an observer, unless it was sent already. An observer whose client does not read gets the then present leader later.
-    private func tell(_ keyValue: MVCC.KeyValue, _ waiting: QueueCall) {
-        let told = QueueCall.Told(key: keyValue.key, modified: keyValue.modified)
-        guard told != waiting.told else { return }
+    private func write(_ keyValue: MVCC.KeyValue, _ waiting: QueueCall) {
+        let reported = QueueCall.Reported(key: keyValue.key, modified: keyValue.modified)
+        guard reported != waiting.reported else { return }
         guard !waiting.isFull else {
             waiting.isBehind = true
             return
@@ -181,13 +181,13 @@ extension EtcdLocksService {
         } catch {
             return end(waiting, error)
         }
-        let before = waiting.told
-        waiting.told = told
+        let before = waiting.reported
+        waiting.reported = reported
         waiting.isBehind = false
-        switch waiting.call.send(leaderAnswer(keyValue)) {
+        switch waiting.call.send(leaderResponse(keyValue)) {
         case .accepted, .gone: break
         case .congested: waiting.isFull = true
-        case .rejected: (waiting.isFull, waiting.isBehind, waiting.told) = (true, true, before)
+        case .rejected: (waiting.isFull, waiting.isBehind, waiting.reported) = (true, true, before)
         }
     }
 

@@ -81,11 +81,11 @@ final class EtcdLocksService: Service {
     private static let leaseOfCall = TimeToLive(seconds: 60)
 
     private func acquire(
-        _ aim: EtcdLockAcquisition.Aim, _ queue: EtcdLockQueue, _ asked: Int64, _ call: Call
+        _ aim: EtcdLockAcquisition.Aim, _ queue: EtcdLockQueue, _ requested: Int64, _ call: Call
     ) throws(RequestError) {
-        let needsLease = asked == 0
+        let needsLease = requested == 0
         let acquisition = EtcdLockAcquisition(
-            aim, of: queue, lease: needsLease ? member.services.lease.unusedID() : LeaseID(asked))
+            aim, of: queue, lease: needsLease ? member.services.lease.unusedID() : LeaseID(requested))
         let transaction = acquisition.transaction
         try member.checked { () throws(StoreError) in try transaction.validate(.standard, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: transaction) + (needsLease ? StoreQuota.leaseBytes : 0))
@@ -102,7 +102,7 @@ final class EtcdLocksService: Service {
 
     private func look(_ task: QueueCall.Task, _ call: Call) throws(RequestError) {
         let waiting = try enter(task, .reading, call)
-        if case .observe = task { call.beginAnswer() }
+        if case .observe = task { call.beginResponse() }
         send(.read(waiting))
     }
 
@@ -136,9 +136,9 @@ final class EtcdLocksService: Service {
     // MARK: End of a call
 
     /// Completes a call. Its queue entry stays.
-    func finish(_ waiting: QueueCall, _ answer: [UInt8]) {
+    func finish(_ waiting: QueueCall, _ response: [UInt8]) {
         forget(waiting)
-        waiting.call.respond(answer)
+        waiting.call.respond(response)
     }
 
     /// Ends a call with an error and releases its queue entry.
@@ -161,7 +161,7 @@ final class EtcdLocksService: Service {
     private func forget(_ waiting: QueueCall) {
         if let deadline = waiting.deadline { member.loop.cancel(deadline) }
         waiters.remove(waiting)
-        member.noteWatched()
+        member.updateWatchedRevision()
     }
 
     /// Only observers: their streams have no end of their own.

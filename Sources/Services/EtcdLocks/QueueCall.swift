@@ -63,13 +63,13 @@ final class QueueCall {
     /// The leader that an observer follows.
     var leader: EtcdLockEntry?
     /// What was last sent to an observer.
-    var told: Told?
+    var reported: Reported?
     /// An observer's client has not read what was sent.
     var isFull = false
     /// The leader has changed meanwhile and must be sent later.
     var isBehind = false
 
-    struct Told: Hashable {
+    struct Reported: Hashable {
         var key: [UInt8]
         var modified: Revision
     }
@@ -94,7 +94,7 @@ final class QueueCall {
     var isConfirming: Bool { if case .confirming = phase { true } else { false } }
 
     /// What the call searches for: the key before its own, or the oldest one.
-    var question: QueueSearch<QueueCall>.Question {
+    var query: QueueSearch<QueueCall>.Query {
         if case .acquire = task, place != nil { .before(queue) } else { .oldest(queue) }
     }
 }

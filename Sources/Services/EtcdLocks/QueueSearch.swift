@@ -2,24 +2,24 @@ internal import Coordination
 internal import MVCC
 
 /// One scan of a queue, for all calls with the same question.
-struct QueueSearch<Asker> {
-    enum Question: Hashable {
+struct QueueSearch<Requester> {
+    enum Query: Hashable {
         /// The oldest key.
         case oldest(EtcdLockQueue)
         /// The last key before the asker's own.
         case before(EtcdLockQueue)
     }
 
-    struct Answer {
-        let asker: Asker
+    struct Finding {
+        let requester: Requester
         /// The key that was searched for, as it was at `revision`; nil if there is none.
         let found: Result<KeyValue?, StoreError>
         let revision: Revision
     }
 
-    let question: Question
+    let query: Query
     /// Each asker with the revision at which its own key was created. Sorted by it once the scan has begun.
-    private var askers: [(asker: Asker, created: Revision)] = []
+    private var requesters: [(requester: Requester, created: Revision)] = []
     private var cursor: RangeCursor?
     private var revision = Revision.zero
     /// For each asker: the newest key that is older than its own, but not older than that of the asker before it.
@@ -28,18 +28,18 @@ struct QueueSearch<Asker> {
     /// A scan that has begun cannot answer later askers: it reads an older revision.
     var mayBeJoined: Bool { cursor == nil }
 
-    init(_ question: Question) { self.question = question }
+    init(_ query: Query) { self.query = query }
 
-    mutating func join(_ asker: Asker, created: Revision) { askers.append((asker, created)) }
+    mutating func join(_ requester: Requester, created: Revision) { requesters.append((requester, created)) }
 
     /// Reads up to `keysMax` more keys and counts them. Returns the answers once all keys have been read.
-    mutating func advance(on view: StoreView, keysMax: Int, keysRead: inout Int) -> [Answer]? {
+    mutating func advance(on view: StoreView, keysMax: Int, keysRead: inout Int) -> [Finding]? {
         // There must be no second reference to the cursor, or it would be copied with everything that it has found.
         var reading: RangeCursor
         do throws(StoreError) {
             if let begun = cursor.take() { reading = begun } else { reading = try begin(on: view) }
         } catch {
-            return askers.map { Answer(asker: $0.asker, found: .failure(error), revision: revision) }
+            return requesters.map { Finding(requester: $0.requester, found: .failure(error), revision: revision) }
         }
         guard let result = reading.advance(keysMax: keysMax) else {
             keysRead += keysMax
@@ -48,40 +48,40 @@ struct QueueSearch<Asker> {
             return nil
         }
         keysRead += min(keysMax, Int(result.count))
-        if case .oldest = question {
-            return askers.map {
-                Answer(asker: $0.asker, found: .success(result.keyValues.first), revision: revision)
+        if case .oldest = query {
+            return requesters.map {
+                Finding(requester: $0.requester, found: .success(result.keyValues.first), revision: revision)
             }
         }
         note(result.keyValues)
         var last: KeyValue?
-        return askers.indices.map { place in
+        return requesters.indices.map { place in
             last = Self.later(last, since[place])
-            return Answer(asker: askers[place].asker, found: .success(last), revision: revision)
+            return Finding(requester: requesters[place].requester, found: .success(last), revision: revision)
         }
     }
 
     private mutating func begin(on view: StoreView) throws(StoreError) -> RangeCursor {
         revision = view.revision
-        switch question {
+        switch query {
         case .oldest(let queue): return try RangeCursor(queue.oldest, on: view)
         case .before(let queue):
-            askers.sort { $0.created < $1.created }
-            since = Array(repeating: nil, count: askers.count)
+            requesters.sort { $0.created < $1.created }
+            since = Array(repeating: nil, count: requesters.count)
             return try RangeCursor(RangeQuery(queue.range, keysOnly: true), on: view)
         }
     }
 
     /// Assigns each key to the first asker with a newer key of its own. Later askers find it there too.
     private mutating func note(_ keyValues: [KeyValue]) {
-        guard case .before = question else { return }
+        guard case .before = query else { return }
         for keyValue in keyValues {
-            var (low, high) = (0, askers.count)
+            var (low, high) = (0, requesters.count)
             while low < high {
                 let middle = (low + high) / 2
-                if askers[middle].created <= keyValue.created { low = middle + 1 } else { high = middle }
+                if requesters[middle].created <= keyValue.created { low = middle + 1 } else { high = middle }
             }
-            if low < askers.count { since[low] = Self.later(since[low], keyValue) }
+            if low < requesters.count { since[low] = Self.later(since[low], keyValue) }
         }
     }
 

@@ -84,7 +84,7 @@ final class FencedLocksService: Service {
     /// Responds once the queue entry holds the lock or has been deleted.
     private func wait(for queue: FencedLockQueue, token: Int64, _ call: Call) throws(RequestError) {
         try member.checkReliable()
-        try member.demandReadable(queue.range, call)
+        try member.requireReadable(queue.range, call)
         guard let state = member.node?.state else { return }
         switch queue.standing(of: token, in: state.view, at: state.time) {
         case .holds:
@@ -115,18 +115,18 @@ final class FencedLocksService: Service {
                 .staleToken, "the lock request with token \(wait.token) was released, or its lease expired")
             return wait.call.fail(RequestError(rejection))
         }
-        var answer = PlaceResponse()
-        answer.header = member.header()
-        wait.call.respond(answer.encoded())
+        var response = PlaceResponse()
+        response.header = member.header()
+        wait.call.respond(response.encoded())
     }
 
     private func describe(_ queue: FencedLockQueue, _ call: Call) throws(RequestError) {
-        try member.demandReadable(queue.range, call)
+        try member.requireReadable(queue.range, call)
         guard let state = member.node?.state else { return }
         let holders = Set(queue.holders(in: state.view, at: state.time))
-        var answer = DescribeLockResponse()
-        answer.header = member.header()
-        answer.places = queue.places(in: state.view, atMost: 1_000).map { hold in
+        var response = DescribeLockResponse()
+        response.header = member.header()
+        response.places = queue.places(in: state.view, atMost: 1_000).map { hold in
             var place = LockPlace()
             place.token = hold.token
             place.held = holders.contains(hold.token)
@@ -139,7 +139,7 @@ final class FencedLocksService: Service {
             return place
         }
         let end = queue.delayedUntil(in: state.view)
-        answer.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
-        call.respond(answer.encoded())
+        response.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
+        call.respond(response.encoded())
     }
 }

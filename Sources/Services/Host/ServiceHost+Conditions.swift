@@ -12,7 +12,7 @@ extension ServiceHost {
     ///
     /// Two requests with the same request ID are the same if `request` is equal, or the command if there is no `request`.
     func conditional(
-        _ command: Command, asked request: (any ProtobufMessage)? = nil, _ call: Call
+        _ command: Command, requested request: (any ProtobufMessage)? = nil, _ call: Call
     ) throws(RequestError) -> Command {
         guard var conditions = try conditions(of: call) else { return command }
         if !command.mayHaveConditions { try rejectConditions(of: call) }
@@ -98,18 +98,18 @@ extension RequestError {
 
     /// Lists as many errors as there is room for, and the number of further ones.
     private static func text(of rejections: [RegistryError]) -> String {
-        var told: [String] = []
+        var reported: [String] = []
         var left = textBytesMax
         for rejection in rejections {
             let text = "\(rejection.code.name): \(StoredReason.text(of: rejection.reason))"
             guard text.utf8.count <= left else {
-                if told.isEmpty { told.append(String(decoding: text.utf8.prefix(left), as: UTF8.self) + "…") }
+                if reported.isEmpty { reported.append(String(decoding: text.utf8.prefix(left), as: UTF8.self) + "…") }
                 break
             }
-            told.append(text)
+            reported.append(text)
             left -= text.utf8.count
         }
-        if told.count < rejections.count { told.append("and \(rejections.count - told.count) more") }
-        return told.joined(separator: "; ")
+        if reported.count < rejections.count { reported.append("and \(rejections.count - reported.count) more") }
+        return reported.joined(separator: "; ")
     }
 }

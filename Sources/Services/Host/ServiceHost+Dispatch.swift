@@ -95,13 +95,13 @@ extension ServiceHost {
     // MARK: Leaders
 
     /// After this time without a leader, streams that require one are ended, as in etcd.
-    private var leaderPatience: Duration { .milliseconds(3 * settings.electionMilliseconds) }
+    private var leaderTimeout: Duration { .milliseconds(3 * settings.electionMilliseconds) }
 
     /// Rejects a stream that requires a leader if there has been none for too long. A killed leader is replaced within milliseconds,
     /// while its clients connect to the other members. If these rejected them, the clients would have to read everything again.
     func checkLeader(for call: Call) throws(RequestError) {
         guard call.requiresLeader, node?.raft.leader == nil, let leaderlessSince,
-            loop.now >= leaderlessSince + leaderPatience
+            loop.now >= leaderlessSince + leaderTimeout
         else { return }
         throw RequestError(EtcdError.noLeader)
     }
@@ -114,7 +114,7 @@ extension ServiceHost {
         }
         let since = leaderlessSince ?? loop.now
         leaderlessSince = since
-        guard loop.now >= since + leaderPatience else { return }
+        guard loop.now >= since + leaderTimeout else { return }
         for service in services.all { service.endCallsThatRequireLeader() }
     }
 }

@@ -35,8 +35,8 @@ extension ServiceHost {
         for revision: Revision, _ call: Call, _ read: @escaping () throws(RequestError) -> Void
     ) throws(RequestError) {
         guard revisionWaits.count < Self.revisionWaitsMax else { throw RequestError(EtcdError.tooManyRequests) }
-        let patience = loop.now + requestTimeout
-        let deadline = call.deadline.map { min($0, patience) } ?? patience
+        let timeLimit = loop.now + requestTimeout
+        let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
         revisionWaits.append(RevisionWait(call: call, revision: revision, deadline: deadline, read: read))
     }
 

@@ -35,32 +35,32 @@ extension ServiceHost {
     func admit(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
         switch method.rule {
         case .everybody, .byContents: break
-        case .anyUser: try demand(call) { $0.anyUserError($1) }
-        case .root: try demandRoot(call)
+        case .anyUser: try requirePermission(call) { $0.anyUserError($1) }
+        case .root: try requireRoot(call)
         }
     }
 
     /// For methods of which only some requests require the role root.
-    func demandRoot(_ call: Call) throws(RequestError) {
-        try demand(call) { $0.adminError($1) }
+    func requireRoot(_ call: Call) throws(RequestError) {
+        try requirePermission(call) { $0.adminError($1) }
     }
 
     /// Rejects a read of these keys if the caller has no permission in the state that is about to be read.
-    func demandReadable(_ range: KeyRange, _ call: Call) throws(RequestError) {
-        try demand(call) { $0.readError(range, $1) }
+    func requireReadable(_ range: KeyRange, _ call: Call) throws(RequestError) {
+        try requirePermission(call) { $0.readError(range, $1) }
     }
 
-    func demandReadable(_ transaction: Transaction, _ call: Call) throws(RequestError) {
-        try demand(call) { $0.readError(transaction, $1) }
+    func requireReadable(_ transaction: Transaction, _ call: Call) throws(RequestError) {
+        try requirePermission(call) { $0.readError(transaction, $1) }
     }
 
     /// For information about these keys that only callers with write permission for all of them may get.
-    func demandWritable(_ keys: [[UInt8]], _ call: Call) throws(RequestError) {
-        try demand(call) { $0.writeError(keys, $1) }
+    func requireWritable(_ keys: [[UInt8]], _ call: Call) throws(RequestError) {
+        try requirePermission(call) { $0.writeError(keys, $1) }
     }
 
     /// Rejects the call if `rule` returns an error for the caller.
-    func demand(
+    func requirePermission(
         _ call: Call, _ rule: (AuthStore, Principal?) -> AuthError?
     ) throws(RequestError) {
         guard isAuthEnabled, let auth = node?.state.auth else { return }

@@ -21,8 +21,8 @@ extension ServiceHost {
     private var noSpace: Alarm { Alarm(member: id.rawValue, kind: .noSpace) }
 
     private func raiseNoSpace() {
-        guard let alarms = node?.state.alarms, !alarms.isRaised(.noSpace), !isAlarmAsked else { return }
-        isAlarmAsked = true
+        guard let alarms = node?.state.alarms, !alarms.isRaised(.noSpace), !isAlarmRequested else { return }
+        isAlarmRequested = true
         log.error(
             "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
             ["quota": .count(quota.bytesMax ?? 0)])
@@ -34,7 +34,7 @@ extension ServiceHost {
         guard let node else { return }
         let view = node.state.view
         let target = autoCompaction.target(view, now: loop.now)
-        isAlarmAsked = false
+        isAlarmRequested = false
         let level = quota.level(view)
         if level > quotaLevel, level != .reached {
             log.warn(

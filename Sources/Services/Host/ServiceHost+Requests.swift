@@ -18,23 +18,24 @@ extension ServiceHost {
     ///
     /// Pass the client's `request` if its command may differ from one attempt to the next:
     /// a request ID is then bound to the request, not to the command.
-    func write(_ command: Command, asked request: (any ProtobufMessage)? = nil, _ call: Call) throws(RequestError) {
-        try write(command, asked: request, call, .response)
+    func write(_ command: Command, requested request: (any ProtobufMessage)? = nil, _ call: Call) throws(RequestError) {
+        try write(command, requested: request, call, .response)
     }
 
     /// The same for a write whose result does more than end the call.
     func write(
-        _ command: Command, asked request: (any ProtobufMessage)? = nil, _ call: Call,
+        _ command: Command, requested request: (any ProtobufMessage)? = nil, _ call: Call,
         then completion: @escaping (Outcome) throws(RequestError) -> Void
     ) throws(RequestError) {
-        try write(command, asked: request, call, .write(completion))
+        try write(command, requested: request, call, .write(completion))
     }
 
     private func write(
-        _ command: Command, asked request: (any ProtobufMessage)?, _ call: Call, _ completion: PendingRequest.Completion
+        _ command: Command, requested request: (any ProtobufMessage)?, _ call: Call,
+        _ completion: PendingRequest.Completion
     ) throws(RequestError) {
         if case .alarm = command {} else { try checkReliable() }
-        let command = try conditional(command, asked: request, call)
+        let command = try conditional(command, requested: request, call)
         try propose(authorised(command, call), call, completion)
     }
 
@@ -64,8 +65,8 @@ extension ServiceHost {
         let id = call.requestID
         let isWrite = if case .write = operation { true } else { false }
         pending[id] = .call(call, completion, isWrite: isWrite)
-        let patience = loop.now + requestTimeout
-        let deadline = call.deadline.map { min($0, patience) } ?? patience
+        let timeLimit = loop.now + requestTimeout
+        let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
         collectedRequests.append(
             Request(id: id, operation: operation, deadline: deadline, requiresLeader: call.requiresLeader))
     }
@@ -93,17 +94,17 @@ extension ServiceHost {
 
     // MARK: Results
 
-    public func complete(_ answered: RequestAnswer) {
-        switch pending.removeValue(forKey: answered.id) {
+    public func complete(_ completed: RequestResult) {
+        switch pending.removeValue(forKey: completed.id) {
         case nil: break
-        case .own(let completion): completion(answered.answer)
+        case .own(let completion): completion(completed.result)
         case .call(let call, let completion, let isWrite):
-            if case .rejected(let rejection) = answered.answer { metrics.rejected(isProposal: isWrite, rejection) }
+            if case .rejected(let rejection) = completed.result { metrics.rejected(isProposal: isWrite, rejection) }
             do throws(RequestError) {
-                try complete(call, completion, answered.answer)
+                try complete(call, completion, completed.result)
             } catch {
                 // An error that was applied is the result of the entry, and certain.
-                if case .applied = answered.answer { call.fail(error) } else { rejectUndecided(call, error) }
+                if case .applied = completed.result { call.fail(error) } else { rejectUndecided(call, error) }
             }
         }
     }
@@ -123,8 +124,8 @@ extension ServiceHost {
 
     /// Responds with the result of a write.
     func respond(_ outcome: Outcome, _ call: Call) throws(RequestError) {
-        let answer = try outcome.success()
-        call.respond(WriteResponse.encoded(answer, header(outcome.revision)), again: outcome.replay)
+        let response = try outcome.success()
+        call.respond(WriteResponse.encoded(response, header(outcome.revision)), again: outcome.replay)
     }
 
     /// Continues a read that was postponed.

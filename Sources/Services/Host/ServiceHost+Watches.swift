@@ -4,19 +4,21 @@ internal import Replica
 /// Watchers, as far as they concern more than ``WatchService``.
 extension ServiceHost {
     /// Reports the first revision that watchers have not received, so that the store keeps it.
-    func noteWatched() {
+    func updateWatchedRevision() {
         guard services.watch.watchers != nil else { return }
-        let (mine, theirs) = (services.etcdLocks.waiters.board?.watchedFrom, services.watch.watchers?.watchedFrom)
+        let (mine, theirs) = (
+            services.etcdLocks.waiters.watchStreams?.watchedFrom, services.watch.watchers?.watchedFrom
+        )
         node?.watchedFrom = mine.map { min($0, theirs ?? $0) } ?? theirs
     }
 
     /// Nil until the member has read its log.
     public var watchers: WatchStreams? { services.watch.watchers }
 
-    public var watchMetrics: WatchMetrics { services.watch.outlet.metrics }
+    public var watchMetrics: WatchMetrics { services.watch.writer.metrics }
 
     /// Sends progress notifications to idle watchers that have requested them.
-    public func sendWatchProgress() { services.watch.tellProgressOfIdle() }
+    public func sendWatchProgress() { services.watch.reportProgressOfIdle() }
 
     /// The client has read enough of its responses, so the stream may read old revisions again.
     public func resumeHistory(_ call: Call) { services.watch.mayReadHistory(call) }

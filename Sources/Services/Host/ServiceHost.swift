@@ -46,7 +46,7 @@ public final class ServiceHost {
     public let quota: StoreQuota
     var quotaLevel = StoreQuota.Level.comfortable
     /// The alarm has been requested recently.
-    var isAlarmAsked = false
+    var isAlarmRequested = false
     var autoCompaction: AutoCompaction
 
     public init(_ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int) throws(StartError)

@@ -88,7 +88,7 @@ final class KVService: Service {
             }
         }
         member.metrics.readTransactions &+= 1
-        try member.demandReadable(transaction, call)
+        try member.requireReadable(transaction, call)
         guard let view = member.node?.state.view else { return }
         let result: TransactionResult
         do throws(StoreError) { result = try view.read(transaction) } catch { throw RequestError(error) }
@@ -122,7 +122,7 @@ final class KVService: Service {
             return call.whenResponsesAreRead { [unowned self] () throws(RequestError) in try respond(query, call) }
         }
         member.metrics.ranges &+= 1
-        try member.demandReadable(query.range, call)
+        try member.requireReadable(query.range, call)
         guard let view = member.node?.state.view else { return }
         var cursor: RangeCursor
         do throws(StoreError) { cursor = try RangeCursor(query, on: view) } catch { throw RequestError(error) }
@@ -175,7 +175,7 @@ final class KVService: Service {
                 try stream(query, call)
             }
         }
-        try member.demandReadable(query.range, call)
+        try member.requireReadable(query.range, call)
         guard let view = member.node?.state.view else { return }
         member.metrics.ranges &+= 1
         do throws(StoreError) {

@@ -15,7 +15,7 @@ extension LeaseService {
         guard member.node != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
         keepAlives.open(LeaseStream(call))
-        call.beginAnswer()
+        call.beginResponse()
     }
 
     func message(_ message: UnsafeRawBufferPointer, _ call: Call) {
@@ -28,7 +28,7 @@ extension LeaseService {
         }
         let lease = LeaseID(request.id)
         let rejection = renewalError(lease, on: stream)
-        let renewal = RenewalQueue.Renewal(asker: stream, wish: rejection.map { .rejection($0) } ?? .renewal(lease))
+        let renewal = RenewalQueue.Renewal(requester: stream, wish: rejection.map { .rejection($0) } ?? .renewal(lease))
         guard
             keepAlives.renewals.append(
                 renewal, timeToLive: member.node?.state.leases[lease]?.timeToLive, now: member.loop.now)
@@ -42,7 +42,7 @@ extension LeaseService {
     private func renewalError(_ lease: LeaseID, on stream: LeaseStream) -> RequestError? {
         guard member.isAuthEnabled, let attached = member.node?.state.leases.attached else { return nil }
         do throws(RequestError) {
-            try member.demand(stream.call) { $0.renewalError(lease, attached, $1) }
+            try member.requirePermission(stream.call) { $0.renewalError(lease, attached, $1) }
             return nil
         } catch {
             return error
@@ -77,12 +77,12 @@ extension LeaseService {
     func proposeRenewals() {
         guard let due = keepAlives.renewals.nextDue else { return }
         guard due <= member.loop.now else { return wake(at: due) }
-        guard let batch = keepAlives.renewals.begin(now: member.loop.now, patience: member.requestTimeout) else {
+        guard let batch = keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else {
             return
         }
         guard batch.isEmpty else { return submit(batch) }
         // A batch that has only errors needs no log entry. The next one may be due already.
-        answerRenewals([], member.header())
+        respondToRenewals([], member.header())
         member.loop.requestTurn()
     }
 
@@ -105,25 +105,25 @@ extension LeaseService {
     private func completed(_ reply: Reply) {
         switch reply {
         case .applied(let outcome):
-            guard case .success(.renewLeases(let results)) = outcome.answer else {
+            guard case .success(.renewLeases(let results)) = outcome.result else {
                 unreachable("a renewal is answered as one")
             }
-            answerRenewals(results, member.header(outcome.revision))
+            respondToRenewals(results, member.header(outcome.revision))
         case .rejected(let rejection): retryRenewals(after: rejection)
         case .readable, .configuration, .leader: unreachable("a renewal is a write")
         }
     }
 
-    private func answerRenewals(_ results: [TimeToLive?], _ header: ResponseHeader) {
+    private func respondToRenewals(_ results: [TimeToLive?], _ header: ResponseHeader) {
         guard let batch = keepAlives.renewals.finish() else {
             unreachable("only a batch that is under way is answered")
         }
-        for (stream, answer) in batch.answers {
-            switch answer {
+        for (stream, result) in batch.results {
+            switch result {
             case .renewed(let position):
                 let response = LeaseKeepAliveResponse(
                     header: header, id: batch.leases[position].rawValue, ttl: results[position]?.secondsUp ?? 0)
-                if !stream.answer(response.encoded()) {
+                if !stream.respond(response.encoded()) {
                     let text = "holdfast: the client does not read the responses of this stream"
                     endKeepAlive(stream, RequestError(.unavailable, text))
                 }
@@ -138,7 +138,7 @@ extension LeaseService {
         guard let batch = keepAlives.renewals.underway else { return }
         if mayBeRetried(rejection), batch.deadline > member.loop.now { return submit(batch.leases) }
         _ = keepAlives.renewals.finish()
-        for (stream, _) in batch.answers { endKeepAlive(stream, RequestError(rejection)) }
+        for (stream, _) in batch.results { endKeepAlive(stream, RequestError(rejection)) }
     }
 
     private func mayBeRetried(_ rejection: RequestFailureReason) -> Bool {

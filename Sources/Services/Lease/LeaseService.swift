@@ -38,11 +38,11 @@ final class LeaseService: Service {
     private func grant(_ request: LeaseGrantRequest, _ call: Call) throws(RequestError) {
         let seconds = UInt64(clamping: request.ttl)
         guard seconds <= TimeToLive.millisecondsMax / 1_000 else { throw RequestError(EtcdError.leaseTTLTooLarge) }
-        let asked = call.number(of: Self.timeToLiveField).map { TimeToLive(milliseconds: $0) }
+        let requested = call.number(of: Self.timeToLiveField).map { TimeToLive(milliseconds: $0) }
         try member.checkRoom(for: StoreQuota.leaseBytes)
-        let timeToLive = max(asked ?? TimeToLive(seconds: seconds), timeToLiveMin)
+        let timeToLive = max(requested ?? TimeToLive(seconds: seconds), timeToLiveMin)
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
-        try member.write(.grantLease(lease, timeToLive), asked: request, call)
+        try member.write(.grantLease(lease, timeToLive), requested: request, call)
     }
 
     /// Metadata of a grant: the TTL in milliseconds, instead of the seconds in the request. For leases shorter than a second.
@@ -70,23 +70,23 @@ final class LeaseService: Service {
         _ lease: LeaseID, withKeys: Bool, _ call: Call
     ) throws(RequestError) {
         guard let node = member.node else { return }
-        var answer = LeaseTimeToLiveResponse(header: member.header(), id: lease.rawValue, ttl: -1)
+        var response = LeaseTimeToLiveResponse(header: member.header(), id: lease.rawValue, ttl: -1)
         if let found = node.state.leases[lease] {
             let time = node.clusterTime(at: member.loop.now)
-            answer.ttl = Int64(clamping: (found.deadline - min(found.deadline, time)) / 1_000_000_000)
-            answer.grantedTTL = found.timeToLive.secondsUp
+            response.ttl = Int64(clamping: (found.deadline - min(found.deadline, time)) / 1_000_000_000)
+            response.grantedTTL = found.timeToLive.secondsUp
             if withKeys {
-                answer.keys = node.state.leases.attached.keys(of: lease).filter { !SystemKeyspace.contains($0) }
-                try member.demand(call) { $0.readError(attachedKeys: answer.keys, $1) }
+                response.keys = node.state.leases.attached.keys(of: lease).filter { !SystemKeyspace.contains($0) }
+                try member.requirePermission(call) { $0.readError(attachedKeys: response.keys, $1) }
             }
         }
-        call.respond(answer.encoded())
+        call.respond(response.encoded())
     }
 
     /// Sorted by the time of expiry, the earliest first, as in etcd.
     private func respondLeases(_ call: Call) throws(RequestError) {
         guard let table = member.node?.state.leases else { return }
-        try member.demand(call) { $0.leaseListError(table.attached, $1) }
+        try member.requirePermission(call) { $0.leaseListError(table.attached, $1) }
         let leases = table.byDeadline.map { LeaseStatus(id: $0.id.rawValue) }
         call.respond(LeaseLeasesResponse(header: member.header(), leases: leases).encoded())
     }

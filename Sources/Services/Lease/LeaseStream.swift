@@ -38,7 +38,7 @@ final class LeaseStream {
     func end() { hasEnded = true }
 
     /// Sends the response to the oldest keepalive. Returns false if the client reads too few of its responses.
-    func answer(_ bytes: [UInt8]) -> Bool {
+    func respond(_ bytes: [UInt8]) -> Bool {
         waiting -= 1
         guard !hasEnded else { return true }
         send(bytes)

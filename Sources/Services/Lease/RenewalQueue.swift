@@ -9,9 +9,9 @@ internal import MVCC
 /// One entry is in progress at a time. Keepalives that arrive meanwhile go into the next one,
 /// so responses keep the order of the requests. If no entry is in progress, a keepalive is proposed at once unless there has been one lately.
 /// Then it waits a little for others, but at most a fiftieth of its lease's TTL.
-struct RenewalQueue<Asker> {
+struct RenewalQueue<Requester> {
     struct Renewal {
-        var asker: Asker
+        var requester: Requester
         var wish: Wish
     }
 
@@ -21,7 +21,7 @@ struct RenewalQueue<Asker> {
         case rejection(RequestError)
     }
 
-    enum Answer {
+    enum Response {
         /// The position of the lease among those of the batch.
         case renewed(position: Int)
         case rejected(RequestError)
@@ -31,7 +31,7 @@ struct RenewalQueue<Asker> {
     struct Batch {
         /// Each lease once, however many keepalives are for it.
         fileprivate(set) var leases: [LeaseID] = []
-        fileprivate(set) var answers: [(asker: Asker, answer: Answer)] = []
+        fileprivate(set) var results: [(requester: Requester, result: Response)] = []
         /// When the clients get a timeout error.
         var deadline: Instant
     }
@@ -45,9 +45,9 @@ struct RenewalQueue<Asker> {
     /// Maximum number of waiting keepalives. Further ones are rejected.
     static var waitingMax: Int { 1 << 20 }
     /// A batch of this size does not wait for more.
-    static var companyMax: Int { 64 }
+    static var batchSizeMax: Int { 64 }
     /// The longest time that a keepalive waits for others.
-    static var patience: Duration { .milliseconds(50) }
+    static var timeLimit: Duration { .milliseconds(50) }
 
     var count: Int { waiting.count - taken }
 
@@ -55,32 +55,32 @@ struct RenewalQueue<Asker> {
     mutating func append(_ renewal: Renewal, timeToLive: TimeToLive?, now: Instant) -> Bool {
         guard count < Self.waitingMax else { return false }
         waiting.append(renewal)
-        let share = timeToLive.map { Duration.milliseconds(Int64(clamping: $0.milliseconds / 50)) } ?? Self.patience
-        let own = max(now, sent + min(share, Self.patience))
+        let share = timeToLive.map { Duration.milliseconds(Int64(clamping: $0.milliseconds / 50)) } ?? Self.timeLimit
+        let own = max(now, sent + min(share, Self.timeLimit))
         due = due.map { min($0, own) } ?? own
         return true
     }
 
     /// When the next batch has waited long enough; nil if there is none, or if one is in progress.
-    var nextDue: Instant? { underway == nil && count > 0 ? (count >= Self.companyMax ? sent : due) : nil }
+    var nextDue: Instant? { underway == nil && count > 0 ? (count >= Self.batchSizeMax ? sent : due) : nil }
 
     /// Starts the next batch if it is due, and returns its leases: none if it has only errors. The batch is in progress until ``finish()`` is called.
-    mutating func begin(now: Instant, patience: Duration) -> [LeaseID]? {
+    mutating func begin(now: Instant, timeLimit: Duration) -> [LeaseID]? {
         guard let nextDue, nextDue <= now else { return nil }
-        var batch = Batch(deadline: now + patience)
+        var batch = Batch(deadline: now + timeLimit)
         var positions: [LeaseID: Int] = [:]
         while taken < waiting.count, batch.leases.count < LeaseLimits.renewalsMax {
             let renewal = waiting[taken]
             taken += 1
             switch renewal.wish {
-            case .rejection(let rejection): batch.answers.append((renewal.asker, .rejected(rejection)))
+            case .rejection(let rejection): batch.results.append((renewal.requester, .rejected(rejection)))
             case .renewal(let lease):
                 let position = positions[lease] ?? batch.leases.count
                 if position == batch.leases.count {
                     positions[lease] = position
                     batch.leases.append(lease)
                 }
-                batch.answers.append((renewal.asker, .renewed(position: position)))
+                batch.results.append((renewal.requester, .renewed(position: position)))
             }
         }
         if taken == waiting.count {

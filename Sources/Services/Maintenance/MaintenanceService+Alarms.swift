@@ -14,7 +14,7 @@ extension MaintenanceService {
         case .get:
             member.read(call) { [unowned self] () throws(RequestError) in respondAlarms(request.alarm, call) }
         case .activate, .deactivate:
-            try member.demandRoot(call)
+            try member.requireRoot(call)
             guard let kind = Alarm.Kind(request.alarm) else {
                 throw RequestError(.invalidArgument, "holdfast: alarm must be NOSPACE or CORRUPT")
             }

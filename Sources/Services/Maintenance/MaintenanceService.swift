@@ -157,10 +157,10 @@ extension MaintenanceService {
         if done.isWhole {
             done.call.respond(HashResponse(header: member.header(), hash: value).encoded())
         } else {
-            let answer = HashKVResponse(
+            let response = HashKVResponse(
                 header: member.header(), hash: value, compactRevision: done.hash.compacted.number,
                 hashRevision: done.hash.revision.number)
-            done.call.respond(answer.encoded())
+            done.call.respond(response.encoded())
         }
         if !hashings.isEmpty { member.loop.requestTurn() }
     }

@@ -22,8 +22,8 @@ struct PartitionRead {
 }
 
 extension PartitionsService {
-    func answer(_ read: PartitionRead, _ call: Call) throws(RequestError) {
-        try member.demandReadable(PartitionGroup.range(of: read.group), call)
+    func respond(_ read: PartitionRead, _ call: Call) throws(RequestError) {
+        try member.requireReadable(PartitionGroup.range(of: read.group), call)
         guard let store = member.node?.state.view, let group = PartitionGroup(read.group, in: store) else {
             throw RequestError(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
@@ -37,35 +37,37 @@ extension PartitionsService {
     }
 
     private func table(_ name: [UInt8], _ group: PartitionGroup) -> PartitionTableResponse {
-        var answer = PartitionTableResponse()
-        answer.header = member.header()
-        answer.prefix = PartitionGroup.range(of: name).key
+        var response = PartitionTableResponse()
+        response.header = member.header()
+        response.prefix = PartitionGroup.range(of: name).key
         do throws(ProtobufError) {
-            answer.settings = try PartitionSettingsMessage(decoding: group.settings.encoded)
-            answer.numbers = group.members.map(\.number.number)
-            for member in group.members { answer.members.append(try PartitionMemberMessage(decoding: member.encoded)) }
-            for block in group.blocks { answer.blocks.append(try PartitionBlockMessage(decoding: block)) }
+            response.settings = try PartitionSettingsMessage(decoding: group.settings.encoded)
+            response.numbers = group.members.map(\.number.number)
+            for member in group.members {
+                response.members.append(try PartitionMemberMessage(decoding: member.encoded))
+            }
+            for block in group.blocks { response.blocks.append(try PartitionBlockMessage(decoding: block)) }
             if let decision = group.decision {
-                answer.decision = try PartitionDecisionMessage(decoding: decision.encoded)
+                response.decision = try PartitionDecisionMessage(decoding: decision.encoded)
             }
         } catch {
             unreachable("the registry's records are messages")
         }
-        return answer
+        return response
     }
 
     private func plan(_ group: PartitionGroup) -> PartitionPlanResponse {
         let plan = group.plan
-        var answer = PartitionPlanResponse()
-        (answer.header, answer.plan) = (member.header(), plan.id)
-        answer.moves = plan.moves.map { move in
+        var response = PartitionPlanResponse()
+        (response.header, response.plan) = (member.header(), plan.id)
+        response.moves = plan.moves.map { move in
             var message = PartitionMoveMessage()
             message.partition = UInt32(move.partition)
             (message.from, message.to) = (group.name(of: move.from), group.name(of: move.to))
             message.reason = "\(move.reason)"
             return message
         }
-        return answer
+        return response
     }
 
     private func places(_ partitions: [Int], _ group: PartitionGroup) throws(RequestError) -> FindPartitionsResponse {
@@ -77,8 +79,8 @@ extension PartitionsService {
                 "holdfast: the group has \(group.partitions.count) partitions; request existing ones, at most \(PartitionRead.partitionsMax) at a time"
             )
         }
-        var answer = FindPartitionsResponse()
-        answer.header = member.header()
+        var response = FindPartitionsResponse()
+        response.header = member.header()
         let plan = group.plan
         for partition in partitions {
             let place = group.partitions[partition]
@@ -87,9 +89,9 @@ extension PartitionsService {
             message.owner = partitionMember(place.owner, of: group)
             message.standbys = place.standbys.compactMap { partitionMember($0, of: group) }
             message.explanation = group.explanation(of: partition, by: plan)
-            answer.places.append(message)
+            response.places.append(message)
         }
-        return answer
+        return response
     }
 
     private func partitionMember(_ number: Revision, of group: PartitionGroup) -> PartitionMemberMessage? {

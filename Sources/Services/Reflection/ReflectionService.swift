@@ -12,12 +12,12 @@ final class ReflectionService: Service {
 
     init(_ member: ServiceHost) {}
 
-    func open(_ method: EtcdMethod, _ call: Call) { call.beginAnswer() }
+    func open(_ method: EtcdMethod, _ call: Call) { call.beginResponse() }
 
     func message(_ message: UnsafeRawBufferPointer, _ call: Call) {
         do throws(ProtobufError) {
-            let answer = reflection.answer(try ReflectionRequest(decoding: message)).encoded()
-            guard call.send(answer) == .accepted else {
+            let response = reflection.respond(try ReflectionRequest(decoding: message)).encoded()
+            guard call.send(response) == .accepted else {
                 // A client that keeps sending requests without reading the responses does not need them.
                 return call.fail(
                     RequestError(.resourceExhausted, "holdfast: the client does not read its responses"))

@@ -21,7 +21,7 @@ extension TopicsService {
                 .resourceExhausted,
                 "holdfast: this member has its maximum number of subscribed topics; use another member")
         }
-        for topic in starts.keys { try member.demandReadable(topic.messages, call) }
+        for topic in starts.keys { try member.requireReadable(topic.messages, call) }
         let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
         let reader: TopicReader
         do throws(RegistryError) {
@@ -31,7 +31,7 @@ extension TopicsService {
         }
         let subscription = Subscription(reader, call, user: user)
         subscriptions.enter(subscription, at: view)
-        call.beginAnswer()
+        call.beginResponse()
         call.stream(SubscriptionStreaming(subscription, of: self))
     }
 

@@ -92,27 +92,27 @@ final class TopicsService: Service {
     private static let describedMax = 1_000
 
     private func describe(_ subject: Topic?, after name: [UInt8], _ call: Call) throws(RequestError) {
-        try member.demandReadable(subject.map { KeyRange(key: $0.recordKey) } ?? Topic.all, call)
+        try member.requireReadable(subject.map { KeyRange(key: $0.recordKey) } ?? Topic.all, call)
         guard let view = member.node?.state.view else { return }
-        var answer = DescribeTopicsResponse()
-        answer.header = member.header()
+        var response = DescribeTopicsResponse()
+        response.header = member.header()
         if let subject {
             guard let status = TopicStatus(of: subject, in: view) else {
                 throw RequestError(RegistryError(.notFound, "topic \(subject.text) does not exist"))
             }
             var described = TopicDescription(subject, status)
-            if (try? member.demandReadable(subject.consumers, call)) != nil {
+            if (try? member.requireReadable(subject.consumers, call)) != nil {
                 described.consumers = TopicConsumer.all(of: subject, in: view).map(ConsumerPosition.init)
             }
-            answer.topics = [described]
+            response.topics = [described]
         } else {
             let topics = Topic.all(after: name, atMost: Self.describedMax + 1, in: view)
-            answer.more = topics.count > Self.describedMax
-            answer.topics = topics.prefix(Self.describedMax).compactMap { topic in
+            response.more = topics.count > Self.describedMax
+            response.topics = topics.prefix(Self.describedMax).compactMap { topic in
                 TopicStatus(of: topic, in: view).map { TopicDescription(topic, $0) }
             }
         }
-        call.respond(answer.encoded())
+        call.respond(response.encoded())
     }
 }
 

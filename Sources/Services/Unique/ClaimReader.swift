@@ -25,12 +25,12 @@ struct ClaimReader {
             throw RequestError(.invalidArgument, "holdfast: a request can look up at most \(Self.claimsMax) values")
         }
         let namespace = try self.namespace(request.namespace)
-        var answer = ClaimsResponse()
+        var response = ClaimsResponse()
         for value in request.values {
-            answer.claims.append(
+            response.claims.append(
                 try state(of: value, in: request.namespace, namespace, at: Revision(request.revision)))
         }
-        return answer
+        return response
     }
 
     private func namespace(_ name: String) throws(RequestError) -> UniqueNamespace {
@@ -96,23 +96,23 @@ struct ClaimReader {
             if KeyRange.precedes(range.key, next) { range.key = next }
         }
         let limit = request.limit > 0 ? min(request.limit, Self.claimsMax) : Self.claimsMax
-        var answer = ClaimsResponse()
+        var response = ClaimsResponse()
         var left = Self.keysMax
         repeat {
             // Expired claims leave room in the response.
-            let query = RangeQuery(range, limit: min(limit - Int64(answer.claims.count), left))
+            let query = RangeQuery(range, limit: min(limit - Int64(response.claims.count), left))
             guard let found = try? view.range(query), let last = found.keyValues.last?.key else { break }
             left -= Int64(found.keyValues.count)
-            answer.next = found.more ? String(decoding: last.dropFirst(base.count), as: UTF8.self) : ""
+            response.next = found.more ? String(decoding: last.dropFirst(base.count), as: UTF8.self) : ""
             range.key = last + [0]
             for entry in found.keyValues {
                 let claimed = ClaimName(name, Array(entry.key.dropFirst(base.count)))
                 let kept = owner.isEmpty ? entry : view.get(claimed.claimKey)
                 guard let claim = kept.flatMap(Claim.init), !claim.record.isOver(at: time) else { continue }
-                answer.claims.append(ClaimMessage(claim))
+                response.claims.append(ClaimMessage(claim))
             }
-        } while !answer.next.isEmpty && answer.claims.count < limit && left > 0
-        return answer
+        } while !response.next.isEmpty && response.claims.count < limit && left > 0
+        return response
     }
 
     /// The keys of the requested namespaces.
@@ -126,17 +126,17 @@ struct ClaimReader {
         if request.name.isEmpty, !request.after.isEmpty {
             range.key = ClaimName.namespaceKey(Array(request.after.utf8)) + [0]
         }
-        var answer = NamespacesResponse()
-        guard let found = try? view.range(RangeQuery(range, limit: Self.namespacesMax)) else { return answer }
-        answer.more = found.more
+        var response = NamespacesResponse()
+        guard let found = try? view.range(RangeQuery(range, limit: Self.namespacesMax)) else { return response }
+        response.more = found.more
         for entry in found.keyValues {
             let name = Array(entry.key.dropFirst(ClaimName.namespaceKey([]).count))
             var namespace = NamespaceMessage(name, UniqueNamespace(entry.value))
             let claims = try? view.range(RangeQuery(.prefix(ClaimName.claims(in: name)), countOnly: true))
             namespace.claims = UInt64(claims?.count ?? 0)
-            answer.namespaces.append(namespace)
+            response.namespaces.append(namespace)
         }
-        return answer
+        return response
     }
 }
 

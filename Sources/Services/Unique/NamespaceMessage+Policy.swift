@@ -24,31 +24,31 @@ extension NamespaceMessage {
 
     /// The stored form of the namespace. Rejects invalid settings.
     func namespace() throws(RequestError) -> UniqueNamespace {
-        func demand(_ condition: Bool, _ rule: String) throws(RequestError) {
+        func requirePermission(_ condition: Bool, _ rule: String) throws(RequestError) {
             if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
         }
-        try demand(
+        try requirePermission(
             ClaimName.isNamespace(Array(name.utf8)),
             "a namespace name must have 1 to \(UniqueLimits.namespaceBytesMax) letters, digits, '.', '_' and '-'")
         let most = bytesMax == 0 ? UniqueLimits.valueBytesMax : Int(bytesMax)
-        try demand(
+        try requirePermission(
             max(Int(bytesMin), 1) <= most && most <= UniqueLimits.valueBytesMax,
             "bytes_min and bytes_max must be at most \(UniqueLimits.valueBytesMax), and bytes_min not above bytes_max")
-        try demand(
+        try requirePermission(
             allowed.utf8.allSatisfy { (0x20...0x7E).contains($0) },
             "allowed can list only printable ASCII characters")
-        try demand(
+        try requirePermission(
             allowed.utf8.count <= UniqueLimits.allowedBytesMax,
             "allowed can have \(UniqueLimits.allowedBytesMax) characters; use ranges such as a-z")
-        try demand(
+        try requirePermission(
             claimsPerOwnerMax <= UniqueLimits.claimsPerOwnerMax,
             "claims_per_owner_max must be at most \(UniqueLimits.claimsPerOwnerMax)")
-        try demand(claimsPerOwnerMax == 0 || indexesOwners, "claims_per_owner_max requires indexes_owners")
-        try demand(
+        try requirePermission(claimsPerOwnerMax == 0 || indexesOwners, "claims_per_owner_max requires indexes_owners")
+        try requirePermission(
             quarantineMilliseconds <= UniqueLimits.millisecondsMax,
             "quarantine_milliseconds must be at most \(UniqueLimits.millisecondsMax)")
         let words = reserved.joined(separator: "\n")
-        try demand(
+        try requirePermission(
             words.utf8.count <= UniqueLimits.reservedBytesMax && !reserved.contains { $0.isEmpty || $0.contains("\n") },
             "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
         )

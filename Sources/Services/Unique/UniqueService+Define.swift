@@ -18,7 +18,7 @@ extension UniqueService {
 
     /// Requires a linearizable read before.
     func define(_ request: DefineNamespaceRequest, _ call: Call) throws(RequestError) {
-        guard let asked = request.namespace else {
+        guard let requested = request.namespace else {
             throw RequestError(.invalidArgument, "holdfast: namespace is required")
         }
         guard try member.conditions(of: call) == nil else {
@@ -27,17 +27,17 @@ extension UniqueService {
                 "holdfast: this method does not support holdfast-request-id or holdfast-fence; its version prevents a second execution"
             )
         }
-        let (name, next) = (Array(asked.name.utf8), try asked.namespace())
+        let (name, next) = (Array(requested.name.utf8), try requested.namespace())
         guard let view = member.node?.state.view else { return }
         let key = ClaimName.namespaceKey(name)
         if request.dryRun {
-            try member.demandReadable(KeyRange(key: key), call)
+            try member.requireReadable(KeyRange(key: key), call)
         } else {
-            try member.demandWritable([key], call)
+            try member.requireWritable([key], call)
         }
         let old = view.get(key).map { UniqueNamespace($0.value) }
         if let old, old.version == next.version, old.policy.steps != next.policy.steps {
-            try member.demandReadable(.prefix(ClaimName.claims(in: name)), call)
+            try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
             let change = PolicyChange(
                 name, from: old, to: next, isDryRun: request.dryRun,
                 moveBytesMax: member.settings.requestBytesMax - Self.definitionBytesMax, call)
@@ -50,10 +50,10 @@ extension UniqueService {
                         .stalePolicy, "the namespace has version \(version) of its policy, not \(next.version)",
                         current: Int64(clamping: version)))
             }
-            var answer = DefineNamespaceResponse()
-            answer.header = member.header()
-            answer.version = version
-            call.respond(answer.encoded())
+            var response = DefineNamespaceResponse()
+            response.header = member.header()
+            response.version = version
+            call.respond(response.encoded())
         } else {
             try member.write(.registry(.unique(.define(UniqueDefinition(name, next))), nil), call)
         }
@@ -92,12 +92,12 @@ extension UniqueService {
     /// Continues after the scan of the claims: responds to a dry run, locks the namespace, or puts the new policy in force.
     private func goOn(_ change: PolicyChange, _ call: Call) throws(RequestError) {
         if change.isDryRun {
-            var answer = DefineNamespaceResponse()
-            answer.header = member.header()
-            answer.version = change.old.version
-            answer.moved = UInt64(change.claims.count)
-            answer.collisions = change.collisions
-            return call.respond(answer.encoded())
+            var received = DefineNamespaceResponse()
+            received.header = member.header()
+            received.version = change.old.version
+            received.moved = UInt64(change.claims.count)
+            received.collisions = change.collisions
+            return call.respond(received.encoded())
         }
         if let rejection = change.rejection { throw RequestError(rejection) }
         guard change.standstill > .zero else {
@@ -115,7 +115,7 @@ extension UniqueService {
         try member.write(.registry(.unique(.define(definition)), nil), call) {
             [unowned member] outcome throws(RequestError) in
             guard case .registry(let result) = try outcome.success(),
-                case .unique(.namespace(let version)) = result.answer
+                case .unique(.namespace(let version)) = result.result
             else { return try member.respond(outcome, call) }
             var response = DefineNamespaceResponse()
             response.header = member.header(outcome.revision)

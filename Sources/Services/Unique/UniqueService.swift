@@ -59,7 +59,7 @@ final class UniqueService: Service {
     private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader? {
         try member.checkReliable()
         guard let state = member.node?.state else { return nil }
-        try member.demandReadable(range, call)
+        try member.requireReadable(range, call)
         return ClaimReader(view: state.view, time: state.time)
     }
 
@@ -94,9 +94,9 @@ final class UniqueService: Service {
         switch try ClaimPlan(request.changes, in: view) {
         case .steps(let steps):
             let command = Command.registry(.unique(try command(steps, request)), transaction)
-            try member.write(command, asked: request, call) { [unowned self] outcome throws(RequestError) in
+            try member.write(command, requested: request, call) { [unowned self] outcome throws(RequestError) in
                 // The policy was replaced between the preparation and the entry.
-                if case .success(.rejected(let rejection)) = outcome.answer, rejection.code == .stalePolicy,
+                if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .stalePolicy,
                     attempts + 1 < Self.attemptsMax
                 {
                     return try changeClaims(request, attempts: attempts + 1, call)
@@ -112,7 +112,7 @@ final class UniqueService: Service {
                 }
             }
             // Clients without permission to claim the values must not learn what is defined for them.
-            try member.demandWritable(request.changes.map { $0.subject(in: view) }, call)
+            try member.requireWritable(request.changes.map { $0.subject(in: view) }, call)
             throw RequestError(rejection)
         }
     }
@@ -147,23 +147,23 @@ extension HoldfastResponse {
     static func unique(_ result: UniqueResult, _ header: ResponseHeader) -> [UInt8] {
         switch result {
         case .claims(let claims):
-            var answer = ClaimsResponse()
-            answer.header = header
-            answer.claims = claims.map { ClaimMessage($0) }
-            return answer.encoded()
+            var response = ClaimsResponse()
+            response.header = header
+            response.claims = claims.map { ClaimMessage($0) }
+            return response.encoded()
         case .submitted(let offset):
-            var answer = ClaimsResponse()
-            (answer.header, answer.outcomeOffset) = (header, offset)
-            return answer.encoded()
+            var response = ClaimsResponse()
+            (response.header, response.outcomeOffset) = (header, offset)
+            return response.encoded()
         case .allocated(let first):
-            var answer = AllocateResponse()
-            (answer.header, answer.first) = (header, first)
-            return answer.encoded()
+            var response = AllocateResponse()
+            (response.header, response.first) = (header, first)
+            return response.encoded()
         case .namespace(let version):
-            var answer = DefineNamespaceResponse()
-            answer.header = header
-            answer.version = version
-            return answer.encoded()
+            var response = DefineNamespaceResponse()
+            response.header = header
+            response.version = version
+            return response.encoded()
         }
     }
 }

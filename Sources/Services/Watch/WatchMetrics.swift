@@ -19,7 +19,7 @@ public struct WatchMetrics {
         cancels[place] &+= UInt64(count)
     }
 
-    public func tell(_ text: inout MetricsText) {
+    public func write(_ text: inout MetricsText) {
         text.single("etcd_debugging_mvcc_events_total", .counter, "Events sent to watchers.", events)
         text.begin("holdfast_watch_cancels_total", .counter, "Watchers that this member canceled, by reason.")
         for (place, reason) in Cancel.allCases.enumerated() {

@@ -116,18 +116,18 @@ final class WatchResponseWriter: WatchEventSink {
 
     func takeCompacted(_ floor: Revision, for watcher: WatchAddress) {
         metrics.cancelled(.compacted)
-        let answer = WatchResponse(
+        let response = WatchResponse(
             header: header, watchID: watcher.number, canceled: true, compactRevision: floor.number)
         guard let stream = places[watcher.stream.place] else { return }
-        stream.send { answer.encode(to: &$0) }
+        stream.send { response.encode(to: &$0) }
         if stream.isHalfClosed { bereaved.append(stream) }
     }
 
     func takeProgress(through revision: Revision, for watcher: WatchAddress) {
         var header = header
         header.revision = revision.number
-        let answer = WatchResponse(header: header, watchID: watcher.number)
-        places[watcher.stream.place]?.send { answer.encode(to: &$0) }
+        let response = WatchResponse(header: header, watchID: watcher.number)
+        places[watcher.stream.place]?.send { response.encode(to: &$0) }
     }
 
     private func joined(_ events: [[UInt8]], for watcher: WatchAddress) -> [[UInt8]] {

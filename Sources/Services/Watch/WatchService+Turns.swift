@@ -12,17 +12,17 @@ extension WatchService {
     func endTurn() {
         guard watchers != nil, let view = member.node?.state.view else { return }
         checkPermissions()
-        outlet.beginTurn(member.header())
-        let turn = watchers?.advance(on: view, to: outlet)
+        writer.beginTurn(member.header())
+        let turn = watchers?.advance(on: view, to: writer)
         for (id, revision) in turn?.overwhelmed ?? [] {
             // Several watchers of one stream may have too large events in the same turn.
-            if let stream = outlet.stream(id) { endOverwhelmed(stream, revision) }
+            if let stream = writer.stream(id) { endOverwhelmed(stream, revision) }
         }
-        for stream in outlet.takeBereaved() { finishIfDone(stream) }
-        member.noteWatched()
-        outlet.isInTheMiddle = turn?.wantsAnother == true
-        if outlet.isInTheMiddle { member.loop.requestTurn() }
-        outlet.endTurn()
+        for stream in writer.takeBereaved() { finishIfDone(stream) }
+        member.updateWatchedRevision()
+        writer.isInTheMiddle = turn?.wantsAnother == true
+        if writer.isInTheMiddle { member.loop.requestTurn() }
+        writer.endTurn()
     }
 
     private func endOverwhelmed(_ stream: WatchStream, _ revision: Revision) {
@@ -34,14 +34,14 @@ extension WatchService {
     // MARK: Periodic work
 
     /// Sends progress notifications to watchers that have requested them and have received nothing lately.
-    func tellProgressOfIdle() {
+    func reportProgressOfIdle() {
         guard watchers != nil else { return }
-        outlet.beginTurn(member.header())
-        watchers?.tellProgressOfIdle(to: outlet)
+        writer.beginTurn(member.header())
+        watchers?.reportProgressOfIdle(to: writer)
     }
 
     func endCallsThatRequireLeader() {
-        for stream in outlet.ordered where stream.requiresLeader {
+        for stream in writer.ordered where stream.requiresLeader {
             endWatch(stream, RequestError(EtcdError.noLeader))
         }
     }

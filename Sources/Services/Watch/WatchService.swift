@@ -15,13 +15,13 @@ final class WatchService: Service {
     unowned let member: ServiceHost
     /// Nil until the member has read its log.
     var watchers: WatchStreams?
-    let outlet: WatchResponseWriter
+    let writer: WatchResponseWriter
     /// Users and roles at the last check of the watchers' permissions.
     var permissionsVersion = ServiceHost.PermissionsVersion()
 
     init(_ member: ServiceHost) {
         self.member = member
-        outlet = WatchResponseWriter(
+        writer = WatchResponseWriter(
             fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
     }
 
@@ -29,12 +29,12 @@ final class WatchService: Service {
         guard watchers != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
         guard let id = watchers?.open() else { return }
-        outlet.open(WatchStream(id, call, writer: outlet))
-        call.beginAnswer()
+        writer.open(WatchStream(id, call, writer: writer))
+        call.beginResponse()
     }
 
     func message(_ message: UnsafeRawBufferPointer, _ call: Call) {
-        guard let stream = outlet.stream(call) else { return }
+        guard let stream = writer.stream(call) else { return }
         let request: WatchRequest
         do throws(RequestError) {
             request = try member.decode(message)
@@ -47,19 +47,19 @@ final class WatchService: Service {
             guard watchers?.remove(cancel.watchID, of: stream.id) == true else { return }
             stream.count(watcherBytes: watchers?.watcherBytes(of: stream.id) ?? 0)
             send(WatchResponse(header: member.header(), watchID: cancel.watchID, canceled: true), to: stream)
-        case .progress: tellProgress(of: stream)
+        case .progress: reportProgress(of: stream)
         case nil: break
         }
-        if stream.isUnbearable {
+        if stream.exceedsUnreadLimit {
             endWatch(
                 stream, RequestError(.unavailable, "holdfast: the client does not read the responses of this stream"))
         }
-        member.noteWatched()
+        member.updateWatchedRevision()
     }
 
     /// The client sends no more requests. Its watchers continue. Without watchers the stream ends.
     func halfClosed(_ call: Call) {
-        guard let stream = outlet.stream(call) else { return }
+        guard let stream = writer.stream(call) else { return }
         stream.isHalfClosed = true
         finishIfDone(stream)
     }
@@ -76,27 +76,27 @@ final class WatchService: Service {
 
     /// Ends a stream with an error.
     func endWatch(_ stream: WatchStream, _ rejection: RequestError) {
-        outlet.metrics.cancelled(.streamEnded, count: watchers?.watcherCount(of: stream.id) ?? 0)
+        writer.metrics.cancelled(.streamEnded, count: watchers?.watcherCount(of: stream.id) ?? 0)
         stream.handOver()
         closeWatch(stream)
         stream.call.fail(rejection)
-        member.noteWatched()
+        member.updateWatchedRevision()
     }
 
     func cancelled(_ call: Call) {
-        guard let stream = outlet.stream(call) else { return }
+        guard let stream = writer.stream(call) else { return }
         closeWatch(stream)
-        member.noteWatched()
+        member.updateWatchedRevision()
     }
 
     private func closeWatch(_ stream: WatchStream) {
         watchers?.close(stream.id)
         stream.count(watcherBytes: 0)
-        outlet.close(stream)
+        writer.close(stream)
     }
 
     func writable(_ call: Call) {
-        guard let stream = outlet.stream(call) else { return }
+        guard let stream = writer.stream(call) else { return }
         stream.resume()
         watchers?.resume(stream.id)
         finishIfDone(stream)
@@ -105,7 +105,7 @@ final class WatchService: Service {
 
     /// The client has read enough of all its responses: the stream may read old revisions again.
     func mayReadHistory(_ call: Call) {
-        if let stream = outlet.stream(call) { watchers?.resume(stream.id) }
+        if let stream = writer.stream(call) { watchers?.resume(stream.id) }
     }
 
     // MARK: Watchers
@@ -145,15 +145,15 @@ final class WatchService: Service {
 
     /// As in etcd, the rejection is a response to the create request, without the ID of a watcher.
     private func rejectWatcher(_ reason: String, on stream: WatchStream) {
-        outlet.metrics.cancelled(.rejected)
-        let answer = WatchResponse(
+        writer.metrics.cancelled(.rejected)
+        let response = WatchResponse(
             header: member.header(), watchID: -1, created: true, canceled: true, cancelReason: reason)
-        send(answer, to: stream)
+        send(response, to: stream)
     }
 
     /// Reports the revision up to which every watcher has received everything.
     /// If that differs between watchers, each one that is up to date gets its own response.
-    private func tellProgress(of stream: WatchStream) {
+    private func reportProgress(of stream: WatchStream) {
         switch watchers?.progress(of: stream.id) {
         case nil: break
         case .ofAll(let through): send(WatchResponse(header: member.header(through), watchID: -1), to: stream)
@@ -165,7 +165,7 @@ final class WatchService: Service {
         }
     }
 
-    private func send(_ answer: WatchResponse, to stream: WatchStream) { stream.answer(answer.encoded()) }
+    private func send(_ response: WatchResponse, to stream: WatchStream) { stream.respond(response.encoded()) }
 }
 
 /// Permissions of watchers: checked when a watcher is created, and again after each change of users and roles.
@@ -188,7 +188,7 @@ extension WatchService {
         guard let version = member.permissionsVersion, version != permissionsVersion else { return }
         permissionsVersion = version
         guard version.isEnabled, let auth = member.node?.state.auth else { return }
-        for stream in outlet.ordered {
+        for stream in writer.ordered {
             let principal = stream.user.map { Principal($0, at: auth.revision) }
             for number in watchers?.numbers(of: stream.id) ?? [] {
                 guard let range = watchers?.interest(of: number, of: stream.id)?.range,
@@ -196,11 +196,11 @@ extension WatchService {
                 else { continue }
                 watchers?.remove(number, of: stream.id)
                 let reason = RequestError(rejection).rpcText
-                stream.answer(
+                stream.respond(
                     WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
                         .encoded())
             }
         }
-        member.noteWatched()
+        member.updateWatchedRevision()
     }
 }

@@ -32,7 +32,7 @@ final class WatchStream {
     /// Requests that are already on their way cause fewer bytes than this. The stream of a client that exceeds its flow-control window is ended.
     private static let unreadBytesMax = 4 << 20
 
-    var isUnbearable: Bool { unreadBytes > Self.unreadBytesMax }
+    var exceedsUnreadLimit: Bool { unreadBytes > Self.unreadBytesMax }
 
     /// Whether to send nothing more until the client has read what was sent.
     var isFull: Bool {
@@ -50,7 +50,7 @@ final class WatchStream {
     }
 
     /// Sends the response to a request.
-    func answer(_ bytes: [UInt8]) {
+    func respond(_ bytes: [UInt8]) {
         send { $0 += bytes }
         guard isFull else { return }
         if unreadBytes == 0 { call.pauseRequests() }

@@ -7,13 +7,13 @@ struct DiskQueue: Sendable {
     enum Outcome: Sendable {
         /// Some completions are missing, or the completion belongs to another group.
         case waiting
-        case done(Answer)
+        case done(Reply)
         /// There is no space. `resubmit` retries from the operation that failed.
         case noSpace(DiskError)
         case failed(DiskError, DiskOperation)
     }
 
-    enum Answer: Sendable {
+    enum Reply: Sendable {
         case nothing
         case read([UInt8])
         case listed([FileInfo])
@@ -22,9 +22,9 @@ struct DiskQueue: Sendable {
     let lane: OperationID.Lane
     private var number: UInt64 = 0
     private var group: [DiskOperation] = []
-    private var answered = 0
+    private var responded = 0
     private var rejection: (position: Int, failure: DiskError)?
-    private var answer = Answer.nothing
+    private var reply = Reply.nothing
     private(set) var isBlocked = false
 
     init(_ lane: OperationID.Lane) { self.lane = lane }
@@ -38,9 +38,9 @@ struct DiskQueue: Sendable {
 
     mutating func submit(_ operations: [DiskOperation], _ effects: inout StorageEffects) {
         group = operations
-        answered = 0
+        responded = 0
         rejection = nil
-        answer = .nothing
+        reply = .nothing
         isBlocked = false
         effects.operations += operations
     }
@@ -51,12 +51,12 @@ struct DiskQueue: Sendable {
     }
 
     mutating func complete(_ completion: DiskCompletion) -> Outcome {
-        guard !isBlocked, answered < group.count, group[answered].id == completion.id else { return .waiting }
-        let operation = group[answered]
+        guard !isBlocked, responded < group.count, group[responded].id == completion.id else { return .waiting }
+        let operation = group[responded]
         switch completion {
         case .done: break
-        case .read(_, let bytes): answer = .read(bytes)
-        case .listed(_, let files): answer = .listed(files)
+        case .read(_, let bytes): reply = .read(bytes)
+        case .listed(_, let files): reply = .listed(files)
         case .failed(_, let failure):
             if case .delete = operation, failure.kind == .notFound { break }
             #if Mutations
@@ -65,15 +65,15 @@ struct DiskQueue: Sendable {
             // The operation needed the file that could not be created for lack of space. Both will be retried.
             if rejection != nil, failure.kind == .notFound { break }
             guard failure.kind == .noSpace, Self.mayBeRepeated(operation) else { return .failed(failure, operation) }
-            if rejection == nil { rejection = (answered, failure) }
+            if rejection == nil { rejection = (responded, failure) }
         }
-        answered += 1
-        guard answered == group.count else { return .waiting }
+        responded += 1
+        guard responded == group.count else { return .waiting }
         if let rejection {
             isBlocked = true
             return .noSpace(rejection.failure)
         }
-        let result = answer
+        let result = reply
         drop()
         return .done(result)
     }
@@ -81,7 +81,7 @@ struct DiskQueue: Sendable {
     /// Drops the group. All of its operations must be complete.
     mutating func drop() {
         group = []
-        answered = 0
+        responded = 0
         rejection = nil
         isBlocked = false
     }

@@ -23,7 +23,7 @@ struct BatchWriter {
         let previousTerm = head.terms.term(at: index == 0 ? 0 : index - 1) ?? 0
         let isContiguous = head.terms.append(index: index, term: entry.term.number)
         invariant(isContiguous, "an appended entry continues the log or replaces a known part of it")
-        if entry.kind == .configuration { head.noteConfiguration(index: index, payload: entry.payload) }
+        if entry.kind == .configuration { head.recordConfiguration(index: index, payload: entry.payload) }
         let header = RecordHeader(
             payloadBytes: entry.payload.count, kind: .entry, entryKind: entry.kind.rawValue, sequence: 0, synced: 0,
             index: index, term: entry.term.number, stamp: entry.stamp.nanoseconds, previousTerm: previousTerm)

@@ -32,7 +32,7 @@ extension DurableLog {
         job = nil
         switch outcome {
         case .waiting: break
-        case .done(let answer): finish(finished.purpose, answer, &effects)
+        case .done(let result): finish(finished.purpose, result, &effects)
         case .noSpace(let failure):
             backgroundLane.drop()
             giveUp(finished.purpose, failure, &effects)
@@ -54,7 +54,7 @@ extension DurableLog {
     }
 
     private mutating func finish(
-        _ purpose: BackgroundJob.Purpose, _ answer: DiskQueue.Answer, _ effects: inout StorageEffects
+        _ purpose: BackgroundJob.Purpose, _ result: DiskQueue.Reply, _ effects: inout StorageEffects
     ) {
         switch purpose {
         case .spare(let filled): continueSpare(filled: filled, &effects)
@@ -65,9 +65,9 @@ extension DurableLog {
         case .snapshotWhole(let role, let serial): nameSnapshot(role, serial, &effects)
         case .snapshotNamed(let role, let serial): snapshotNamed(role, serial, &effects)
         case .snapshotRead(let read):
-            if case .read(let bytes) = answer { snapshotRead(read, bytes, &effects) }
+            if case .read(let bytes) = result { snapshotRead(read, bytes, &effects) }
         case .rereading:
-            if case .read(let bytes) = answer { pieceReread(bytes, &effects) }
+            if case .read(let bytes) = result { pieceReread(bytes, &effects) }
         case .identityWhole: nameIdentity(&effects)
         case .identityNamed: identityWritten(&effects)
         }

@@ -223,8 +223,8 @@ extension DurableLog {
             }
         }
         guard phase != .closed else { return }
-        let beginsAnew = flight.notices.contains { if case .installed = $0 { true } else { false } }
-        if flight.beginning != nil || beginsAnew {
+        let startsOver = flight.notices.contains { if case .installed = $0 { true } else { false } }
+        if flight.beginning != nil || startsOver {
             removeCoveredSegments(&effects)
             repairFiles(&effects)
         }

@@ -14,7 +14,7 @@ struct LogHead: Sendable {
     /// Configuration entries that no snapshot covers yet, in ascending order. A truncation of the log can make an earlier one the latest again.
     var configurations: [(index: UInt64, payload: [UInt8])] = []
 
-    mutating func noteConfiguration(index: UInt64, payload: [UInt8]) {
+    mutating func recordConfiguration(index: UInt64, payload: [UInt8]) {
         configurations.append((index, payload))
     }
 

@@ -21,23 +21,23 @@ extension DurableLog {
     }
 
     /// Continues recovery after a group of its operations has completed.
-    mutating func advanceRecovery(_ answer: DiskQueue.Answer, _ effects: inout StorageEffects) {
+    mutating func advanceRecovery(_ result: DiskQueue.Reply, _ effects: inout StorageEffects) {
         // Move the value out, so that its arrays have one owner while they grow.
         guard var recovery else { return }
         self.recovery = nil
         switch recovery.step {
         case .listing:
-            if case .listed(let files) = answer { listed(files, &recovery, &effects) }
+            if case .listed(let files) = result { listed(files, &recovery, &effects) }
         case .readingIdentity:
-            if case .read(let bytes) = answer { identityRead(bytes, &recovery, &effects) }
+            if case .read(let bytes) = result { identityRead(bytes, &recovery, &effects) }
         case .verifyingSnapshot:
-            if case .read(let bytes) = answer { snapshotPieceRead(bytes, &recovery, &effects) }
+            if case .read(let bytes) = result { snapshotPieceRead(bytes, &recovery, &effects) }
         case .readingOlderHeaders:
-            if case .read(let bytes) = answer { headerRead(bytes, &recovery, &effects) }
+            if case .read(let bytes) = result { headerRead(bytes, &recovery, &effects) }
         case .scanning:
-            if case .read(let bytes) = answer { segmentPieceRead(bytes, &recovery, &effects) }
+            if case .read(let bytes) = result { segmentPieceRead(bytes, &recovery, &effects) }
         case .rereadingTail:
-            if case .read(let bytes) = answer { tailRead(bytes, &recovery, &effects) }
+            if case .read(let bytes) = result { tailRead(bytes, &recovery, &effects) }
         case .rewritingTail: raiseIncarnation(&recovery, &effects)
         case .creating, .namingFirstSegment, .namingIdentity: continueCreation(&recovery, &effects)
         case .raisingIncarnation:
@@ -51,7 +51,7 @@ extension DurableLog {
         case .namingRaisedIdentity: open(&recovery, &effects)
         case .opening: break
         case .streamingSnapshot:
-            if case .read(let bytes) = answer { snapshotPieceStreamed(bytes, &recovery, &effects) }
+            if case .read(let bytes) = result { snapshotPieceStreamed(bytes, &recovery, &effects) }
         }
         if phase == .recovering { self.recovery = recovery }
     }

@@ -51,7 +51,7 @@ extension LogScan {
         }
         if !isRead {
             isRead = true
-            if segments.last?.number != segment { noteSegmentWithoutHeader() }
+            if segments.last?.number != segment { recordSegmentWithoutHeader() }
         }
         head.sequence = header.sequence
         head.crc = header.crc
@@ -74,7 +74,7 @@ extension LogScan {
         guard let kind = Entry.Kind(rawValue: header.entryKind),
             head.terms.append(index: header.index, term: header.term)
         else { return contradict("entry \(header.index) does not continue a log that ends at \(previous)") }
-        if kind == .configuration { head.noteConfiguration(index: header.index, payload: [UInt8](payload)) }
+        if kind == .configuration { head.recordConfiguration(index: header.index, payload: [UInt8](payload)) }
         if let first = run.entries.first, header.index <= previous {
             let kept = header.index > first.index.position ? Int(header.index - first.index.position) : 0
             run.entries.removeLast(run.entries.count - min(kept, run.entries.count))
@@ -102,7 +102,7 @@ extension LogScan {
         else { return contradict("a segment has the header of another segment") }
         check(header)
         if header.sequence == stretchSequence, contents.configurationIndex > 0 {
-            head.noteConfiguration(index: contents.configurationIndex, payload: contents.configuration)
+            head.recordConfiguration(index: contents.configurationIndex, payload: contents.configuration)
         }
         head.hardState = contents.hardState
         isHeaderRead = true
@@ -114,7 +114,7 @@ extension LogScan {
     }
 
     /// The segment's header is lost, but other records are readable. The segment counts as whole only if it has the current segment length.
-    private mutating func noteSegmentWithoutHeader() {
+    private mutating func recordSegmentWithoutHeader() {
         segments.append(
             Segment(
                 number: segment, firstSequence: (stretches.last?.lastSequence ?? 0) + 1, startIndex: head.reach,

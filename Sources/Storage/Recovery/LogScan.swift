@@ -188,7 +188,7 @@ struct LogScan: Sendable {
                 continue
             }
             guard seed.verifies(header, in: bytes, at: at) else {
-                if next == 0 { noteMisnamed(header, in: bytes, at: at) }
+                if next == 0 { recordMisnamed(header, in: bytes, at: at) }
                 miss(bytes)
                 continue
             }
@@ -211,7 +211,7 @@ struct LogScan: Sendable {
         }
     }
 
-    private mutating func noteMisnamed(_ header: RecordHeader, in bytes: UnsafeRawBufferPointer, at: Int) {
+    private mutating func recordMisnamed(_ header: RecordHeader, in bytes: UnsafeRawBufferPointer, at: Int) {
         let payload = UnsafeRawBufferPointer(rebasing: bytes[(at + RecordHeader.bytes)..<(at + header.recordBytes)])
         guard header.kind == .segmentHeader, let contents = SegmentHeader(payload), contents.identity == identity,
             contents.number > segment,

@@ -41,5 +41,5 @@ struct DiskScrub: Sendable {
     var lastSegment: UInt64 = 0
     var lastSnapshot: UInt64 = 0
     /// The number of bytes that were requested; nil if no read is in progress.
-    var asked: Int?
+    var requested: Int?
 }

@@ -7,7 +7,7 @@ internal import Raft
 // While the log is in use, the content of damaged files is still in memory. A new snapshot stores all of it again and replaces the damaged files like
 // any other old files. Nothing is deleted before the snapshot is durable.
 extension DurableLog {
-    mutating func noteDamage(_ damage: StoredDamage, _ effects: inout StorageEffects) {
+    mutating func recordDamage(_ damage: StoredDamage, _ effects: inout StorageEffects) {
         guard !damaged.contains(where: { $0.file == damage.file }) else { return }
         damaged.append(damage)
         effects.events.append(.damageFound(damage))

@@ -11,7 +11,7 @@ extension DurableLog {
     }
 
     mutating func verify(_ effects: inout StorageEffects) {
-        guard phase == .running, !isClosing, scrub.asked == nil else { return }
+        guard phase == .running, !isClosing, scrub.requested == nil else { return }
         if scrub.reading == nil {
             scrub.lastSegment = segments.last?.number ?? 0
             scrub.lastSnapshot = snapshots.last?.metadata.index.position ?? 0
@@ -29,18 +29,18 @@ extension DurableLog {
             scrub.reading = .segment(segment)
         case .snapshot: break
         }
-        scrub.asked = count
+        scrub.requested = count
         enqueue(.rereading, &effects) { lane in
             [.reread(lane.nextID(), file: reading.file, at: reading.offset, count: count)]
         }
     }
 
     mutating func pieceReread(_ bytes: [UInt8], _ effects: inout StorageEffects) {
-        guard let asked = scrub.asked.take(), let reading = scrub.reading else { return }
+        guard let requested = scrub.requested.take(), let reading = scrub.reading else { return }
         var finding = DiskScrub.Finding.whole
         // The file was deleted or replaced meanwhile, so its content no longer matters.
         if isCurrent(reading) {
-            let isCut = bytes.count < asked
+            let isCut = bytes.count < requested
             switch reading {
             case .identity(let written): finding = bytes == written ? .whole : .damaged(at: 0)
             case .segment(var segment):
@@ -56,7 +56,7 @@ extension DurableLog {
 
     /// Handles a failed read. Disks usually report an error for a bad sector.
     mutating func pieceNotReread(_ failure: DiskError, _ effects: inout StorageEffects) {
-        scrub.asked = nil
+        scrub.requested = nil
         guard let reading = scrub.reading else { return }
         switch failure.kind {
         case .ioError, .notFound: finish(reading, .damaged(at: reading.offset), bytes: 0, &effects)
@@ -69,7 +69,7 @@ extension DurableLog {
         _ reading: DiskScrub.Reading, _ finding: DiskScrub.Finding, bytes: Int, _ effects: inout StorageEffects
     ) {
         if case .damaged(let offset) = finding, isCurrent(reading) {
-            noteDamage(StoredDamage(file: reading.file, offset: offset), &effects)
+            recordDamage(StoredDamage(file: reading.file, offset: offset), &effects)
         }
         if finding != .unfinished { scrub.reading = self.reading(after: reading) }
         effects.events.append(.reread(bytes: bytes, isLast: scrub.reading == nil))

@@ -40,16 +40,16 @@ public final class FaultProxy: Sendable {
 
     private let callers = Callers()
     private let handle: LoopHandle
-    private let switchboard: LoopConfined<ProxyConnections>
+    private let proxyConnections: LoopConfined<ProxyConnections>
     private let thread: Mutex<SystemThread?>
 
     /// Listens on all routes. No link has a fault at first.
-    public init(_ doors: [Route]) throws(SystemError) {
+    public init(_ routes: [Route]) throws(SystemError) {
         let loop = try EventLoop()
-        let switchboard = LoopConfined(try ProxyConnections(doors, callers, on: loop), to: loop.handle)
+        let proxyConnections = LoopConfined(try ProxyConnections(routes, callers, on: loop), to: loop.handle)
         handle = loop.handle
-        self.switchboard = switchboard
-        thread = Mutex(try SystemThread(name: "relay") { switchboard.value.run() })
+        self.proxyConnections = proxyConnections
+        thread = Mutex(try SystemThread(name: "relay") { proxyConnections.value.run() })
     }
 
     deinit { stop() }
@@ -68,8 +68,8 @@ public final class FaultProxy: Sendable {
     }
 
     private func post(_ work: @escaping @Sendable (ProxyConnections) -> Void) {
-        let switchboard = switchboard
-        handle.post { work(switchboard.value) }
+        let proxyConnections = proxyConnections
+        handle.post { work(proxyConnections.value) }
     }
 }
 
@@ -84,22 +84,22 @@ final class ProxyConnections {
     private let loop: EventLoop
     private let callers: FaultProxy.Callers
     private var listeners: [Listener] = []
-    private var passages: [ObjectIdentifier: ProxyConnection] = [:]
+    private var proxiedConnections: [ObjectIdentifier: ProxyConnection] = [:]
     private var states: [NetworkLink: LinkCondition] = [:]
     /// The last socket table, for ``ClientProcessLookup``.
     private var sockets = ""
 
-    init(_ doors: [FaultProxy.Route], _ callers: FaultProxy.Callers, on loop: EventLoop) throws(SystemError) {
+    init(_ routes: [FaultProxy.Route], _ callers: FaultProxy.Callers, on loop: EventLoop) throws(SystemError) {
         self.loop = loop
         self.callers = callers
-        for door in doors {
-            listeners.append(try loop.listen(on: door.entrance) { [unowned self] in admit($0, to: door) })
+        for route in routes {
+            listeners.append(try loop.listen(on: route.entrance) { [unowned self] in admit($0, to: route) })
         }
     }
 
     func set(_ states: [NetworkLink: LinkCondition]) {
         self.states = states
-        for passage in passages.values { passage.update(states) }
+        for proxied in proxiedConnections.values { proxied.update(states) }
     }
 
     /// Runs until ``stop()`` is called.
@@ -112,16 +112,16 @@ final class ProxyConnections {
 
     func stop() { loop.stop() }
 
-    private func admit(_ connection: Connection, to door: FaultProxy.Route) {
+    private func admit(_ connection: Connection, to route: FaultProxy.Route) {
         let caller =
-            door.caller
-            ?? ClientProcessLookup(callers.known).place(of: connection.peer, calling: door.entrance, &sockets)
-        let passage = ProxyConnection(from: caller, connection, to: door.place, on: loop) { [unowned self] in
-            passages[ObjectIdentifier($0)] = nil
+            route.caller
+            ?? ClientProcessLookup(callers.known).place(of: connection.peer, calling: route.entrance, &sockets)
+        let proxied = ProxyConnection(from: caller, connection, to: route.place, on: loop) { [unowned self] in
+            proxiedConnections[ObjectIdentifier($0)] = nil
         }
-        passages[ObjectIdentifier(passage)] = passage
-        passage.update(states)
-        passage.connect(to: door.target)
+        proxiedConnections[ObjectIdentifier(proxied)] = proxied
+        proxied.update(states)
+        proxied.connect(to: route.target)
     }
 }
 

@@ -5,7 +5,7 @@ internal import Reactor
 ///
 /// The end of a stream is delayed like the bytes before it. If the link is cut, one side does not learn that the other has closed.
 final class ProxyConnection {
-    private static let patience = Duration.seconds(5)
+    private static let timeLimit = Duration.seconds(5)
 
     private let loop: EventLoop
     private let there: DelayedStream
@@ -27,7 +27,7 @@ final class ProxyConnection {
     }
 
     func connect(to target: SocketAddress) {
-        loop.connect(to: target, within: Self.patience) { [self] outcome in
+        loop.connect(to: target, within: Self.timeLimit) { [self] outcome in
             guard case .connected(let connection) = outcome else {
                 back.sink?.close()
                 return
@@ -41,7 +41,7 @@ final class ProxyConnection {
     }
 
     func update(_ states: [NetworkLink: LinkCondition]) {
-        for conveyor in [there, back] { conveyor.state = states[conveyor.way] ?? LinkCondition() }
+        for delayed in [there, back] { delayed.state = states[delayed.way] ?? LinkCondition() }
     }
 
     private func closed() {
@@ -51,12 +51,12 @@ final class ProxyConnection {
 
     /// Handles the events of one of the two connections.
     private final class Side: ConnectionHandler {
-        private let passage: ProxyConnection
+        private let proxied: ProxyConnection
         private let incoming: DelayedStream
         private let outgoing: DelayedStream
 
-        init(_ passage: ProxyConnection, incoming: DelayedStream, outgoing: DelayedStream) {
-            self.passage = passage
+        init(_ proxied: ProxyConnection, incoming: DelayedStream, outgoing: DelayedStream) {
+            self.proxied = proxied
             self.incoming = incoming
             self.outgoing = outgoing
         }
@@ -71,7 +71,7 @@ final class ProxyConnection {
             incoming.source = nil
             incoming.finish()
             outgoing.lose()
-            passage.closed()
+            proxied.closed()
         }
     }
 }

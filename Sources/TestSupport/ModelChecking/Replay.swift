@@ -34,13 +34,13 @@ struct Replay {
         lines.append("\(script.count). \(words(action))")
         let before = machines
         do throws(Violation) {
-            var conduct = ActionRunner(world, table)
-            guard try conduct.perform(action, &table) else {
+            var runner = ActionRunner(world, table)
+            guard try runner.perform(action, &table) else {
                 script.removeLast()
                 lines.removeLast()
                 return false
             }
-            world = conduct.position.world(&table)
+            world = runner.position.world(&table)
             for (old, new) in zip(before, machines) where old != new {
                 lines.append("      " + Words.of(table.machines[new]))
             }

@@ -4,18 +4,18 @@ extension Scope {
     public func search(_ options: SearchOptions = SearchOptions()) -> Report {
         guard fault == nil else {
             return Report(
-                scope: name, verdict: .unfinished, states: 0, transitions: 0, depth: 0, machines: 0, packets: 0,
+                scope: name, conclusion: .unfinished, states: 0, transitions: 0, depth: 0, machines: 0, packets: 0,
                 coreSteps: 0)
         }
         let search = Search(self)
         if let announce = options.beforeCoreStep {
             search.announce { path, table in announce(Replay.script(of: path, in: table)) }
         }
-        var told = 0
+        var reported = 0
         let end = search.run { done in
-            if let tell = options.tell, search.states / options.progressStates > told {
-                told = search.states / options.progressStates
-                tell(
+            if let report = options.report, search.states / options.progressStates > reported {
+                reported = search.states / options.progressStates
+                report(
                     "\(name): \(search.states) states, \(search.states - done) of them new, depth \(search.depth)"
                 )
             }
@@ -24,18 +24,18 @@ extension Scope {
         return report(search, end)
     }
 
-    /// Runs a script, describes each action with `tell`, and returns the violation at its end, if there is one.
-    public func replay(_ script: String, tell: (String) -> Void) -> Violation? {
+    /// Runs a script, describes each action with `report`, and returns the violation at its end, if there is one.
+    public func replay(_ script: String, report: (String) -> Void) -> Violation? {
         do throws(Violation) {
             var replay = try Replay(self)
-            var told = 0
+            var reported = 0
             for word in script.split(separator: " ") {
                 guard replay.take(String(word)) else {
-                    tell("\(word): nothing that can happen here")
+                    report("\(word): nothing that can happen here")
                     return nil
                 }
-                for line in replay.lines[told...] { tell(line) }
-                told = replay.lines.count
+                for line in replay.lines[reported...] { report(line) }
+                reported = replay.lines.count
                 if let violation = replay.violation { return violation }
             }
             return nil
@@ -45,21 +45,21 @@ extension Scope {
     }
 
     private func report(_ search: Search, _ end: Search.End) -> Report {
-        let verdict: Report.Verdict =
+        let conclusion: Report.Conclusion =
             switch end {
             case .complete: .holds
             case .stopped: .unfinished
             case .violated(let violation, let path): story(search.table, violation, path)
             }
         return Report(
-            scope: name, verdict: verdict, states: search.states, transitions: search.transitions,
+            scope: name, conclusion: conclusion, states: search.states, transitions: search.transitions,
             depth: search.depth, machines: search.table.machines.count, packets: search.table.packets.count,
             coreSteps: search.table.steps.count)
     }
 
     private func story(
         _ table: StateTable, _ violation: Violation, _ path: [Action]
-    ) -> Report.Verdict {
+    ) -> Report.Conclusion {
         let script = Replay.script(of: path, in: table)
         var story: [String] = []
         _ = replay(script) { story.append($0) }
@@ -70,7 +70,7 @@ extension Scope {
 /// Progress reports and cancellation of a search.
 public struct SearchOptions {
     /// Called periodically with a line of progress.
-    public var tell: ((String) -> Void)?
+    public var report: ((String) -> Void)?
     /// Number of states between two progress reports.
     public var progressStates = 1_000_000
     /// Called with a script before the core runs a step for the first time. If a failed invariant of the core then ends the process,
@@ -84,17 +84,17 @@ public struct SearchOptions {
 
 /// The result of a search.
 public struct Report: Hashable, Sendable, CustomStringConvertible {
-    public enum Verdict: Hashable, Sendable {
+    public enum Conclusion: Hashable, Sendable {
         /// The search visited every state of the scope, and every invariant holds in each.
         case holds
         /// The search reached the limit of states, or the caller stopped it. No violation in the visited states.
         case unfinished
-        /// The shortest path to a violation, as a script for ``Scope/replay(_:tell:)`` and as a description.
+        /// The shortest path to a violation, as a script for ``Scope/replay(_:report:)`` and as a description.
         case violated(Violation, script: String, story: [String])
     }
 
     public var scope: String
-    public var verdict: Verdict
+    public var conclusion: Conclusion
     /// Distinct states of the whole cluster, including messages in flight and the ledger.
     public var states: Int
     public var transitions: Int
@@ -109,7 +109,7 @@ public struct Report: Hashable, Sendable, CustomStringConvertible {
 
     public var description: String {
         let end =
-            switch verdict {
+            switch conclusion {
             case .holds: "complete, no violation"
             case .unfinished: "unfinished, no violation so far"
             case .violated(let violation, let script, _): "\(violation)\n  replay: \(script)"

@@ -80,9 +80,9 @@ extension Mutation {
         case .historyLacksLastChange: "of a revision that changed several keys, history lacks the last"
         case .readsPreviousValueAtChange: "what was there before a change is read at the change"
         case .expiresRenewedGrant: "an expiry ends a later grant of the same name"
-        case .answersLateRenewal: "a renewal that comes after the deadline is answered and does not count"
+        case .acceptsLateRenewal: "a renewal that comes after the deadline is answered and does not count"
         case .snapshotDetachesLeaseKeys: "keys that came with a snapshot are not attached to their leases"
-        case .judgesLeasesAheadOfInput:
+        case .expiresLeasesAheadOfInput:
             "leases are judged by a time that is later than the last look at what has come in"
         case .clusterTimeNeverCorrects: "a member's estimate of cluster time never goes down while its leader leads"
         case .checksFirstKeyOfRangeOnly: "who may touch the first key of a range may touch all of it"

@@ -91,9 +91,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
 
     // Leases.
     case expiresRenewedGrant = 211
-    case answersLateRenewal = 213
+    case acceptsLateRenewal = 213
     case snapshotDetachesLeaseKeys = 215
-    case judgesLeasesAheadOfInput = 216
+    case expiresLeasesAheadOfInput = 216
     case clusterTimeNeverCorrects = 217
 
     // Permissions.

@@ -59,7 +59,7 @@ enum ScopeCommand {
     private static func search(_ scope: Scope, _ request: ScopeRequest, _ progress: ProgressLine) -> Bool {
         var options = SearchOptions()
         options.progressStates = progressStates
-        options.tell = { line in progress.show(line) }
+        options.report = { line in progress.show(line) }
         let footsteps = Footsteps()
         if MutationSwitch.known != nil {
             options.beforeCoreStep = { script in footsteps.script.withLock { $0 = script } }
@@ -75,7 +75,7 @@ enum ScopeCommand {
             "  \(report.states) states, \(report.transitions) transitions, depth \(report.depth),"
                 + " \(report.coreSteps) steps of the Raft core, \(seconds)")
         if request.mutation != nil { progress.printLine("  mutated line executed \(MutationSwitch.hits) times") }
-        switch report.verdict {
+        switch report.conclusion {
         case .holds: progress.printLine("  complete: every invariant holds in every state")
         case .unfinished: progress.printLine("  incomplete: the limit of states was reached; no violation so far")
         case .violated(let violation, let script, let story):

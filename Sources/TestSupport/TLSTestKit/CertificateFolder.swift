@@ -28,7 +28,7 @@ public final class CertificateFolder: Sendable {
 
     /// Returns options that present `certificate`, if one is given, and trust the CA `authority`.
     public func options(
-        _ role: TLSOptions.Role, as certificate: TestCertificate?, believing authority: TestCertificate? = .authority
+        _ role: TLSOptions.Role, as certificate: TestCertificate?, trusting authority: TestCertificate? = .authority
     ) -> TLSOptions {
         var options = TLSOptions(role)
         options.certificateFile = certificate.map(self.certificate)

@@ -6,9 +6,9 @@ public struct FrameKind: RawRepresentable, Hashable, Sendable {
 
     static let hello = FrameKind(rawValue: 1)
     static let welcome = FrameKind(rawValue: 2)
-    static let refusal = FrameKind(rawValue: 3)
+    static let rejection = FrameKind(rawValue: 3)
     /// Requests information about the cluster, instead of a hello. The sender does not know its own member ID yet.
-    static let inquiry = FrameKind(rawValue: 4)
+    static let infoRequest = FrameKind(rawValue: 4)
     /// The response to an inquiry, instead of a welcome.
     static let account = FrameKind(rawValue: 5)
     /// A part of a long frame. Since version 3.

@@ -11,22 +11,22 @@ package struct Hello: Hashable, Sendable {
     /// A random number that the sender chooses for this connection.
     var nonce: UInt64
     /// In a welcome, the nonce of the hello that it answers; 0 in a hello. It reveals a response that was meant for another connection.
-    var answering: UInt64
+    var inReplyTo: UInt64
 
     package func append(to bytes: inout [UInt8]) {
         for word in [
             sender.cluster, sender.member.rawValue, to.rawValue, sender.store, sender.incarnation, sender.nonce, nonce,
-            answering,
+            inReplyTo,
         ] {
             bytes.appendBigEndian(word)
         }
     }
 
-    package init(sender: PeerIdentity, to: MemberID, nonce: UInt64, answering: UInt64) {
+    package init(sender: PeerIdentity, to: MemberID, nonce: UInt64, inReplyTo: UInt64) {
         self.sender = sender
         self.to = to
         self.nonce = nonce
-        self.answering = answering
+        self.inReplyTo = inReplyTo
     }
 
     package init?(parsing bytes: UnsafeRawBufferPointer) {
@@ -34,12 +34,12 @@ package struct Hello: Hashable, Sendable {
         guard let cluster = cursor.readBigEndian(UInt64.self), let from = cursor.readBigEndian(UInt64.self),
             let to = cursor.readBigEndian(UInt64.self), let store = cursor.readBigEndian(UInt64.self),
             let incarnation = cursor.readBigEndian(UInt64.self), let process = cursor.readBigEndian(UInt64.self),
-            let nonce = cursor.readBigEndian(UInt64.self), let answering = cursor.readBigEndian(UInt64.self), from != 0
+            let nonce = cursor.readBigEndian(UInt64.self), let inReplyTo = cursor.readBigEndian(UInt64.self), from != 0
         else { return nil }
         sender = PeerIdentity(
             cluster: cluster, member: MemberID(from), store: store, incarnation: incarnation, nonce: process)
         self.to = MemberID(to)
         self.nonce = nonce
-        self.answering = answering
+        self.inReplyTo = inReplyTo
     }
 }

@@ -16,7 +16,7 @@ public final class ClusterInfoRequest: ConnectionHandler {
 
     private enum Phase {
         case dialling(DestinationAttempt)
-        case asking(Connection, TimerID)
+        case requesting(Connection, TimerID)
         case over
     }
 
@@ -54,17 +54,17 @@ public final class ClusterInfoRequest: ConnectionHandler {
         connection.handler = self
         connection.withOutput { output in
             Preface.current.append(to: &output)
-            FrameHeader.appendFrame(.inquiry, group: 0, to: &output) { _ in }
+            FrameHeader.appendFrame(.infoRequest, group: 0, to: &output) { _ in }
         }
         let timer = loop.schedule(after: limits.greetWithin) { [weak self] in self?.end(.failed("no answer")) }
-        phase = .asking(connection, timer)
+        phase = .requesting(connection, timer)
     }
 
     public func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
         do throws(FrameError) {
             try decoder.decode(bytes) { item in
                 take(item)
-                if case .asking = phase { return true }
+                if case .requesting = phase { return true }
                 return false
             }
         } catch {
@@ -79,7 +79,7 @@ public final class ClusterInfoRequest: ConnectionHandler {
         case .frame(let header, let payload):
             switch header.kind {
             case .account: end(.account([UInt8](payload)))
-            case .refusal: end(.refused(HandshakeError(parsing: payload)))
+            case .rejection: end(.refused(HandshakeError(parsing: payload)))
             default: end(.failed("invalid response: a frame of kind \(header.kind.rawValue)"))
             }
         }
@@ -104,7 +104,7 @@ public final class ClusterInfoRequest: ConnectionHandler {
         phase = .over
         switch left {
         case .dialling(let attempt): attempt.cancel()
-        case .asking(let connection, let timer):
+        case .requesting(let connection, let timer):
             loop.cancel(timer)
             connection.close()
         case .over: break

@@ -21,7 +21,7 @@ final class IncomingLink: ConnectionHandler {
     private var decoder = FrameDecoder()
     private var assembler = FrameAssembler()
     /// Payload bytes of parts that were received and not confirmed yet.
-    private var partsUntold = 0
+    private var partsUnreported = 0
     private var timer: TimerID?
     private var record: PeerRecord?
 
@@ -40,18 +40,18 @@ final class IncomingLink: ConnectionHandler {
     }
 
     /// Sends the reason for the rejection and closes the connection.
-    func turnAway(_ refusal: HandshakeError) {
-        links.log("rejected the connection from \(connection.peer): \(refusal)")
+    func rejectPeer(_ rejection: HandshakeError) {
+        links.log("rejected the connection from \(connection.peer): \(rejection)")
         connection.withOutput { output in
             if isAwaitingPreface { Preface.current.append(to: &output) }
-            FrameHeader.appendFrame(.refusal, group: 0, to: &output) { $0.append(refusal.rawValue) }
+            FrameHeader.appendFrame(.rejection, group: 0, to: &output) { $0.append(rejection.rawValue) }
         }
         leavePhase()
         connection.closeAfterFlush()
     }
 
-    private func answerInquiry() {
-        guard let account = links.account() else { return turnAway(.notReady) }
+    private func serveClusterInfo() {
+        guard let account = links.account() else { return rejectPeer(.notReady) }
         connection.withOutput { output in
             FrameHeader.appendFrame(.account, group: 0, to: &output) { $0.append(contentsOf: account) }
         }
@@ -91,15 +91,15 @@ final class IncomingLink: ConnectionHandler {
     private func take(_ item: FrameDecoder.Item) {
         switch (phase, item) {
         case (.awaitingPreface, .preface(let preface)):
-            guard preface.commonVersion(with: .current) != nil else { return turnAway(.noCommonVersion) }
+            guard preface.commonVersion(with: .current) != nil else { return rejectPeer(.noCommonVersion) }
             connection.withOutput { Preface.current.append(to: &$0) }
             phase = .awaitingHello
-        case (.awaitingHello, .frame(let header, _)) where header.kind == .inquiry: answerInquiry()
+        case (.awaitingHello, .frame(let header, _)) where header.kind == .infoRequest: serveClusterInfo()
         case (.awaitingHello, .frame(let header, let payload)):
-            guard header.kind == .hello, let hello = Hello(parsing: payload) else { return turnAway(.malformedHello) }
-            if let refusal = links.objection(to: hello) {
-                links.countRejection(of: hello.sender.member, refusal)
-                return turnAway(refusal)
+            guard header.kind == .hello, let hello = Hello(parsing: payload) else { return rejectPeer(.malformedHello) }
+            if let rejection = links.rejectionReason(for: hello) {
+                links.countRejection(of: hello.sender.member, rejection)
+                return rejectPeer(rejection)
             }
             welcome(hello)
         case (.linked(let sender), .frame(let header, let payload)) where header.kind == .part:
@@ -118,7 +118,7 @@ final class IncomingLink: ConnectionHandler {
     private func takePart(_ header: FrameHeader, _ part: UnsafeRawBufferPointer, from sender: PeerIdentity) {
         do throws(FrameError) {
             let whole = try assembler.take(part)
-            tellTaken(part.count - FrameAssembler.headerBytes, isLast: whole != nil)
+            reportTaken(part.count - FrameAssembler.headerBytes, isLast: whole != nil)
             guard let whole else { return }
             whole.payload.withUnsafeBytes { deliver($0, whole.kind, header.group, from: sender) }
         } catch {
@@ -127,13 +127,13 @@ final class IncomingLink: ConnectionHandler {
         }
     }
 
-    private func tellTaken(_ count: Int, isLast: Bool) {
-        partsUntold += count
-        guard isLast || partsUntold >= TransportLimits.partsUntoldMax else { return }
+    private func reportTaken(_ count: Int, isLast: Bool) {
+        partsUnreported += count
+        guard isLast || partsUnreported >= TransportLimits.partsUnreportedMax else { return }
         connection.withOutput { output in
-            FrameHeader.appendFrame(.partsTaken, group: 0, to: &output) { $0.appendBigEndian(UInt32(partsUntold)) }
+            FrameHeader.appendFrame(.partsTaken, group: 0, to: &output) { $0.appendBigEndian(UInt32(partsUnreported)) }
         }
-        partsUntold = 0
+        partsUnreported = 0
     }
 
     private func deliver(
@@ -149,10 +149,10 @@ final class IncomingLink: ConnectionHandler {
         phase = .linked(hello.sender)
         record = links.record(of: hello.sender.member)
         connection.isPriority = true
-        let answer = Hello(
-            sender: links.identity, to: hello.sender.member, nonce: links.random.next(), answering: hello.nonce)
+        let response = Hello(
+            sender: links.identity, to: hello.sender.member, nonce: links.random.next(), inReplyTo: hello.nonce)
         connection.withOutput { output in
-            FrameHeader.appendFrame(.welcome, group: 0, to: &output) { answer.append(to: &$0) }
+            FrameHeader.appendFrame(.welcome, group: 0, to: &output) { response.append(to: &$0) }
         }
         links.adopt(self, from: hello.sender.member)
     }

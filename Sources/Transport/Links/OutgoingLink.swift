@@ -42,7 +42,7 @@ final class OutgoingLink: ConnectionHandler {
     /// Addresses that accepted a connection but were not the peer, latest last.
     private var doubtful = DoubtfulAddresses()
     /// The last message that was logged for each address.
-    private var complaints: [Int: String] = [:]
+    private var problems: [Int: String] = [:]
     private let record: PeerRecord
 
     init(to member: MemberID, at places: [PeerEndpoint], of links: PeerLinks) {
@@ -121,7 +121,7 @@ final class OutgoingLink: ConnectionHandler {
         placeNumber = 0
         lastKnown = nil
         doubtful = []
-        complaints = [:]
+        problems = [:]
         guard !isLinked else { return }
         end()
         backoff.reset()
@@ -137,7 +137,7 @@ final class OutgoingLink: ConnectionHandler {
         options.doubtful = doubtful
         var destination = place.destination
         if case .name = destination, let lost = lostLink {
-            let left = lost.at + links.limits.refusalTellsWithin - links.loop.readClock()
+            let left = lost.at + links.limits.refusedMeansDownWithin - links.loop.readClock()
             if left > .zero {
                 destination = Destination(lost.address)
                 options.timeout = left
@@ -177,20 +177,20 @@ extension OutgoingLink {
 
     private func dialFailed(_ failure: DestinationError) {
         guard let lost = lostLink else {
-            complain("\(failure)")
+            logError("\(failure)")
             return retry()
         }
-        let tells = links.loop.now < lost.at + links.limits.refusalTellsWithin
+        let isRecent = links.loop.now < lost.at + links.limits.refusedMeansDownWithin
         let isRefused = failure.attempts.contains { $0.reason == .refused }
-        if isRefused || !tells { lostLink = nil }
+        if isRefused || !isRecent { lostLink = nil }
         if case .name = place.destination {
             // Only the address of the lost link was dialed. The name may resolve to another one by now.
-            guard tells else { return dial() }
+            guard isRecent else { return dial() }
         } else {
-            complain("\(failure)")
+            logError("\(failure)")
         }
         retry()
-        if tells, isRefused { links.handler?.refused(member) }
+        if isRecent, isRefused { links.handler?.refused(member) }
     }
 
     private func greet(_ connection: Connection) {
@@ -201,7 +201,7 @@ extension OutgoingLink {
         takesParts = false
         partsUnderWay = 0
         let nonce = links.random.next()
-        let hello = Hello(sender: links.identity, to: member, nonce: nonce, answering: 0)
+        let hello = Hello(sender: links.identity, to: member, nonce: nonce, inReplyTo: 0)
         connection.withOutput { output in
             Preface.current.append(to: &output)
             FrameHeader.appendFrame(.hello, group: 0, to: &output) { hello.append(to: &$0) }
@@ -212,15 +212,15 @@ extension OutgoingLink {
         phase = .greeting(connection, nonce: nonce, timer)
     }
 
-    private func greetingFailed(_ complaint: String, refusal: HandshakeError? = nil) {
+    private func greetingFailed(_ problem: String, rejection: HandshakeError? = nil) {
         guard case .greeting(let connection, _, let timer) = phase else { return }
         links.loop.cancel(timer)
         connection.close()
         doubtful.add(connection.peer)
-        complain(complaint)
-        if refusal != nil { backoff.exhaust() }
+        logError(problem)
+        if rejection != nil { backoff.exhaust() }
         retry()
-        if let refusal { links.handler?.turnedAway(by: member, because: refusal) }
+        if let rejection { links.handler?.rejected(by: member, because: rejection) }
     }
 
     private func retry() {
@@ -232,8 +232,8 @@ extension OutgoingLink {
     }
 
     /// Logs a message only if it differs from the last one for this address.
-    private func complain(_ text: String) {
-        guard text != complaints.updateValue(text, forKey: placeNumber) else { return }
+    private func logError(_ text: String) {
+        guard text != problems.updateValue(text, forKey: placeNumber) else { return }
         links.log("cannot connect to member \(member) at \(place): \(text)")
     }
 }
@@ -259,7 +259,7 @@ extension OutgoingLink {
         switch item {
         case .preface(let preface):
             guard let version = preface.commonVersion(with: .current) else {
-                return greetingFailed("\(HandshakeError.noCommonVersion)", refusal: .noCommonVersion)
+                return greetingFailed("\(HandshakeError.noCommonVersion)", rejection: .noCommonVersion)
             }
             takesParts = version >= Preface.versionWithParts
         case .frame(let header, let payload):
@@ -270,28 +270,28 @@ extension OutgoingLink {
                 return violated("it sends frames on a connection on which it may only receive")
             }
             switch header.kind {
-            case .refusal:
-                let refusal = HandshakeError(parsing: payload)
-                greetingFailed("rejected by it: \(refusal)", refusal: refusal)
+            case .rejection:
+                let rejection = HandshakeError(parsing: payload)
+                greetingFailed("rejected by it: \(rejection)", rejection: rejection)
             case .welcome:
-                guard let answer = Hello(parsing: payload), answer.answering == nonce else {
+                guard let response = Hello(parsing: payload), response.inReplyTo == nonce else {
                     return violated("its response to the handshake is malformed")
                 }
-                if let objection = objection(to: answer) { return greetingFailed(objection) }
+                if let rejectionReason = rejectionReason(for: response) { return greetingFailed(rejectionReason) }
                 links.loop.cancel(timer)
-                links.answered(by: answer.sender)
+                links.accepted(by: response.sender)
                 becomeLinked(connection)
             default: violated("invalid response to the handshake: a frame of kind \(header.kind.rawValue)")
             }
         }
     }
 
-    private func objection(to answer: Hello) -> String? {
-        if answer.sender.cluster != links.identity.cluster { return "it belongs to a different cluster" }
-        if answer.sender.member != member {
-            return "this address belongs to member \(answer.sender.member); check the peer URLs"
+    private func rejectionReason(for response: Hello) -> String? {
+        if response.sender.cluster != links.identity.cluster { return "it belongs to a different cluster" }
+        if response.sender.member != member {
+            return "this address belongs to member \(response.sender.member); check the peer URLs"
         }
-        if answer.to != links.identity.member { return "it expects member \(answer.to)" }
+        if response.to != links.identity.member { return "it expects member \(response.to)" }
         return nil
     }
 
@@ -300,16 +300,16 @@ extension OutgoingLink {
         lostLink = nil
         lastKnown = connection.peer
         doubtful = []
-        complaints = [:]
+        problems = [:]
         record.counters.links += 1
         links.handler?.linked(member)
     }
 
-    private func violated(_ complaint: String) {
+    private func violated(_ problem: String) {
         switch phase {
-        case .greeting: greetingFailed(complaint)
+        case .greeting: greetingFailed(problem)
         case .linked(let connection, _):
-            complain(complaint)
+            logError(problem)
             connection.close()
         case .waiting, .dialling, .ended: break
         }

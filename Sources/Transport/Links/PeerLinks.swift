@@ -29,7 +29,7 @@ public final class PeerLinks {
     private var incoming: [MemberID: IncomingLink] = [:]
     private var greeting: [IncomingLink] = []
     /// The process of each peer that last accepted this member's own connection.
-    private var answering: [MemberID: PeerIdentity] = [:]
+    private var acceptingProcesses: [MemberID: PeerIdentity] = [:]
     private var listeners: [Listener] = []
 
     /// `seed` is used for nonces and for random backoff delays.
@@ -90,7 +90,7 @@ extension PeerLinks {
     /// Stops dialing the peer and reporting events about it. The connection that the peer has dialed stays open; see `dropIncoming`.
     public func removePeer(_ member: MemberID) {
         outgoing.removeValue(forKey: member)?.end()
-        answering[member] = nil
+        acceptingProcesses[member] = nil
         dropRecordIfUnused(member)
     }
 
@@ -146,7 +146,7 @@ extension PeerLinks {
     private func greet(_ connection: Connection) {
         let link = IncomingLink(connection, of: self)
         connection.handler = link
-        guard greeting.count < limits.greetingsMax else { return link.turnAway(.busy) }
+        guard greeting.count < limits.greetingsMax else { return link.rejectPeer(.busy) }
         greeting.append(link)
         link.awaitGreeting()
     }
@@ -160,7 +160,7 @@ extension PeerLinks {
     }
 
     /// Why the sender of a well-formed hello is rejected; nil if it is accepted.
-    func objection(to hello: Hello) -> HandshakeError? {
+    func rejectionReason(for hello: Hello) -> HandshakeError? {
         guard hello.sender.cluster == identity.cluster else { return .wrongCluster }
         guard hello.to == identity.member, hello.sender.member != identity.member else { return .wrongAddressee }
         let sender = hello.sender
@@ -176,20 +176,20 @@ extension PeerLinks {
     }
 
     /// Counts only rejections of dialed peers, because any process can connect with any member ID.
-    func countRejection(of member: MemberID, _ refusal: HandshakeError) {
-        if outgoing[member] != nil { record(of: member).counters.rejections[refusal, default: 0] += 1 }
+    func countRejection(of member: MemberID, _ rejection: HandshakeError) {
+        if outgoing[member] != nil { record(of: member).counters.rejections[rejection, default: 0] += 1 }
     }
 
     /// The process at the other end of this member's own connection. It was reached at the peer's address, so it is the peer,
     /// and any other process was started from a copy of the peer's directory. The connection ends with the process,
     /// so a process that is started afterwards is accepted at once.
     private func runningProcess(of member: MemberID) -> PeerIdentity? {
-        isLinked(to: member) ? answering[member] : nil
+        isLinked(to: member) ? acceptingProcesses[member] : nil
     }
 
     /// The peer has accepted a connection. Closes the connection of a copy that was accepted while the peer was partitioned.
-    func answered(by peer: PeerIdentity) {
-        answering[peer.member] = peer
+    func accepted(by peer: PeerIdentity) {
+        acceptingProcesses[peer.member] = peer
         if let other = incoming[peer.member]?.sender, other.store == peer.store, other != peer {
             dropIncoming(from: peer.member)
         }
@@ -225,7 +225,7 @@ public protocol PeerLinksHandler: AnyObject {
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity)
 
     /// The peer rejected the connection. Attempts continue.
-    func turnedAway(by member: MemberID, because refusal: HandshakeError)
+    func rejected(by member: MemberID, because rejection: HandshakeError)
 
     /// A connection attempt failed. The address may be outdated; `setPeer` can set a new one.
     func attemptFailed(_ member: MemberID)
@@ -235,7 +235,6 @@ public protocol PeerLinksHandler: AnyObject {
 }
 
 extension PeerLinksHandler {
-    public func turnedAway(by member: MemberID, because refusal: HandshakeError) {}
     public func attemptFailed(_ member: MemberID) {}
     public func writable(_ member: MemberID) {}
 }

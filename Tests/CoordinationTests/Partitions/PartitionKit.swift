@@ -31,9 +31,9 @@ struct PartitionLog {
     @discardableResult
     mutating func ask(_ action: PartitionCommand.Action) throws -> Result<Revision, RegistryError> {
         guard let command = PartitionCommand(Self.name, action) else { throw Log.NotUnderstood() }
-        switch try log.add(.registry(.partitions(command), nil)).answer {
+        switch try log.add(.registry(.partitions(command), nil)).result {
         case .success(.registry(let result)):
-            guard case .partitions(let member)? = result.answer else { throw Log.NotUnderstood() }
+            guard case .partitions(let member)? = result.result else { throw Log.NotUnderstood() }
             return .success(member)
         case .success(.rejected(let rejection)): return .failure(rejection)
         default: throw Log.NotUnderstood()
@@ -86,7 +86,7 @@ struct PartitionLog {
     mutating func mayWrite(_ partition: Int, _ epoch: Revision) throws -> Bool {
         let fence = Fence(.partition(Self.name, partition), token: epoch.number)
         let put = Command.put(PutOperation(key: [9], value: []))
-        guard case .success(.put) = try log.add(.conditional(Conditions(fences: [fence]), put)).answer else {
+        guard case .success(.put) = try log.add(.conditional(Conditions(fences: [fence]), put)).result else {
             return false
         }
         return true

@@ -7,7 +7,7 @@ import Testing
 /// Random changes of a group's members, checked against invariants that hold for every group.
 @Suite struct PartitionPropertyTests {
     /// Tracks the changes of a group and checks whether they are allowed.
-    struct Witness {
+    struct Observer {
         /// The owner of each partition in each epoch.
         var owners: [[Revision: Revision]]
         var last: PartitionGroup
@@ -57,7 +57,7 @@ import Testing
             $0.assignor = random.pick([.sticky, .sticky, .range, .rendezvous])
         }
         var twin = log
-        var witness = Witness(log.group)
+        var evidence = Observer(log.group)
         var lease: Int64 = 0
         for _ in 0..<150 {
             let group = log.group
@@ -96,7 +96,7 @@ import Testing
                 action = { _ = try $0.ask(.release(member: member.number, grants)) }
             }
             try action(&log)
-            witness.look(at: log.group, released: released)
+            evidence.look(at: log.group, released: released)
             if random.oneIn(20) { twin.log.state = try copy(twin.log.state) }
             try action(&twin)
             #expect(twin.log.state.hash == log.log.state.hash)

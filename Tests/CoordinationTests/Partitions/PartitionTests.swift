@@ -14,19 +14,19 @@ import Testing
         let second = try log.join(2)
         #expect(log.counts == [6, 0])
         let index = try #require(log.recalled.first)
-        let asked = log.partitions[index]
-        #expect(asked.next == second && log.recalled.count == 3)
-        #expect(try log.mayWrite(index, asked.epoch))
+        let requested = log.partitions[index]
+        #expect(requested.next == second && log.recalled.count == 3)
+        #expect(try log.mayWrite(index, requested.epoch))
 
         // Ignores a release with an old epoch, and a release of another member's partition.
-        try log.ask(.release(member: first, [PartitionGrant(index, epoch: asked.epoch.next)]))
-        try log.ask(.release(member: second, [PartitionGrant(index, epoch: asked.epoch)]))
-        #expect(log.partitions[index] == asked)
-        let release = PartitionCommand.Action.release(member: first, [PartitionGrant(index, epoch: asked.epoch)])
+        try log.ask(.release(member: first, [PartitionGrant(index, epoch: requested.epoch.next)]))
+        try log.ask(.release(member: second, [PartitionGrant(index, epoch: requested.epoch)]))
+        #expect(log.partitions[index] == requested)
+        let release = PartitionCommand.Action.release(member: first, [PartitionGrant(index, epoch: requested.epoch)])
         try log.ask(release)
         let granted = log.partitions[index]
-        #expect(granted.owner == second && granted.epoch > asked.epoch && !granted.isRecalled)
-        #expect(try !log.mayWrite(index, asked.epoch))
+        #expect(granted.owner == second && granted.epoch > requested.epoch && !granted.isRecalled)
+        #expect(try !log.mayWrite(index, requested.epoch))
         #expect(try log.mayWrite(index, granted.epoch))
         try log.ask(release)
         #expect(log.partitions[index] == granted)

@@ -50,10 +50,10 @@ struct EtcdTests {
         try await EtcdServer.run { client in
             try await client.withSession { session in
                 let afterLock = try await session.withLock("lock") { _ in Self.writeLater(client) }
-                let afterOffice = try await session.withLeadership(of: "office", announcing: "a") { _ in
+                let afterLeadership = try await session.withLeadership(of: "office", announcing: "a") { _ in
                     Self.writeLater(client)
                 }
-                for late in [afterLock, afterOffice] {
+                for late in [afterLock, afterLeadership] {
                     let error = await #expect(throws: HoldfastError.self) { try await late.value }
                     #expect(error?.code == .staleToken && error?.outcome == .notApplied)
                 }

@@ -6,12 +6,14 @@ import TimeTestKit
 /// Runs every scope and recipe repeatedly, with a fault at its first call, then at its second, and so on until it makes no more calls.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct EveryCallTests {
     @Test(arguments: Scenario.allCases)
-    func `work is done once, or an error says otherwise, and nobody waits for ever`(scenario: Scenario) async throws {
+    func `work is done once, or an error expectedText otherwise, and nobody waits for ever`(scenario: Scenario)
+        async throws
+    {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(with: Self.configuration(server.endpoint)) { witness in
+            try await HoldfastClient.connected(with: Self.configuration(server.endpoint)) { observer in
                 for trouble in Trouble.allCases {
                     var call = 1
-                    while try await Self.run(scenario, trouble, at: call, server, witness) { call += 1 }
+                    while try await Self.run(scenario, trouble, at: call, server, observer) { call += 1 }
                 }
             }
         }
@@ -19,14 +21,14 @@ import TimeTestKit
 
     /// Returns whether the scenario made that many calls.
     private static func run(
-        _ scenario: Scenario, _ trouble: Trouble, at call: Int, _ server: TestServer, _ witness: HoldfastClient
+        _ scenario: Scenario, _ trouble: Trouble, at call: Int, _ server: TestServer, _ observer: HoldfastClient
     ) async throws -> Bool {
         let name = "\(scenario)-\(trouble)-\(call)"
         let line = try Line(to: server.endpoint)
         line.plan(trouble.fault(on: server), at: call)
         try await HoldfastClient.connected(with: configuration(line.endpoint)) { client in
             do {
-                try await scenario.run(Trial(client: client, witness: witness, name: name))
+                try await scenario.run(Fixture(client: client, observer: observer, name: name))
             } catch {
                 Issue.record(error, "\(name)")
             }
@@ -40,13 +42,13 @@ import TimeTestKit
     func `who is cancelled at any call leaves nothing behind, also when its session goes on`(scope: Scope) async throws
     {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(with: Self.configuration(server.endpoint)) { witness in
+            try await HoldfastClient.connected(with: Self.configuration(server.endpoint)) { observer in
                 let line = try Line(to: server.endpoint)
                 try await HoldfastClient.connected(with: Self.configuration(line.endpoint)) { client in
                     try await client.withSession(timeToLive: .seconds(3_600)) { session in
                         for call in 1... {
                             let name = "\(scope)-\(call)"
-                            try await scope.prepare(name, witness)
+                            try await scope.prepare(name, observer)
                             let before = await line.countCalls()
                             let (untilThen, then) = AsyncStream.makeStream(of: Never.self)
                             line.plan(.precede { then.finish() }, at: before + call)
@@ -56,7 +58,7 @@ import TimeTestKit
                                 await race.next()
                                 race.cancelAll()
                             }
-                            try await witness.withSession { await scope.enter(name, $0, witness) }
+                            try await observer.withSession { await scope.enter(name, $0, observer) }
                             guard await line.countCalls() >= before + call else { return }
                         }
                     }

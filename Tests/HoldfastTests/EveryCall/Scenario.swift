@@ -7,141 +7,142 @@ enum Scenario: CaseIterable {
     case barrier, rendezvous, counter, cache, registration, taking, putting
     case partitions
 
-    func run(_ trial: Trial) async throws {
+    func run(_ fixture: Fixture) async throws {
         switch self {
-        case .lock: try await lock(trial, .exclusive)
-        case .permit: try await lock(trial, .semaphore(permits: 1))
-        case .leadership: try await leadership(trial)
-        case .barrier: try await barrier(trial)
-        case .rendezvous: try await rendezvous(trial)
-        case .counter: try await counter(trial)
-        case .cache: try await cache(trial)
-        case .registration: try await registration(trial)
-        case .taking: try await taking(trial)
-        case .putting: try await putting(trial)
-        case .partitions: try await partitions(trial)
+        case .lock: try await lock(fixture, .exclusive)
+        case .permit: try await lock(fixture, .semaphore(permits: 1))
+        case .leadership: try await leadership(fixture)
+        case .barrier: try await barrier(fixture)
+        case .rendezvous: try await rendezvous(fixture)
+        case .counter: try await counter(fixture)
+        case .cache: try await cache(fixture)
+        case .registration: try await registration(fixture)
+        case .taking: try await taking(fixture)
+        case .putting: try await putting(fixture)
+        case .partitions: try await partitions(fixture)
         }
     }
 
-    private func lock(_ trial: Trial, _ mode: LockMode) async throws {
-        let failure = await trial.attempt {
-            try await trial.client.withLock(trial.name, mode, timeToLive: trial.timeToLive) { _ in
-                _ = try await trial.client.put(trial.work, "")
+    private func lock(_ fixture: Fixture, _ mode: LockMode) async throws {
+        let failure = await fixture.attempt {
+            try await fixture.client.withLock(fixture.name, mode, timeToLive: fixture.timeToLive) { _ in
+                _ = try await fixture.client.put(fixture.work, "")
             }
         }
-        try await trial.witness.withLock(trial.name, mode, waitAtMost: trial.patience) { _ in }
-        try await trial.expectOnce(failure)
+        try await fixture.observer.withLock(fixture.name, mode, waitAtMost: fixture.timeLimit) { _ in }
+        try await fixture.expectOnce(failure)
     }
 
-    private func leadership(_ trial: Trial) async throws {
-        let office = Key(trial.name)
-        let failure = await trial.attempt {
-            try await trial.client.withLeadership(of: office, announcing: "a", timeToLive: trial.timeToLive) { _ in
-                _ = try await trial.client.put(trial.work, "")
+    private func leadership(_ fixture: Fixture) async throws {
+        let election = Key(fixture.name)
+        let failure = await fixture.attempt {
+            try await fixture.client.withLeadership(of: election, announcing: "a", timeToLive: fixture.timeToLive) {
+                _ in
+                _ = try await fixture.client.put(fixture.work, "")
             }
         }
-        try await trial.witness.withLeadership(of: office, announcing: "b") { _ in }
-        try await trial.expectOnce(failure)
+        try await fixture.observer.withLeadership(of: election, announcing: "b") { _ in }
+        try await fixture.expectOnce(failure)
     }
 
-    private func barrier(_ trial: Trial) async throws {
-        _ = await trial.attempt {
-            try await trial.client.withSession(timeToLive: trial.timeToLive) { session in
-                let barrier = trial.client.barrier(Key(trial.name))
+    private func barrier(_ fixture: Fixture) async throws {
+        _ = await fixture.attempt {
+            try await fixture.client.withSession(timeToLive: fixture.timeToLive) { session in
+                let barrier = fixture.client.barrier(Key(fixture.name))
                 try await barrier.close(lease: session.lease)
-                try await trial.client.put(trial.work, "")
+                try await fixture.client.put(fixture.work, "")
                 try await barrier.open()
                 try await barrier.waitUntilOpen()
             }
         }
-        try await trial.witness.barrier(Key(trial.name)).waitUntilOpen()
+        try await fixture.observer.barrier(Key(fixture.name)).waitUntilOpen()
     }
 
     /// A failed participant tries again.
-    private func rendezvous(_ trial: Trial) async throws {
+    private func rendezvous(_ fixture: Fixture) async throws {
         @Sendable func meet(_ client: HoldfastClient) async {
-            let failure = await trial.attempt {
-                try await client.withSession(timeToLive: trial.timeToLive) {
-                    try await $0.withDoubleBarrier(count: 2, at: Key(trial.name)) {}
+            let failure = await fixture.attempt {
+                try await client.withSession(timeToLive: fixture.timeToLive) {
+                    try await $0.withDoubleBarrier(count: 2, at: Key(fixture.name)) {}
                 }
             }
             if failure != nil { await meet(client) }
         }
-        async let other: Void = meet(trial.witness)
-        await meet(trial.client)
+        async let other: Void = meet(fixture.observer)
+        await meet(fixture.client)
         await other
     }
 
-    private func counter(_ trial: Trial) async throws {
-        let failure = await trial.attempt { try await trial.client.counter(trial.work).add() }
-        #expect(failure == nil, "\(trial.name)")
-        try await trial.expectOnce(failure)
+    private func counter(_ fixture: Fixture) async throws {
+        let failure = await fixture.attempt { try await fixture.client.counter(fixture.work).add() }
+        #expect(failure == nil, "\(fixture.name)")
+        try await fixture.expectOnce(failure)
     }
 
-    private func cache(_ trial: Trial) async throws {
-        let failure = await trial.attempt {
-            try await trial.client.withCache(of: .key(trial.work)) { cache in
+    private func cache(_ fixture: Fixture) async throws {
+        let failure = await fixture.attempt {
+            try await fixture.client.withCache(of: .key(fixture.work)) { cache in
                 for value: Value in ["1", "2", "3"] {
-                    try await trial.witness.put(trial.work, value)
-                    while cache[trial.work]?.value != value { try await Task.sleep(for: .milliseconds(1)) }
+                    try await fixture.observer.put(fixture.work, value)
+                    while cache[fixture.work]?.value != value { try await Task.sleep(for: .milliseconds(1)) }
                 }
             }
         }
-        #expect(failure == nil, "\(trial.name)")
+        #expect(failure == nil, "\(fixture.name)")
     }
 
     /// The registration returns after any fault, and is removed when it is no longer needed.
-    private func registration(_ trial: Trial) async throws {
-        let failure = await trial.attempt {
-            try await trial.client.withRegistration(of: trial.work, as: "a", timeToLive: trial.timeToLive) {
+    private func registration(_ fixture: Fixture) async throws {
+        let failure = await fixture.attempt {
+            try await fixture.client.withRegistration(of: fixture.work, as: "a", timeToLive: fixture.timeToLive) {
                 for _ in 0..<2 {
-                    while try await trial.witness.get(trial.work).content == nil {
+                    while try await fixture.observer.get(fixture.work).content == nil {
                         try await Task.sleep(for: .milliseconds(5))
                     }
                     // Waits until after a renewal.
-                    try await Task.sleep(for: trial.timeToLive / 2)
+                    try await Task.sleep(for: fixture.timeToLive / 2)
                 }
             }
         }
-        #expect(failure == nil, "\(trial.name)")
-        try await trial.witness.barrier(trial.work).waitUntilOpen()
+        #expect(failure == nil, "\(fixture.name)")
+        try await fixture.observer.barrier(fixture.work).waitUntilOpen()
     }
 
-    private func taking(_ trial: Trial) async throws {
-        let name = Key(trial.name)
-        for item: Value in ["1", "2"] { try await trial.witness.queue(name).put(item) }
-        let failure = await trial.attempt {
-            let item = try await trial.client.queue(name).take()
+    private func taking(_ fixture: Fixture) async throws {
+        let name = Key(fixture.name)
+        for item: Value in ["1", "2"] { try await fixture.observer.queue(name).put(item) }
+        let failure = await fixture.attempt {
+            let item = try await fixture.client.queue(name).take()
             #expect(item == "1")
         }
-        #expect(failure == nil, "\(trial.name)")
-        let left = try await trial.witness.queue(name).take()
+        #expect(failure == nil, "\(fixture.name)")
+        let left = try await fixture.observer.queue(name).take()
         #expect(left == "2")
     }
 
-    private func putting(_ trial: Trial) async throws {
-        let queue = Key(trial.name)
-        let failure = await trial.attempt { try await trial.client.queue(queue).put("1") }
-        #expect(failure == nil, "\(trial.name)")
-        let count = try await trial.witness.count(.prefix(queue)).content
+    private func putting(_ fixture: Fixture) async throws {
+        let queue = Key(fixture.name)
+        let failure = await fixture.attempt { try await fixture.client.queue(queue).put("1") }
+        #expect(failure == nil, "\(fixture.name)")
+        let count = try await fixture.observer.count(.prefix(queue)).content
         #expect(count == 1)
     }
 
-    private func partitions(_ trial: Trial) async throws {
-        try await trial.witness.partitions(of: trial.name).configure(partitions: 2)
-        _ = await trial.attempt { try await workOnAll(trial, trial.client, timeToLive: trial.timeToLive) }
-        try await workOnAll(trial, trial.witness, timeToLive: .seconds(10))
+    private func partitions(_ fixture: Fixture) async throws {
+        try await fixture.observer.partitions(of: fixture.name).configure(partitions: 2)
+        _ = await fixture.attempt { try await workOnAll(fixture, fixture.client, timeToLive: fixture.timeToLive) }
+        try await workOnAll(fixture, fixture.observer, timeToLive: .seconds(10))
     }
 
     /// Takes part until it has worked on both partitions.
-    private func workOnAll(_ trial: Trial, _ client: HoldfastClient, timeToLive: Duration) async throws {
+    private func workOnAll(_ fixture: Fixture, _ client: HoldfastClient, timeToLive: Duration) async throws {
         struct Done: Error {}
         let begun = Tally()
         do {
             try await client.withSession(timeToLive: timeToLive) { session in
-                let group = client.partitions(of: trial.name)
+                let group = client.partitions(of: fixture.name)
                 try await session.withPartitions(of: group, as: PartitionMember("worker")) { partition in
-                    try await client.put(Key("\(trial.name)/\(partition.number)"), "")
+                    try await client.put(Key("\(fixture.name)/\(partition.number)"), "")
                     if begun.add() == 2 { throw Done() }
                     try await Task.sleep(for: .seconds(3_600))
                 }

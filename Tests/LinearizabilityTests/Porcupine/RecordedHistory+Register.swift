@@ -18,7 +18,7 @@ extension RecordedHistory {
             }
             guard let position = pending.removeValue(forKey: words[0]) else { throw Malformed(line: line) }
             if let output = try output(words, line) {
-                operations[position].ending = .answered(output, at: UInt64(number))
+                operations[position].ending = .completed(output, at: UInt64(number))
             }
         }
         return operations

@@ -26,7 +26,7 @@ extension RecordedHistory {
             }
             guard let position = pending.removeValue(forKey: client) else { throw Malformed(line: line) }
             let isGet = try field(":f", line) == ":get"
-            operations[position].ending = .answered(isGet ? .value(value) : .done, at: UInt64(number))
+            operations[position].ending = .completed(isGet ? .value(value) : .done, at: UInt64(number))
         }
         return operations
     }

@@ -20,16 +20,16 @@ struct RecordedHistoryTests {
         let histories = try RecordedHistory.all(in: "kv")
         #expect(histories.count == 6)
         for history in histories {
-            let judgement = checker.check(try history.textOperations())
-            expect(judgement, of: history)
-            if history.file == "kv/c01-bad.txt", case .violated(let explanation) = judgement {
+            let checkResult = checker.check(try history.textOperations())
+            expect(checkResult, of: history)
+            if history.file == "kv/c01-bad.txt", case .violated(let explanation) = checkResult {
                 #expect(explanation.part == "key \"7\"")
             }
         }
     }
 
-    private func expect(_ judgement: CheckResult, of history: RecordedHistory) {
-        switch judgement {
+    private func expect(_ checkResult: CheckResult, of history: RecordedHistory) {
+        switch checkResult {
         case .linearizable: #expect(history.isLinearizable, "\(history.file) was taken for linearizable")
         case .violated(let explanation): #expect(!history.isLinearizable, "\(history.file): \(explanation.text())")
         case .unknown: Issue.record("\(history.file) used up the budget")

@@ -12,7 +12,7 @@ struct BruteForce<M: SequentialModel> {
         if left.allSatisfy({ operations[$0].output == nil }) { return true }
         return left.contains { next in
             let hasToWait = left.contains { other in
-                operations[other].answeredAt.map { $0 < operations[next].call } ?? false
+                operations[other].completedAt.map { $0 < operations[next].call } ?? false
             }
             guard !hasToWait, let after = model.step(state, operations[next].input, operations[next].output) else {
                 return false

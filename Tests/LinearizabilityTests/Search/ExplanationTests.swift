@@ -36,7 +36,7 @@ import Testing
         for number in 0..<100 { story.write(number, by: 1, UInt64(2 * number)...UInt64(2 * number + 1)) }
         story.read(3, by: 2, 500...501)
         let explanation = try #require(story.explanation)
-        #expect(explanation.answersExplained == 100)
+        #expect(explanation.responsesExplained == 100)
         let lines = explanation.text(placementsMax: 5).split(separator: "\n")
         #expect(lines.count == 1 + 1 + 5 + 3)
         #expect(lines[1].hasSuffix("95 before these"))
@@ -63,9 +63,10 @@ import Testing
         let operations: [ClientOperation<TextModel.Input, TextModel.Output>] = [
             ClientOperation(
                 id: 0, client: 1, call: 0, input: TextModel.Input(key, .put(text("<b>&\"\u{1}"))),
-                ending: .answered(.done, at: 1)),
+                ending: .completed(.done, at: 1)),
             ClientOperation(
-                id: 1, client: 1, call: 2, input: TextModel.Input(key, .get), ending: .answered(.value(text("")), at: 3)
+                id: 1, client: 1, call: 2, input: TextModel.Input(key, .get),
+                ending: .completed(.value(text("")), at: 3)
             ),
         ]
         guard case .violated(let explanation) = LinearizabilityChecker(model: TextModel()).check(operations) else {
@@ -86,7 +87,7 @@ import Testing
         story.read(6, by: 2, 9...10)
         let explanation = try #require(story.explanation)
         #expect(explanation.order.count == 2)
-        #expect(explanation.answersExplained == 1)
+        #expect(explanation.responsesExplained == 1)
         #expect(explanation.svg().contains("class=\"placed open\""))
     }
 }

@@ -25,7 +25,7 @@ struct RandomRegister {
             let output = isOpen && Bool.random(using: &random) ? nil : serve(action, &state)
             var operation = ClientOperation<Model.Input, Model.Output>(
                 id: UInt64(id), client: UInt64(id), call: call, input: Model.Input(0, action), ending: .open)
-            if let output, !isOpen { operation.ending = .answered(spoilt(output), at: end) }
+            if let output, !isOpen { operation.ending = .completed(corrupted(output), at: end) }
             operations.append(operation)
         }
         return operations.sorted { $0.id < $1.id }
@@ -54,7 +54,7 @@ struct RandomRegister {
         }
     }
 
-    private mutating func spoilt(_ output: Model.Output) -> Model.Output {
+    private mutating func corrupted(_ output: Model.Output) -> Model.Output {
         guard Int.random(in: 0..<6, using: &random) == 0 else { return output }
         switch output {
         case .read: return .read(value())

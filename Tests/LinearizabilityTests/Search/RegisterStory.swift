@@ -7,11 +7,11 @@ struct RegisterStory {
     private(set) var operations: [ClientOperation<Model.Input, Model.Output>] = []
 
     mutating func read(_ value: Int?, by client: UInt64, _ time: ClosedRange<UInt64>, key: String = "x") {
-        add(client, time.lowerBound, key, .read, .answered(.read(value), at: time.upperBound))
+        add(client, time.lowerBound, key, .read, .completed(.read(value), at: time.upperBound))
     }
 
     mutating func write(_ value: Int, by client: UInt64, _ time: ClosedRange<UInt64>, key: String = "x") {
-        add(client, time.lowerBound, key, .write(value), .answered(.written, at: time.upperBound))
+        add(client, time.lowerBound, key, .write(value), .completed(.written, at: time.upperBound))
     }
 
     mutating func openWrite(_ value: Int, by client: UInt64, from call: UInt64, key: String = "x") {
@@ -27,7 +27,7 @@ struct RegisterStory {
     ) {
         add(
             client, time.lowerBound, key, .compareAndSet(expected, value),
-            .answered(.compared(held), at: time.upperBound))
+            .completed(.compared(held), at: time.upperBound))
     }
 
     private mutating func add(
@@ -41,12 +41,12 @@ struct RegisterStory {
         )
     }
 
-    func judge(stepsMax: Int = 1_000_000) -> CheckResult {
+    func evaluate(stepsMax: Int = 1_000_000) -> CheckResult {
         LinearizabilityChecker(model: Model(), stepsMax: stepsMax).check(operations)
     }
 
     var explanation: Explanation? {
-        guard case .violated(let explanation) = judge() else { return nil }
+        guard case .violated(let explanation) = evaluate() else { return nil }
         return explanation
     }
 }

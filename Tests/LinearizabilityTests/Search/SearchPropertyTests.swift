@@ -11,8 +11,8 @@ import Testing
         for number in 0..<1_000 {
             let history = source.history()
             let isLinearizable = BruteForce(model: RandomRegister.Model(), operations: history).isLinearizable
-            let judgement = checker.check(history)
-            switch judgement {
+            let checkResult = checker.check(history)
+            switch checkResult {
             case .linearizable: #expect(isLinearizable, "seed \(seed), history \(number): \(history)")
             case .violated(let explanation):
                 #expect(!isLinearizable, "seed \(seed), history \(number): \(history)")
@@ -29,11 +29,11 @@ import Testing
         let order = explanation.order.map(\.operation)
         #expect(Set(order).count == order.count, name)
         #expect(!order.contains(explanation.blocked), name)
-        #expect(explanation.operations[explanation.blocked].answeredAt != nil, name)
-        #expect(explanation.answersExplained < explanation.answers, name)
+        #expect(explanation.operations[explanation.blocked].completedAt != nil, name)
+        #expect(explanation.responsesExplained < explanation.results, name)
         for (place, operation) in order.enumerated() {
             let tooLate = order[..<place].contains { earlier in
-                explanation.operations[operation].answeredAt.map { $0 < explanation.operations[earlier].call } ?? false
+                explanation.operations[operation].completedAt.map { $0 < explanation.operations[earlier].call } ?? false
             }
             #expect(!tooLate, name)
         }

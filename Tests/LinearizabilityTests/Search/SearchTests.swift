@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Search") struct SearchTests {
     @Test("Nothing at all is linearizable")
-    func empty() { #expect(RegisterStory().judge() == .linearizable) }
+    func empty() { #expect(RegisterStory().evaluate() == .linearizable) }
 
     @Test("Overlapping writes may take effect in either order, but only in one")
     func overlappingWrites() {
@@ -11,7 +11,7 @@ import Testing
         story.write(1, by: 1, 0...10)
         story.write(2, by: 2, 0...10)
         story.read(1, by: 3, 11...12)
-        #expect(story.judge() == .linearizable)
+        #expect(story.evaluate() == .linearizable)
         story.read(2, by: 3, 13...14)
         #expect(story.explanation != nil)
     }
@@ -29,7 +29,7 @@ import Testing
         var story = RegisterStory()
         story.write(1, by: 1, 0...5)
         story.read(nil, by: 2, 5...6)
-        #expect(story.judge() == .linearizable)
+        #expect(story.evaluate() == .linearizable)
     }
 
     @Test("An open write may take effect late, or never, but not twice")
@@ -39,9 +39,9 @@ import Testing
         story.openRead(by: 4, from: 0)
         story.write(1, by: 2, 1...2)
         story.read(1, by: 2, 3...4)
-        #expect(story.judge() == .linearizable)
+        #expect(story.evaluate() == .linearizable)
         story.read(7, by: 2, 5...6)
-        #expect(story.judge() == .linearizable)
+        #expect(story.evaluate() == .linearizable)
         story.write(1, by: 2, 7...8)
         story.read(7, by: 2, 9...10)
         #expect(story.explanation != nil)
@@ -53,7 +53,7 @@ import Testing
         story.write(1, by: 1, 0...1)
         story.openWrite(2, by: 2, from: 0)
         story.compareAndSet(1, 3, held: false, by: 1, 2...3)
-        #expect(story.judge() == .linearizable)
+        #expect(story.evaluate() == .linearizable)
     }
 
     @Test("An open operation takes no effect before its call")
@@ -79,10 +79,10 @@ import Testing
         var story = RegisterStory()
         for client in 0..<12 { story.write(client, by: UInt64(client), 0...100) }
         story.read(99, by: 20, 101...102)
-        #expect(story.judge(stepsMax: 500) == .unknown)
-        #expect(story.judge(stepsMax: 0) == .unknown)
+        #expect(story.evaluate(stepsMax: 500) == .unknown)
+        #expect(story.evaluate(stepsMax: 0) == .unknown)
         story.read(1, by: 20, 103...104, key: "never written")
-        guard case .violated(let explanation) = story.judge(stepsMax: 500) else {
+        guard case .violated(let explanation) = story.evaluate(stepsMax: 500) else {
             Issue.record("the violation was not found")
             return
         }
@@ -92,7 +92,7 @@ import Testing
     @Test("Texts are compared to their last byte")
     func texts() {
         func text(_ string: String) -> TextModel.Text { TextModel.Text(Array(string.utf8)) }
-        func judge(reading last: String) -> CheckResult {
+        func evaluate(reading last: String) -> CheckResult {
             let key = Array("k".utf8)
             let inputs: [(TextModel.Action, TextModel.Output)] = [
                 (.put(text("a")), .done), (.append(text("bc")), .done), (.get, .value(text("abc"))),
@@ -102,11 +102,11 @@ import Testing
                 inputs.enumerated().map { number, pair in
                     ClientOperation(
                         id: UInt64(number), client: 0, call: UInt64(2 * number), input: TextModel.Input(key, pair.0),
-                        ending: .answered(pair.1, at: UInt64(2 * number + 1)))
+                        ending: .completed(pair.1, at: UInt64(2 * number + 1)))
                 })
         }
-        #expect(judge(reading: "d") == .linearizable)
-        guard case .violated(let explanation) = judge(reading: "e") else {
+        #expect(evaluate(reading: "d") == .linearizable)
+        guard case .violated(let explanation) = evaluate(reading: "e") else {
             Issue.record("the wrong byte was not seen")
             return
         }

@@ -14,7 +14,7 @@ struct RandomStore {
             let end = call + UInt64.random(in: 0...6, using: &random)
             return (id: id, call: call, end: end, effect: UInt64.random(in: call...end, using: &random))
         }
-        var store = NaiveStore()
+        var store = ReferenceStore()
         var history = StoreHistory()
         var entries: [StoreLog.Entry] = []
         for (id, call, end, _) in times.sorted(by: { ($0.effect, $0.id) < ($1.effect, $1.id) }) {
@@ -24,9 +24,9 @@ struct RandomStore {
             let isUnknown = Int.random(in: 0..<unknownOneIn, using: &random) == 0
             if !isUnknown || Bool.random(using: &random) {
                 let before = store
-                let answer = store.serve(command)
+                let result = store.serve(command)
                 if store.revision > before.revision { entries.append(Self.entry(before, store)) }
-                if !isUnknown { operation.outcome = .answered(answer, revision: store.revision, at: end) }
+                if !isUnknown { operation.outcome = .completed(result, revision: store.revision, at: end) }
             }
             history.operations.append(operation)
         }
@@ -37,7 +37,7 @@ struct RandomStore {
         return history
     }
 
-    static func entry(_ before: NaiveStore, _ after: NaiveStore) -> StoreLog.Entry {
+    static func entry(_ before: ReferenceStore, _ after: ReferenceStore) -> StoreLog.Entry {
         var changes: [StoreLog.Change] = after.keyValues.filter { $0.modRevision == after.revision }
             .map { .put(key: $0.key, value: $0.value) }
         changes += before.keyValues.filter { after.contents[$0.key] == nil }.map { .delete(key: $0.key) }
@@ -93,40 +93,41 @@ struct RandomStore {
     // MARK: Errors
 
     /// Returns the history with one or two errors, some of which may be undetectable.
-    mutating func spoilt(_ history: StoreHistory) -> StoreHistory {
+    mutating func corrupted(_ history: StoreHistory) -> StoreHistory {
         var history = history
         for _ in 0..<Int.random(in: 1...2, using: &random) {
             let position = Int.random(in: 0..<history.operations.count, using: &random)
-            guard case .answered(let answer, let revision, let end) = history.operations[position].outcome else {
+            guard case .completed(let result, let revision, let end) = history.operations[position].outcome else {
                 // The operation was reported as failed but may have been applied.
                 history.operations[position].outcome = .rejected(.notApplied, at: 100)
                 continue
             }
             switch Int.random(in: 0..<6, using: &random) {
-            case 0: history.operations[position].outcome = .answered(answer, revision: revision + 1, at: end)
-            case 1: history.operations[position].outcome = .answered(answer, revision: max(1, revision - 1), at: end)
+            case 0: history.operations[position].outcome = .completed(result, revision: revision + 1, at: end)
+            case 1: history.operations[position].outcome = .completed(result, revision: max(1, revision - 1), at: end)
             case 2: history.operations[position].outcome = .rejected(.notApplied, at: end)
             case 3: history.operations[position].outcome = .unknown
             default:
-                history.operations[position].outcome = .answered(spoilt(answer), revision: revision, at: end)
+                history.operations[position].outcome = .completed(corrupted(result), revision: revision, at: end)
             }
         }
         return history
     }
 
-    private mutating func spoilt(_ answer: StoreAnswer) -> StoreAnswer {
-        switch answer {
-        case .range(let shown, let count): return .range(spoilt(shown), count: max(0, count + [0, 0, 1, -1][pick(4)]))
-        case .put(let previous): return .put(previous: spoilt(previous.map { [$0] } ?? []).first)
+    private mutating func corrupted(_ result: StoreResponse) -> StoreResponse {
+        switch result {
+        case .range(let shown, let count):
+            return .range(corrupted(shown), count: max(0, count + [0, 0, 1, -1][pick(4)]))
+        case .put(let previous): return .put(previous: corrupted(previous.map { [$0] } ?? []).first)
         case .delete(let count, let previous): return .delete(count: max(0, count + pick(2)), previous: previous)
-        case .transaction(let held, let answers):
-            if pick(3) == 0 { return .transaction(held: !held, answers) }
-            return .transaction(held: held, answers.map { spoilt($0) })
+        case .transaction(let held, let results):
+            if pick(3) == 0 { return .transaction(held: !held, results) }
+            return .transaction(held: held, results.map { corrupted($0) })
         case .compacted: return .compacted
         }
     }
 
-    private mutating func spoilt(_ shown: [StoreKeyValue]) -> [StoreKeyValue] {
+    private mutating func corrupted(_ shown: [StoreKeyValue]) -> [StoreKeyValue] {
         guard var first = shown.first else { return shown }
         switch pick(6) {
         case 0: first.value = [UInt8(pick(6))]

@@ -36,7 +36,7 @@ import Testing
         case createRevision
         case modRevision
 
-        func spoil(_ keyValue: inout StoreKeyValue) {
+        func corrupt(_ keyValue: inout StoreKeyValue) {
             switch self {
             case .key: keyValue.key += [0]
             case .value: keyValue.value += [0]
@@ -51,33 +51,33 @@ import Testing
         "Every part of an answer is checked against the state at its revision", arguments: [1, 3, 4, 5, 6],
         Field.allCases)
     func wrongKeyValue(position: Int, field: Field) {
-        func spoilt(_ shown: [StoreKeyValue]) -> [StoreKeyValue] {
+        func corrupted(_ shown: [StoreKeyValue]) -> [StoreKeyValue] {
             shown.map { keyValue in
                 var keyValue = keyValue
-                field.spoil(&keyValue)
+                field.corrupt(&keyValue)
                 return keyValue
             }
         }
-        func spoilt(_ answer: StoreAnswer) -> StoreAnswer {
-            switch answer {
-            case .range(let shown, let count): .range(spoilt(shown), count: count)
-            case .put(let previous): .put(previous: spoilt(previous.map { [$0] } ?? []).first)
-            case .delete(let count, let previous): .delete(count: count, previous: spoilt(previous))
-            case .transaction(let held, let answers): .transaction(held: held, answers.map { spoilt($0) })
-            case .compacted: answer
+        func corrupted(_ result: StoreResponse) -> StoreResponse {
+            switch result {
+            case .range(let shown, let count): .range(corrupted(shown), count: count)
+            case .put(let previous): .put(previous: corrupted(previous.map { [$0] } ?? []).first)
+            case .delete(let count, let previous): .delete(count: count, previous: corrupted(previous))
+            case .transaction(let held, let results): .transaction(held: held, results.map { corrupted($0) })
+            case .compacted: result
             }
         }
         var history = Self.story.complete
-        history.change(position) { answer, _ in answer = spoilt(answer) }
+        history.change(position) { result, _ in result = corrupted(result) }
         #expect(history.violation?.rule == .linearizable)
         #expect(history.violation?.operations == [UInt64(position)])
     }
 
     @Test("Counts, missing keys and the outcome of a comparison are checked")
-    func wrongAnswers() {
-        func rule(_ position: Int, _ wrong: StoreAnswer) -> StoreRule? {
+    func wrongResponses() {
+        func rule(_ position: Int, _ wrong: StoreResponse) -> StoreRule? {
             var history = Self.story.complete
-            history.change(position) { answer, _ in answer = wrong }
+            history.change(position) { result, _ in result = wrong }
             return history.violation?.rule
         }
         #expect(rule(3, .range([], count: 1)) == .linearizable)
@@ -100,8 +100,8 @@ import Testing
         story.getAll()
         #expect(StoreChecker().check(story.complete) == .consistent)
         var history = story.history
-        history.change(101) { answer, _ in
-            if case .range(let shown, let count) = answer { answer = .range(Array(shown.dropLast()), count: count) }
+        history.change(101) { result, _ in
+            if case .range(let shown, let count) = result { result = .range(Array(shown.dropLast()), count: count) }
         }
         #expect(history.violation?.operations == [101])
     }
@@ -116,8 +116,8 @@ import Testing
         story.put("a", "2")
         story.get("a")
         var history = story.complete
-        history.change(2) { answer, revision in
-            answer = before.answer(StoreRange(.one(Array("a".utf8))))
+        history.change(2) { result, revision in
+            result = before.response(StoreRange(.one(Array("a".utf8))))
             revision = before.revision
         }
         #expect(history.violation?.rule == .linearizable)
@@ -196,10 +196,10 @@ import Testing
         #expect(StoreChecker().check(story.complete) == .consistent)
 
         var history = story.complete
-        history.change(3) { answer, _ in answer = .range([], count: 0) }
+        history.change(3) { result, _ in result = .range([], count: 0) }
         #expect(history.violation?.rule == .staleReads)
         history = story.complete
-        history.change(6) { answer, _ in answer = second.answer(StoreRange(.all)) }
+        history.change(6) { result, _ in result = second.response(StoreRange(.all)) }
         #expect(history.violation?.rule == .staleReads)
 
         story.readLate(first, session: 2)
@@ -214,8 +214,8 @@ import Testing
         story.readLate(story.store, session: 1)
         story.put("a", "2")
         var history = story.complete
-        history.change(1) { [future = story.store] answer, revision in
-            answer = future.answer(StoreRange(.all))
+        history.change(1) { [future = story.store] result, revision in
+            result = future.response(StoreRange(.all))
             revision = future.revision
         }
         #expect(history.violation?.rule == .linearizable)
@@ -361,9 +361,9 @@ import Testing
         story.readHistory(third)
         #expect(StoreChecker().check(story.complete) == .consistent)
 
-        func rule(_ tell: (inout StoreStory) -> Void) -> StoreRule? {
+        func rule(_ report: (inout StoreStory) -> Void) -> StoreRule? {
             var story = good
-            tell(&story)
+            report(&story)
             return story.complete.violation?.rule
         }
         #expect(rule { $0.readHistory(first) } == .compaction)
@@ -374,9 +374,9 @@ import Testing
         #expect(rule { $0.reject(.command(.range(StoreRange(.all))), .futureRevision) } == .compaction)
         #expect(rule { $0.compact(3) } == .compaction)
         #expect(rule { $0.compact(9) } == .compaction)
-        var unasked = story.complete
-        unasked.operations.remove(at: 3)
-        #expect(unasked.violation?.rule == .compaction)
+        var unrequested = story.complete
+        unrequested.operations.remove(at: 3)
+        #expect(unrequested.violation?.rule == .compaction)
     }
 
     // MARK: Reports
@@ -384,7 +384,7 @@ import Testing
     @Test("A violation names its rule, its operations and what is wrong")
     func report() {
         var history = Self.story.history
-        history.change(3) { answer, _ in answer = .range([], count: 0) }
+        history.change(3) { result, _ in result = .range([], count: 0) }
         #expect(
             history.violation?.description
                 == "K1: the answer was: 0 keys; at revision 4 it is: 1 keys"
@@ -394,7 +394,7 @@ import Testing
     @Test("The check ends at its bound")
     func bound() {
         var history = Self.story.history
-        for position in 0..<10 { history.change(position) { answer, _ in answer = .compacted } }
+        for position in 0..<10 { history.change(position) { result, _ in result = .compacted } }
         guard case .violated(let violations) = StoreChecker(violationsMax: 2).check(history) else {
             Issue.record("nothing was found")
             return

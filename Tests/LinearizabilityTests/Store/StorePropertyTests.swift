@@ -3,7 +3,7 @@ import Linearizability
 import Testing
 
 @Suite("Check by revisions against the search") struct StorePropertyTests {
-    private let search = LinearizabilityChecker(model: NaiveStoreModel(), stepsMax: 200_000)
+    private let search = LinearizabilityChecker(model: ReferenceStoreModel(), stepsMax: 200_000)
 
     @Test("A good history passes, with its log or without", arguments: 0..<10)
     func good(seed: UInt64) {
@@ -19,20 +19,20 @@ import Testing
     }
 
     @Test("Without a log, 6,000 small histories are judged as the search judges them", arguments: 0..<10)
-    func spoilt(seed: UInt64) {
+    func corrupted(seed: UInt64) {
         var source = RandomStore(seed: 100 + seed)
         var (violated, undecided) = (0, 0)
         for number in 0..<600 {
             var history = source.history(operations: Int.random(in: 1...7, using: &source.random), unknownOneIn: 6)
-            if number % 4 != 0 { history = source.spoilt(history) }
+            if number % 4 != 0 { history = source.corrupted(history) }
             history.log = nil
             history.finalStates = []
-            let judgement = search.check(NaiveStoreModel.operations(of: history))
+            let checkResult = search.check(ReferenceStoreModel.operations(of: history))
             switch StoreChecker().check(history) {
-            case .consistent: #expect(judgement == .linearizable, "seed \(seed), history \(number): \(history.text)")
+            case .consistent: #expect(checkResult == .linearizable, "seed \(seed), history \(number): \(history.text)")
             case .violated(let violations):
                 violated += 1
-                if judgement == .linearizable {
+                if checkResult == .linearizable {
                     Issue.record("seed \(seed), history \(number): \(violations[0]) \(history.text)")
                 }
             case .undecided: undecided += 1
@@ -43,16 +43,16 @@ import Testing
     }
 
     @Test("With a log, nothing passes that the search does not explain", arguments: 0..<10)
-    func spoiltWithLog(seed: UInt64) {
+    func corruptedWithLog(seed: UInt64) {
         var source = RandomStore(seed: 200 + seed)
         var (violated, undecided) = (0, 0)
         for number in 0..<300 {
-            let history = source.spoilt(
+            let history = source.corrupted(
                 source.history(operations: Int.random(in: 1...7, using: &source.random), unknownOneIn: 6))
             switch StoreChecker().check(history) {
             case .consistent:
-                let judgement = search.check(NaiveStoreModel.operations(of: history))
-                #expect(judgement == .linearizable, "seed \(seed), history \(number): \(history.text)")
+                let checkResult = search.check(ReferenceStoreModel.operations(of: history))
+                #expect(checkResult == .linearizable, "seed \(seed), history \(number): \(history.text)")
             case .violated: violated += 1
             // The corruption changed a response to a revision that the log does not contain.
             case .undecided: undecided += 1

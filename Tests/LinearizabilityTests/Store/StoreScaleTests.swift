@@ -29,7 +29,7 @@ import Testing
             let kind = Int.random(in: 0..<100, using: &random)
             if kind < 50 {
                 let shown = contents[name].map { [$0] } ?? []
-                operation.outcome = .answered(.range(shown, count: shown.count), revision: revision, at: end)
+                operation.outcome = .completed(.range(shown, count: shown.count), revision: revision, at: end)
             } else {
                 revision += 1
                 let value = Array("value-\(number)".utf8)
@@ -39,7 +39,7 @@ import Testing
                     version: (before?.version ?? 0) + 1)
                 entries.append(StoreLog.Entry(revision: revision, changes: [.put(key: key, value: value)]))
                 operation.request = .command(.put(key, value, wantsPrevious: true))
-                if kind < 99 { operation.outcome = .answered(.put(previous: before), revision: revision, at: end) }
+                if kind < 99 { operation.outcome = .completed(.put(previous: before), revision: revision, at: end) }
             }
             history.operations.append(operation)
         }
@@ -56,15 +56,15 @@ import Testing
 
         let middle = try #require(
             history.operations.indices.dropFirst(Self.operations / 2).first { position in
-                if case .answered(.range(let shown, _), _, _) = history.operations[position].outcome {
+                if case .completed(.range(let shown, _), _, _) = history.operations[position].outcome {
                     return !shown.isEmpty
                 }
                 return false
             })
-        history.change(middle) { answer, _ in
-            guard case .range(var shown, let count) = answer else { return }
+        history.change(middle) { result, _ in
+            guard case .range(var shown, let count) = result else { return }
             shown[0].value[3] ^= 1
-            answer = .range(shown, count: count)
+            result = .range(shown, count: count)
         }
         #expect(history.violation?.operations == [UInt64(middle)])
     }

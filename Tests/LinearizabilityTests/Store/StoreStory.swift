@@ -2,7 +2,7 @@ import Linearizability
 
 /// A valid history of sequential operations: number n is called at 10 n and gets its response at 10 n + 5.
 struct StoreStory {
-    private(set) var store = NaiveStore()
+    private(set) var store = ReferenceStore()
     var history = StoreHistory()
     private var entries: [StoreLog.Entry] = []
 
@@ -11,9 +11,9 @@ struct StoreStory {
 
     mutating func serve(_ command: StoreCommand, isKnown: Bool = true) {
         let before = store
-        let answer = store.serve(command)
+        let result = store.serve(command)
         if store.revision > before.revision { entries.append(RandomStore.entry(before, store)) }
-        add(.command(command), isKnown ? .answered(answer, revision: store.revision, at: end) : .unknown)
+        add(.command(command), isKnown ? .completed(result, revision: store.revision, at: end) : .unknown)
     }
 
     mutating func put(_ key: String, _ value: String, wantsPrevious: Bool = false, isKnown: Bool = true) {
@@ -39,25 +39,25 @@ struct StoreStory {
     }
 
     /// Adds a read of `state`, which may be an old state.
-    mutating func readLate(_ state: NaiveStore, session: UInt64) {
+    mutating func readLate(_ state: ReferenceStore, session: UInt64) {
         let range = StoreRange(.all)
         add(
             .read(range, at: nil, .serializable(session: session)),
-            .answered(state.answer(range), revision: state.revision, at: end))
+            .completed(state.response(range), revision: state.revision, at: end))
     }
 
-    mutating func readHistory(_ state: NaiveStore) {
+    mutating func readHistory(_ state: ReferenceStore) {
         let range = StoreRange(.all)
         add(
             .read(range, at: state.revision, .linearizable),
-            .answered(state.answer(range), revision: store.revision, at: end))
+            .completed(state.response(range), revision: store.revision, at: end))
     }
 
     mutating func compact(_ revision: Int64) {
-        add(.compact(through: revision), .answered(.compacted, revision: store.revision, at: end))
+        add(.compact(through: revision), .completed(.compacted, revision: store.revision, at: end))
     }
 
-    mutating func reject(_ request: StoreRequest, _ rejection: StoreRefusal) {
+    mutating func reject(_ request: StoreRequest, _ rejection: StoreRejection) {
         add(request, .rejected(rejection, at: end))
     }
 
@@ -87,9 +87,9 @@ extension StoreHistory {
     }
 
     /// Replaces the response of an operation.
-    mutating func change(_ position: Int, _ change: (inout StoreAnswer, inout Int64) -> Void) {
-        guard case .answered(var answer, var revision, let moment) = operations[position].outcome else { return }
-        change(&answer, &revision)
-        operations[position].outcome = .answered(answer, revision: revision, at: moment)
+    mutating func change(_ position: Int, _ change: (inout StoreResponse, inout Int64) -> Void) {
+        guard case .completed(var result, var revision, let moment) = operations[position].outcome else { return }
+        change(&result, &revision)
+        operations[position].outcome = .completed(result, revision: revision, at: moment)
     }
 }

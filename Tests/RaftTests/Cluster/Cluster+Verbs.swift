@@ -90,7 +90,7 @@ extension Cluster {
     }
 
     func isCommitted(_ text: String) -> Bool {
-        ledger.committed.contains { $0.kind == .command && $0.payload == Array(text.utf8) }
+        safetyHistory.committed.contains { $0.kind == .command && $0.payload == Array(text.utf8) }
     }
 
     func commit(_ id: UInt64) -> UInt64 { node(MemberID(id))?.commitIndex.position ?? 0 }

@@ -20,7 +20,7 @@ struct Cluster {
     let members: [MemberID]
     var network: [Packet] = []
     var cut: Set<Link> = []
-    private(set) var ledger = Ledger()
+    private(set) var safetyHistory = SafetyHistory()
     /// Compares every step with the reference model.
     private var refinement = Refinement()
     /// All entries that were ever written to any disk.
@@ -91,10 +91,10 @@ struct Cluster {
         members.firstIndex(of: id) ?? 0
     }
 
-    mutating func violate(_ fact: String) { ledger.violate(fact) }
+    mutating func violate(_ fact: String) { safetyHistory.violate(fact) }
 
     /// Sets a member's rules for leader leases.
-    mutating func tell(_ id: UInt64, _ lease: LeaseRules) { machines[slot(MemberID(id))].node?.lease = lease }
+    mutating func report(_ id: UInt64, _ lease: LeaseRules) { machines[slot(MemberID(id))].node?.lease = lease }
 
     // MARK: Steps
 
@@ -109,18 +109,20 @@ struct Cluster {
         observe(node, since: before, effects)
         let rejection = refinement.step(
             id, input, from: factsBefore, to: MemberFacts(node), sent: effects.send + effects.sendAfterPersist)
-        if let rejection { ledger.violate("\(id) takes a step that the naive model refuses: \(rejection)") }
+        if let rejection { safetyHistory.violate("\(id) takes a step that the naive model refuses: \(rejection)") }
         machines[slot].node = node
         carryOut(effects, slot)
     }
 
     private mutating func observe(_ node: RaftNode, since before: LogIndex, _ effects: Effects) {
-        if effects.leadership?.role == .leader { ledger.lead(node) }
+        if effects.leadership?.role == .leader { safetyHistory.lead(node) }
         if node.commitIndex > before {
             let start = max(before, node.log.base.index).next
-            for entry in node.log.entries(from: start, through: node.commitIndex) { ledger.commit(entry, by: node.id) }
+            for entry in node.log.entries(from: start, through: node.commitIndex) {
+                safetyHistory.commit(entry, by: node.id)
+            }
         }
-        ledger.collect(effects, of: node.id)
+        safetyHistory.collect(effects, of: node.id)
     }
 
     private mutating func carryOut(_ effects: Effects, _ slot: Int) {
@@ -186,12 +188,12 @@ struct Cluster {
         for _ in 0..<min(count, machines[slot].toApply.count) {
             let entry = machines[slot].toApply.removeFirst()
             if entry.index != machines[slot].executed.next {
-                ledger.violate("\(id) applies \(entry.index.position) after \(machines[slot].executed.position)")
+                safetyHistory.violate("\(id) applies \(entry.index.position) after \(machines[slot].executed.position)")
             }
             machines[slot].executed = entry.index
-            machines[slot].digest = Ledger.digest(machines[slot].digest, entry)
-            if machines[slot].digest != ledger.digest(at: entry.index) {
-                ledger.violate("the state of \(id) differs at \(entry.index.position)")
+            machines[slot].digest = SafetyHistory.digest(machines[slot].digest, entry)
+            if machines[slot].digest != safetyHistory.digest(at: entry.index) {
+                safetyHistory.violate("the state of \(id) differs at \(entry.index.position)")
             }
         }
         step(id, .applied(through: machines[slot].executed))
@@ -217,8 +219,8 @@ struct Cluster {
         machines[slot].executed = metadata.index
         let bytes = machines[slot].disk.snapshot?.bytes ?? []
         machines[slot].digest = Machine.digest(in: bytes) ?? 0
-        if machines[slot].digest != ledger.digest(at: metadata.index) {
-            ledger.violate("\(machines[slot].id) restores another state at \(metadata.index.position)")
+        if machines[slot].digest != safetyHistory.digest(at: metadata.index) {
+            safetyHistory.violate("\(machines[slot].id) restores another state at \(metadata.index.position)")
         }
     }
 
@@ -270,7 +272,7 @@ struct Cluster {
         let link = Link(from: packet.from, to: packet.envelope.to)
         guard !cut.contains(link), members.contains(packet.envelope.to) else { return }
         guard let message = Message(decoding: packet.envelope.message.encoded), message == packet.envelope.message
-        else { return ledger.violate("\(packet.envelope.message) does not survive its bytes") }
+        else { return safetyHistory.violate("\(packet.envelope.message) does not survive its bytes") }
         step(packet.envelope.to, .received(message, from: packet.from))
     }
 
@@ -316,7 +318,7 @@ struct Cluster {
             refinement.start(node)
             machines[slot].node = node
         } catch {
-            ledger.violate("\(id) cannot recover: \(error)")
+            safetyHistory.violate("\(id) cannot recover: \(error)")
         }
     }
 
@@ -371,7 +373,7 @@ struct Cluster {
     mutating func read(_ id: MemberID) -> ReadID {
         reads += 1
         let read = ReadID(origin: id.rawValue, number: reads)
-        ledger.ask(read)
+        safetyHistory.ask(read)
         step(id, .read(read))
         return read
     }

@@ -67,7 +67,7 @@ struct RandomRun {
         for event in 0..<events {
             happen()
             if event % 100 == 99 { failures += cluster.logMismatches() }
-            failures += cluster.ledger.violations
+            failures += cluster.safetyHistory.violations
             if !failures.isEmpty { return }
         }
     }
@@ -211,12 +211,12 @@ struct RandomRun {
         let id = cluster.propose(last, [Array("the end".utf8)])[0]
         let read = cluster.read(last)
         cluster.run(ticks: 4 * cluster.options.electionTicks)
-        failures += cluster.ledger.violations + cluster.logMismatches()
-        guard let end = cluster.ledger.accepted[id] else {
+        failures += cluster.safetyHistory.violations + cluster.logMismatches()
+        guard let end = cluster.safetyHistory.accepted[id] else {
             return failures.append("the leader takes no proposal after healing")
         }
-        guard cluster.ledger.commit >= end.index else { return failures.append("nothing commits after healing") }
-        if cluster.ledger.ready[read] == nil { failures.append("a read stays unanswered after healing") }
+        guard cluster.safetyHistory.commit >= end.index else { return failures.append("nothing commits after healing") }
+        if cluster.safetyHistory.ready[read] == nil { failures.append("a read stays unanswered after healing") }
         checkEnd(last)
     }
 
@@ -224,11 +224,11 @@ struct RandomRun {
         guard let configuration = cluster.node(leader)?.configuration else { return }
         if configuration.isJoint { failures.append("the configuration stays joint") }
         if !configuration.pendingVoters.isEmpty { failures.append("a pending voter stays one") }
-        for member in configuration.members where cluster.machine(member).executed < cluster.ledger.commit {
+        for member in configuration.members where cluster.machine(member).executed < cluster.safetyHistory.commit {
             failures.append("\(member) does not catch up")
         }
-        let committed = Set(cluster.ledger.committed.map(\.payload))
-        for id in cluster.ledger.dropped {
+        let committed = Set(cluster.safetyHistory.committed.map(\.payload))
+        for id in cluster.safetyHistory.dropped {
             if let payload = proposed[id], committed.contains(payload) {
                 failures.append("a dropped proposal was committed")
             }

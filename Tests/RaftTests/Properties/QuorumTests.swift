@@ -22,15 +22,15 @@ import Testing
         for _ in 0..<400 {
             let configuration = Self.configuration(&random)
             let members = configuration.members
-            let answers = members.map { _ in [true, false, nil].randomElement(using: &random) ?? nil }
+            let responses = members.map { _ in [true, false, nil].randomElement(using: &random) ?? nil }
             var tally = Tally()
-            for (member, answer) in zip(members, answers) {
-                if let answer { tally.record(member, granted: answer) }
+            for (member, result) in zip(members, responses) {
+                if let result { tally.record(member, granted: result) }
             }
             var outcomes: Set<Bool> = []
-            let open = answers.indices.filter { answers[$0] == nil }
+            let open = responses.indices.filter { responses[$0] == nil }
             for bits in 0..<(1 << open.count) {
-                var final = answers
+                var final = responses
                 for (position, slot) in open.enumerated() { final[slot] = bits >> position & 1 == 1 }
                 let granted = members.indices.filter { final[$0] == true }.map { members[$0] }
                 outcomes.insert(
@@ -39,7 +39,7 @@ import Testing
                     })
             }
             let expected: VoteResult = outcomes.count == 2 ? .pending : outcomes.contains(true) ? .won : .lost
-            #expect(tally.result(in: configuration) == expected, "\(configuration) \(answers)")
+            #expect(tally.result(in: configuration) == expected, "\(configuration) \(responses)")
         }
     }
 
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test("a vote is counted once, and the first answer stands")
-    func repeatedAnswers() {
+    func repeatedResponses() {
         let configuration = Configuration(voters: (1...3).map { MemberID($0) })
         var tally = Tally()
         for _ in 0..<5 { tally.record(MemberID(1), granted: true) }

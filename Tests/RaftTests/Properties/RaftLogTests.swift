@@ -56,8 +56,8 @@ import Testing
         let index = Int.random(in: 0..<plain.terms.count + 2, using: &random)
         #expect(log.term(at: LogIndex(UInt64(index))) == plain.term(index), "seed \(seed)")
         let term = UInt64.random(in: 0...plain.terms[plain.terms.count - 1] + 1, using: &random)
-        let answer = log.lastIndex(termAtMost: Term(term), upTo: LogIndex(UInt64(index)))
-        #expect(answer.position == UInt64(plain.lastIndex(termAtMost: term, upTo: index)), "seed \(seed)")
+        let response = log.lastIndex(termAtMost: Term(term), upTo: LogIndex(UInt64(index)))
+        #expect(response.position == UInt64(plain.lastIndex(termAtMost: term, upTo: index)), "seed \(seed)")
     }
 
     @Test("an append takes entries up to its bytes, and one at least")

@@ -10,7 +10,7 @@ import Testing
         #expect(cluster.role(1) == .leader)
         #expect([1, 2, 3].map { cluster.term($0) } == [1, 1, 1])
         #expect([2, 3].map { cluster.node(MemberID($0))?.leader } == [MemberID(1), MemberID(1)])
-        #expect(cluster.ledger.committed.map(\.kind) == [.noOperation])
+        #expect(cluster.safetyHistory.committed.map(\.kind) == [.noOperation])
     }
 
     @Test("figure 3.1, RequestVote: one vote per term, and the same candidate may be told twice")
@@ -79,11 +79,11 @@ import Testing
         // A reset timer would have a longer timeout.
         #expect(timer < cluster.options.electionTicks)
         // From a member whose log lacks the entry.
-        let questions: [Message.Body] = [
+        let queries: [Message.Body] = [
             .preVote(lastIndex: LogIndex(1), lastTerm: Term(1)),
             .requestVote(lastIndex: LogIndex(1), lastTerm: Term(1), isTransfer: false),
         ]
-        for body in questions {
+        for body in queries {
             cluster.step(MemberID(3), .received(Message(term: Term(2), body: body), from: MemberID(2)))
         }
         #expect(cluster.term(3) == 2 && cluster.node(MemberID(3))?.vote == nil)
@@ -118,7 +118,7 @@ import Testing
         cluster.persist(MemberID(1))
         #expect(cluster.isCommitted("a"))
         let read = cluster.read(MemberID(1))
-        #expect(cluster.ledger.ready[read] == LogIndex(2))
+        #expect(cluster.safetyHistory.ready[read] == LogIndex(2))
     }
 
     @Test("§3.8: a candidate's own vote counts only once it is durable")

@@ -17,7 +17,7 @@ import Testing
     private func led() -> Cluster {
         var cluster = Cluster()
         cluster.elect(1)
-        for id in 1...3 { cluster.tell(UInt64(id), Self.rules()) }
+        for id in 1...3 { cluster.report(UInt64(id), Self.rules()) }
         cluster.run(ticks: Cluster.smallOptions.heartbeatTicks)
         return cluster
     }
@@ -34,40 +34,40 @@ import Testing
     func held() {
         var cluster = led()
         cluster.partition([1])
-        cluster.tell(1, Self.rules(isHeld: true))
+        cluster.report(1, Self.rules(isHeld: true))
         let read = cluster.read(MemberID(1))
         #expect(cluster.network.isEmpty)
-        #expect(cluster.ledger.ready[read] == cluster.node(MemberID(1))?.commitIndex)
-        cluster.tell(1, Self.rules())
+        #expect(cluster.safetyHistory.ready[read] == cluster.node(MemberID(1))?.commitIndex)
+        cluster.report(1, Self.rules())
         let late = cluster.read(MemberID(1))
         cluster.settle()
-        #expect(cluster.ledger.ready[late] == nil)
+        #expect(cluster.safetyHistory.ready[late] == nil)
     }
 
     @Test("a lease ends the wait for a round that is under way as well")
     func overtaken() {
         var cluster = led()
         let read = cluster.read(MemberID(1))
-        #expect(cluster.ledger.ready[read] == nil)
-        cluster.tell(1, Self.rules(isHeld: true))
+        #expect(cluster.safetyHistory.ready[read] == nil)
+        cluster.report(1, Self.rules(isHeld: true))
         cluster.tick(1)
-        #expect(cluster.ledger.ready[read] != nil)
+        #expect(cluster.safetyHistory.ready[read] != nil)
     }
 
     @Test("a follower's reads are served by the lease")
     func followers() {
         var cluster = led()
-        cluster.tell(1, Self.rules(isHeld: true))
+        cluster.report(1, Self.rules(isHeld: true))
         let read = cluster.read(MemberID(2))
         cluster.deliver(from: 2, to: 1)
         cluster.deliver(from: 1, to: 2)
-        #expect(cluster.ledger.ready[read] != nil)
+        #expect(cluster.safetyHistory.ready[read] != nil)
     }
 
     @Test("who has been asked to take over may do so at any time: in that term no lease counts any more")
     func surrendered() {
         var cluster = led()
-        cluster.tell(1, Self.rules(isHeld: true))
+        cluster.report(1, Self.rules(isHeld: true))
         cluster.partition([1])
         cluster.step(MemberID(1), .transferLeadership(to: MemberID(2)))
         // The target never receives the request, and the leader cancels the transfer.
@@ -75,7 +75,7 @@ import Testing
         let read = cluster.read(MemberID(1))
         cluster.settle()
         #expect(cluster.role(1) == .leader)
-        #expect(cluster.ledger.ready[read] == nil)
+        #expect(cluster.safetyHistory.ready[read] == nil)
     }
 
     @Test("a vote that is kept is not given, also when a higher term has made the member forget its leader")
@@ -106,7 +106,7 @@ import Testing
         cluster.crash(MemberID(1))
         cluster.crash(MemberID(3))
         cluster.start(MemberID(3))
-        cluster.tell(3, Self.rules())
+        cluster.report(3, Self.rules())
         for _ in 0..<Self.held {
             cluster.step(MemberID(3), vote(for: 2, in: 2))
             #expect(cluster.node(MemberID(3))?.vote != MemberID(2))
@@ -129,12 +129,12 @@ import Testing
         var cluster = led()
         var rules = Self.rules()
         rules.numbersHeartbeats = true
-        cluster.tell(1, rules)
+        cluster.report(1, rules)
         let before = cluster.node(MemberID(1))?.round ?? 0
         cluster.run(ticks: 2 * Cluster.smallOptions.heartbeatTicks)
         let node = cluster.node(MemberID(1))
         #expect(node?.round == before + 2)
-        #expect(node?.roundAnswered(byHoldersOf: node?.lastIndex ?? .zero) == before + 2)
-        #expect(node?.roundAnswered(byHoldersOf: (node?.lastIndex ?? .zero).next) == 0)
+        #expect(node?.roundAcknowledged(byHoldersOf: node?.lastIndex ?? .zero) == before + 2)
+        #expect(node?.roundAcknowledged(byHoldersOf: (node?.lastIndex ?? .zero).next) == 0)
     }
 }

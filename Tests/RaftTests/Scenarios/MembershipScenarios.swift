@@ -36,7 +36,7 @@ import Testing
         cluster.change(MemberID(1), [.addVoter(MemberID(4), peerURLs: nil), .remove(MemberID(3))])
         #expect(cluster.node(MemberID(1))?.configuration.isJoint == true)
         cluster.settle()
-        let configurations = cluster.ledger.committed.filter { $0.kind == .configuration }
+        let configurations = cluster.safetyHistory.committed.filter { $0.kind == .configuration }
             .compactMap { Configuration(decoding: $0.payload) }.map { Story.words($0) }
         #expect(configurations == ["voters=(1 2 4)&&(1 2 3)", "voters=(1 2 4)"])
         #expect(cluster.node(MemberID(3))?.committedConfiguration.isVoter(MemberID(3)) == false)
@@ -87,12 +87,12 @@ import Testing
         cluster.elect(1)
         cluster.change(MemberID(1), [.addVoter(MemberID(4), peerURLs: nil)])
         let second = cluster.change(MemberID(1), [.remove(MemberID(3))])
-        #expect(cluster.ledger.rejected[second] == .changeInProgress)
+        #expect(cluster.safetyHistory.rejected[second] == .changeInProgress)
         let follower = cluster.change(MemberID(2), [.remove(MemberID(3))])
-        #expect(cluster.ledger.rejected[follower] == .notLeader)
+        #expect(cluster.safetyHistory.rejected[follower] == .notLeader)
         cluster.settle()
         let third = cluster.change(MemberID(1), [.remove(MemberID(3))])
-        #expect(cluster.ledger.accepted[third] != nil)
+        #expect(cluster.safetyHistory.accepted[third] != nil)
     }
 
     @Test("§4.2.1: a pending voter is not counted until it has started and caught up; then the leader makes it a voter")
@@ -155,12 +155,12 @@ import Testing
         let change = ConfigurationChange([.addVoter(MemberID(4), peerURLs: nil)])
         cluster.step(MemberID(1), .changeConfiguration(ProposalID(1), change, tag: [1, 2, 3]))
         cluster.settle()
-        let tags = cluster.ledger.committed.filter { $0.kind == .configuration }
+        let tags = cluster.safetyHistory.committed.filter { $0.kind == .configuration }
             .map { ConfigurationEntry(decoding: $0.payload)?.tag }
         #expect(tags == [[1, 2, 3], []])
         let long = [UInt8](repeating: 0, count: ConfigurationEntry.tagBytesMax + 1)
         cluster.step(MemberID(1), .changeConfiguration(ProposalID(2), change, tag: long))
-        #expect(cluster.ledger.rejected[ProposalID(2)] == .tagTooLong)
+        #expect(cluster.safetyHistory.rejected[ProposalID(2)] == .tagTooLong)
     }
 
     @Test("who keeps up is told: not who never started, nor who has fallen silent or behind")
@@ -213,7 +213,7 @@ import Testing
             while !cluster.network.isEmpty, cluster.leader == nil { cluster.deliver(0) }
         }
         let change = cluster.change(MemberID(1), [.remove(MemberID(2))])
-        #expect(cluster.ledger.rejected[change] == .leaderNotReady)
+        #expect(cluster.safetyHistory.rejected[change] == .leaderNotReady)
     }
 
     @Test("§4.1: a configuration that is truncated with its entry is no longer in force")
@@ -230,7 +230,7 @@ import Testing
         cluster.heal()
         cluster.run(ticks: 30)
         #expect(cluster.node(MemberID(1))?.configuration.voters.count == 3)
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("§4.2.2: a leader that is removed leads until that is committed, and somebody takes over at once")
@@ -267,11 +267,11 @@ import Testing
         cluster.run(ticks: 200)
         #expect(cluster.leader == MemberID(1))
         #expect(cluster.node(MemberID(1))?.committedConfiguration.learners == [MemberID(2)])
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("§4.2.2: a removed member is told so, for one election time-out")
-    func removedMemberIsTold() {
+    func removedMemberIsReported() {
         var cluster = Cluster()
         cluster.elect(1)
         cluster.change(MemberID(1), [.remove(MemberID(3))])
@@ -289,7 +289,7 @@ import Testing
         cluster.put(1, "a")
         cluster.step(MemberID(1), .transferLeadership(to: MemberID(3)))
         let meanwhile = cluster.put(1, "b")
-        #expect(cluster.ledger.dropped == [meanwhile])
+        #expect(cluster.safetyHistory.dropped == [meanwhile])
         cluster.settle()
         #expect(cluster.leader == MemberID(3))
         #expect(cluster.term(3) == 2)

@@ -14,10 +14,10 @@ import Testing
         #expect(cluster.network.count == 2)
         cluster.deliver(from: 1, to: 2)
         cluster.deliver(from: 2, to: 1)
-        #expect(cluster.ledger.ready[first] == LogIndex(1))
-        #expect(later.allSatisfy { cluster.ledger.ready[$0] == nil })
+        #expect(cluster.safetyHistory.ready[first] == LogIndex(1))
+        #expect(later.allSatisfy { cluster.safetyHistory.ready[$0] == nil })
         cluster.settle()
-        #expect(later.allSatisfy { cluster.ledger.ready[$0] == LogIndex(1) })
+        #expect(later.allSatisfy { cluster.safetyHistory.ready[$0] == LogIndex(1) })
         #expect(cluster.last(1) == 1)
     }
 
@@ -43,10 +43,10 @@ import Testing
         guard let fresh = cluster.leader else { return }
         let read = cluster.read(fresh)
         #expect(cluster.node(fresh)?.mayServeReads == false)
-        #expect(cluster.ledger.ready[read] == nil)
+        #expect(cluster.safetyHistory.ready[read] == nil)
         cluster.run(ticks: 4)
-        #expect(cluster.ledger.ready[read] != nil)
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.ready[read] != nil)
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("§6.4: a deposed leader that does not know it yet answers no read")
@@ -62,9 +62,9 @@ import Testing
         #expect(cluster.leader != MemberID(1))
         let read = cluster.read(MemberID(1))
         cluster.settle()
-        #expect(cluster.ledger.ready[read] == nil)
+        #expect(cluster.safetyHistory.ready[read] == nil)
         cluster.tick(1, 20)
-        #expect(cluster.ledger.droppedReads == [read])
+        #expect(cluster.safetyHistory.droppedReads == [read])
     }
 
     @Test("a heartbeat reply to an earlier round, however late, confirms no later read")
@@ -82,7 +82,7 @@ import Testing
         cluster.heal()
         cluster.network = replies + replies
         cluster.settle()
-        #expect(cluster.ledger.ready[read] == nil)
+        #expect(cluster.safetyHistory.ready[read] == nil)
     }
 
     @Test("a follower asks the leader for many reads at once and answers them itself")
@@ -94,29 +94,29 @@ import Testing
         let reads = (0..<4).map { _ in cluster.read(MemberID(2)) }
         #expect(cluster.network.count == 1)
         cluster.settle()
-        #expect(reads.allSatisfy { cluster.ledger.ready[$0] == LogIndex(2) })
+        #expect(reads.allSatisfy { cluster.safetyHistory.ready[$0] == LogIndex(2) })
     }
 
     @Test("a follower's question or answer that is lost is asked again")
-    func lostQuestion() {
+    func lostQuery() {
         var cluster = Cluster()
         cluster.elect(1)
         let read = cluster.read(MemberID(2))
         cluster.network = []
         cluster.run(ticks: 3)
-        #expect(cluster.ledger.ready[read] != nil)
+        #expect(cluster.safetyHistory.ready[read] != nil)
     }
 
     @Test("a follower's reads are dropped when its leader is gone, and at once when it knows none")
     func droppedReads() {
         var cluster = Cluster()
         let early = cluster.read(MemberID(2))
-        #expect(cluster.ledger.droppedReads == [early])
+        #expect(cluster.safetyHistory.droppedReads == [early])
         cluster.elect(1)
         let read = cluster.read(MemberID(2))
         cluster.crash(MemberID(1))
         cluster.tick(2, 40)
-        #expect(cluster.ledger.droppedReads == [early, read])
+        #expect(cluster.safetyHistory.droppedReads == [early, read])
     }
 
     @Test("reads past the bound are dropped")
@@ -124,8 +124,8 @@ import Testing
         var cluster = Cluster()
         cluster.elect(1)
         let reads = (0..<20).map { _ in cluster.read(MemberID(1)) }
-        #expect(cluster.ledger.droppedReads == Set(reads[16...]))
+        #expect(cluster.safetyHistory.droppedReads == Set(reads[16...]))
         cluster.settle()
-        #expect(reads[..<16].allSatisfy { cluster.ledger.ready[$0] != nil })
+        #expect(reads[..<16].allSatisfy { cluster.safetyHistory.ready[$0] != nil })
     }
 }

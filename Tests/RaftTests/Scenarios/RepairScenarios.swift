@@ -32,7 +32,7 @@ import Testing
         cluster.run(ticks: 60)
         #expect(cluster.leader == MemberID(1))
         #expect(cluster.last(2) == 4 && promise(cluster, 2) == nil)
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("members that each lost another entry elect nobody until one of them has its log back")
@@ -51,7 +51,7 @@ import Testing
         #expect(cluster.leader == MemberID(2))
         #expect([1, 2, 3].map { promise(cluster, $0) } == [nil, nil, nil])
         #expect([1, 2, 3].map { cluster.commands($0) } == Array(repeating: ["a", "b", "c"], count: 3))
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("a leader that the member had acknowledged everything to sends it again")
@@ -63,7 +63,7 @@ import Testing
         #expect(promise(cluster, 3) == nil)
         #expect(cluster.commands(3) == ["a", "b", "c"])
         #expect(cluster.commit(3) == 4)
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("entries that the leader no longer has come with its snapshot")
@@ -76,7 +76,7 @@ import Testing
         #expect(promise(cluster, 3) == nil)
         #expect(cluster.node(MemberID(3))?.firstIndex == LogIndex(5))
         #expect(cluster.machine(MemberID(3)).executed == LogIndex(4))
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("the promise stays until what was recalled is on the disk")
@@ -96,7 +96,7 @@ import Testing
         #expect(promise(cluster, 2) == nil)
         cluster.flush(MemberID(2))
         #expect(cluster.machine(MemberID(2)).disk.hardState.promisedEnd == nil)
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("a promise that a later leader has replaced ends with the first entry that differs")
@@ -113,7 +113,7 @@ import Testing
         cluster.run(ticks: 3 * cluster.options.heartbeatTicks)
         #expect(promise(cluster, 1) == nil)
         #expect(cluster.commands(1) == cluster.commands(2))
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("what was recalled and differs from what a leader sent meanwhile is not taken")
@@ -135,7 +135,7 @@ import Testing
         cluster.step(MemberID(1), .recoveredEntries(EntryRun(after: LogEnd(Term(1), LogIndex(1)), [lost])))
         #expect(promise(cluster, 1) == nil)
         #expect(cluster.node(MemberID(1))?.lastTerm == Term(2))
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("entries that do not lead to the promise, or not down to the log, are not taken")

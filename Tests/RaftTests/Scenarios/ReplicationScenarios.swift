@@ -13,7 +13,7 @@ import Testing
         cluster.settle()
         #expect([1, 2, 3].map { cluster.commands($0) } == Array(repeating: ["a", "b"], count: 3))
         #expect([1, 2, 3].map { cluster.machine(MemberID($0)).executed.position } == [3, 3, 3])
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("§3.5: a follower learns a commit without waiting for a heartbeat")
@@ -85,7 +85,7 @@ import Testing
         #expect(cluster.role(1) == .leader)
         #expect((1...7).allSatisfy { cluster.last(UInt64($0)) == 11 && cluster.commit(UInt64($0)) == 11 })
         #expect(cluster.logMismatches() == [])
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("§3.5: a rejection skips a whole term of conflicting entries in one round trip")
@@ -142,10 +142,10 @@ import Testing
         other.settle()
         #expect(other.role(5) == .leader)
         #expect(other.commit(3) == 3)
-        #expect(other.ledger.committed[1].term == Term(3))
+        #expect(other.safetyHistory.committed[1].term == Term(3))
         // (e): in the other history the no-op of the new term reached a majority, so 5 can no longer be elected.
         cluster.settle()
-        #expect(cluster.ledger.committed.map(\.term.number) == [1, 2, 4])
+        #expect(cluster.safetyHistory.committed.map(\.term.number) == [1, 2, 4])
         cluster.crash(MemberID(1))
         cluster.start(MemberID(5))
         for _ in 0..<100 {
@@ -153,7 +153,7 @@ import Testing
             cluster.settle()
         }
         #expect(cluster.role(5) != .leader)
-        #expect(other.ledger.violations + cluster.ledger.violations == [])
+        #expect(other.safetyHistory.violations + cluster.safetyHistory.violations == [])
     }
 
     @Test("what a member acknowledged in an older term counts for nothing, however late it comes")
@@ -322,8 +322,8 @@ import Testing
         let many = cluster.propose(MemberID(1), (0..<65).map { [UInt8($0)] })
         let some = cluster.propose(MemberID(1), [[1]])
         let follower = cluster.put(2, "follower")
-        #expect(cluster.ledger.dropped == Set(many + [early, follower]))
-        #expect(cluster.ledger.accepted[some[0]]?.index == LogIndex(2))
+        #expect(cluster.safetyHistory.dropped == Set(many + [early, follower]))
+        #expect(cluster.safetyHistory.accepted[some[0]]?.index == LogIndex(2))
     }
 
     @Test("entries are stamped with the leader's cluster time, which never goes back along the log")
@@ -346,17 +346,17 @@ import Testing
             hardState: HardState(term: Term(1), vote: nil, commit: .zero),
             base: .bootstrap(Configuration(voters: [MemberID(1), MemberID(2)])), entries: entries)
         var node = RaftNode(id: MemberID(1), options: Options(), recovered: recovered, seed: 1)
-        func hear(_ body: Message.Body) {
+        func recordContact(_ body: Message.Body) {
             let effects = node.step(.received(Message(term: term, body: body), from: MemberID(2)), at: .zero)
             if let persist = effects.persist { _ = node.step(.persisted(persist.id), at: .zero) }
         }
-        hear(.heartbeat(commit: LogIndex(3), stamp: .zero, round: 1))
+        recordContact(.heartbeat(commit: LogIndex(3), stamp: .zero, round: 1))
         #expect(node.commitIndex == .zero)
-        hear(
+        recordContact(
             .append(
                 Message.Append(
                     previousIndex: LogIndex(2), previousTerm: Term(1), commit: .zero, stamp: .zero, entries: [])))
-        hear(.heartbeat(commit: LogIndex(3), stamp: .zero, round: 2))
+        recordContact(.heartbeat(commit: LogIndex(3), stamp: .zero, round: 2))
         #expect(node.commitIndex == LogIndex(2))
     }
 

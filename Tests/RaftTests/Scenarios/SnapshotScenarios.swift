@@ -35,7 +35,7 @@ import Testing
         #expect(cluster.machine(MemberID(3)).executed == LogIndex(5))
         #expect(cluster.commands(3) == ["d"])
         #expect(cluster.story?.filter { $0.contains("restores snapshot 4") }.count == 1)
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("figure 5.3: an interrupted transfer goes on where the follower says that it stopped")
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test("an answer that the network repeats does not have its chunk sent once more, so that copies die out")
-    func repeatedAnswer() {
+    func repeatedResponse() {
         var cluster = behind()
         cluster.start(MemberID(3))
         cluster.story = []
@@ -156,7 +156,7 @@ import Testing
         cluster.compact(MemberID(1))
         cluster.run(ticks: 30)
         #expect(cluster.machine(MemberID(3)).executed == LogIndex(6))
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("a restarted member begins at its snapshot and keeps the log after it")
@@ -190,7 +190,7 @@ import Testing
         cluster.network = held
         cluster.run(ticks: 3 * cluster.options.electionTicks)
         #expect(cluster.machine(MemberID(3)).executed == LogIndex(6))
-        #expect(cluster.ledger.violations == [])
+        #expect(cluster.safetyHistory.violations == [])
     }
 
     @Test("a chunk of another snapshot waits until the one before is stored, so the caller never has two at once")

@@ -68,7 +68,7 @@ struct History {
     // MARK: Responses
 
     /// Returns nil if the response is consistent with what is known so far.
-    mutating func answer(_ reply: Reply, to number: UInt64, by member: MemberID, state: CoordinationState) -> String? {
+    mutating func respond(_ reply: Reply, to number: UInt64, by member: MemberID, state: CoordinationState) -> String? {
         guard number >= 1, number <= UInt64(operations.count) else { return "an answer to nobody" }
         let operation = self[number]
         guard operation.member == member else { return "request \(number) is answered by \(member)" }
@@ -100,7 +100,7 @@ struct History {
     }
 
     private static func didWrite(_ outcome: Outcome) -> Bool {
-        switch outcome.answer {
+        switch outcome.result {
         case .success(.put): true
         case .success(.transaction(let result)): result.succeeded
         case .success(.deleteRange(let result)): result.deleted > 0

@@ -61,7 +61,7 @@ struct RandomRun {
             disturb()
             cluster.run(milliseconds: UInt64.random(in: 5...60, using: &random))
         }
-        if cluster.violations.isEmpty { makePeace() }
+        if cluster.violations.isEmpty { healFaults() }
         if cluster.violations.isEmpty { try compare() }
         return cluster.violations
     }
@@ -173,7 +173,7 @@ struct RandomRun {
     }
 
     /// Ends all faults. Within a time limit, every member must accept requests, and no request may stay pending.
-    private mutating func makePeace() {
+    private mutating func healFaults() {
         cluster.network = SimulatedCluster.Network()
         for id in cluster.ids {
             cluster.repairDisk(id)
@@ -194,7 +194,7 @@ struct RandomRun {
         let isQuiet = cluster.run(milliseconds: 3_000) { cluster in
             cluster.history.pending.isEmpty && cluster.isLevel && cluster.isWhole
                 && members.allSatisfy {
-                    cluster[$0].map { $0.requestsPending == 0 && $0.gate.oldestAsked == nil } ?? false
+                    cluster[$0].map { $0.requestsPending == 0 && $0.gate.oldestRequested == nil } ?? false
                 }
         }
         if !isQuiet { cluster.violations.append("the cluster does not come to rest:\n\(cluster.situation)") }
@@ -264,8 +264,8 @@ extension RandomRun {
             case .applied, .readable: break
             }
         }
-        let told = counts.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-        return "STAT \(cluster.seed) \(cluster.steps) " + told.joined(separator: " ")
+        let reported = counts.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+        return "STAT \(cluster.seed) \(cluster.steps) " + reported.joined(separator: " ")
     }
 }
 

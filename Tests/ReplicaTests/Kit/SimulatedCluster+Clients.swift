@@ -94,14 +94,14 @@ extension SimulatedCluster {
         return .write(command: command.encode())
     }
 
-    mutating func answered(_ answer: RequestAnswer, by id: MemberID) {
+    mutating func responded(_ result: RequestResult, by id: MemberID) {
         guard let node = self[id] else { return }
-        if answer.id.number > Self.firstOperation, replies[answer.id.number] != nil {
-            violations.append("operation \(answer.id.number) is answered twice")
+        if result.id.number > Self.firstOperation, replies[result.id.number] != nil {
+            violations.append("operation \(result.id.number) is answered twice")
         }
-        replies[answer.id.number] = answer.answer
-        guard answer.id.number <= Self.firstOperation else { return }
-        if let fault = history.answer(answer.answer, to: answer.id.number, by: id, state: node.state) {
+        replies[result.id.number] = result.result
+        guard result.id.number <= Self.firstOperation else { return }
+        if let fault = history.respond(result.result, to: result.id.number, by: id, state: node.state) {
             violations.append(fault)
         }
     }

@@ -12,7 +12,7 @@ struct SimulatedCluster {
     enum Event {
         case tick(MemberID, incarnation: Int)
         case deliver(PeerEnvelope, from: Sender, incarnation: Int)
-        case turnAway(PeerRejection, by: MemberID)
+        case rejectPeer(PeerRejection, by: MemberID)
         case disk(MemberID, incarnation: Int, lane: Int)
         case proceed(MemberID, incarnation: Int)
         case linkUp(MemberID, MemberID)
@@ -176,9 +176,9 @@ struct SimulatedCluster {
             operate(id, lane)
         case .deliver(let envelope, let from, let incarnation):
             arrive(envelope, from: from, incarnation: incarnation)
-        case .turnAway(let turned, let peer):
-            guard isUp(turned.sender.member) else { return }
-            step(turned.sender.member, .turnedAway(turned, by: peer))
+        case .rejectPeer(let peerRejection, let peer):
+            guard isUp(peerRejection.sender.member) else { return }
+            step(peerRejection.sender.member, .rejectedByPeer(peerRejection, by: peer))
         case .linkUp(let a, let b): link(a, b)
         case .retryRecovery(let id, let incarnation):
             guard machine(id).incarnation == incarnation else { return }
@@ -199,8 +199,10 @@ struct SimulatedCluster {
         submit(effects.disk, of: id)
         let sender = sender(id)
         for envelope in effects.send { send(envelope, from: sender) }
-        for turned in effects.turnedAway { queue.insert(.turnAway(turned, by: id), due: later(1_000_000)) }
-        for answer in effects.answers { answered(answer, by: id) }
+        for peerRejection in effects.rejectedPeers {
+            queue.insert(.rejectPeer(peerRejection, by: id), due: later(1_000_000))
+        }
+        for result in effects.results { responded(result, by: id) }
         for event in effects.events {
             events.append((id, event))
             switch event {
@@ -243,7 +245,7 @@ struct SimulatedCluster {
         member.isClosed = false
         member.isProceeding = false
         var options = options
-        options.vocabulary = member.vocabulary ?? options.vocabulary
+        options.commandSet = member.commandSet ?? options.commandSet
         options.pledgesVote = member.pledgesVote ?? options.pledgesVote
         let identity = Identity(clusterID: 0xC0, memberID: id, storeID: random.next())
         var recovery = ReplicaRecovery(

@@ -28,7 +28,7 @@ final class SimulatedMember {
     var failure: ReplicaError?
     var isClosed = false
     /// The commands that its program supports, if they differ from the cluster's options.
-    var vocabulary: CommandSet?
+    var commandSet: CommandSet?
     /// Whether it withholds its vote during leader leases, if that differs from the cluster's options.
     var pledgesVote: Bool?
     /// The last index at which the state was compared with that of the others.

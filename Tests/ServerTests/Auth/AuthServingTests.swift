@@ -29,20 +29,20 @@ import TimeTestKit
             return metadata
         }
 
-        func ask<Answer: ProtobufMessage>(
-            _ method: EtcdMethod, _ request: some ProtobufMessage, _: Answer.Type = AuthEnableResponse.self
-        ) throws -> Result<Answer, Rejected> {
+        func ask<Response: ProtobufMessage>(
+            _ method: EtcdMethod, _ request: some ProtobufMessage, _: Response.Type = AuthEnableResponse.self
+        ) throws -> Result<Response, Rejected> {
             let call = try caller.begin(method, request, metadata: metadata)
-            let answer = try caller.end(of: call)
-            guard answer.status?.code == .ok else { return .failure(Rejected(answer.status?.message ?? "")) }
-            return .success(try Answer(decoding: try #require(answer.messages.first)))
+            let result = try caller.end(of: call)
+            guard result.status?.code == .ok else { return .failure(Rejected(result.status?.message ?? "")) }
+            return .success(try Response(decoding: try #require(result.messages.first)))
         }
 
         /// Returns the text of the error; "ok" if there is none.
-        func told(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> String {
+        func reported(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> String {
             let call = try caller.begin(method, request, metadata: metadata)
-            let answer = try caller.end(of: call)
-            return answer.status?.code == .ok ? "ok" : answer.status?.message ?? ""
+            let result = try caller.end(of: call)
+            return result.status?.code == .ok ? "ok" : result.status?.message ?? ""
         }
 
         func login(_ name: String, _ password: String) throws {
@@ -51,11 +51,11 @@ import TimeTestKit
         }
 
         func put(_ key: String) throws -> String {
-            try told(.kvPut, PutRequest(key: Array(key.utf8), value: [1]))
+            try reported(.kvPut, PutRequest(key: Array(key.utf8), value: [1]))
         }
 
         func get(_ key: String, to end: String = "", serializable: Bool = false) throws -> String {
-            try told(
+            try reported(
                 .kvRange,
                 RangeRequest(key: Array(key.utf8), rangeEnd: Array(end.utf8), serializable: serializable))
         }
@@ -72,7 +72,7 @@ import TimeTestKit
     private static func prepare(_ member: ServedMember) throws {
         let root = try Client(member)
         func must(_ method: EtcdMethod, _ request: some ProtobufMessage) throws {
-            #expect(try root.told(method, request) == "ok", "\(method)")
+            #expect(try root.reported(method, request) == "ok", "\(method)")
         }
         try must(.userAdd, AuthUserAddRequest(name: "root", password: "the root's password"))
         try must(.userGrantRole, AuthUserGrantRoleRequest(user: "root", role: "root"))
@@ -113,7 +113,7 @@ import TimeTestKit
             for (name, password) in [("u", "wrong"), ("nobody", "x"), ("", "")] {
                 let request = AuthenticateRequest(name: name, password: password)
                 #expect(
-                    try client.told(.authenticate, request)
+                    try client.reported(.authenticate, request)
                         == "etcdserver: authentication failed, invalid user ID or password")
             }
             try client.login("u", "the user's password")
@@ -123,18 +123,18 @@ import TimeTestKit
                 #expect(try client.get("r", to: "s", serializable: serializable) == "ok")
                 #expect(try client.get("r", to: "t", serializable: serializable) == Self.denied)
             }
-            #expect(try client.told(.userList, AuthUserListRequest()) == Self.denied)
-            #expect(try client.told(.userGet, AuthUserGetRequest(name: "u")) == "ok")
-            #expect(try client.told(.memberList, MemberListRequest()) == "ok")
-            #expect(try client.told(.kvCompact, CompactionRequest(revision: 1)) == Self.denied)
+            #expect(try client.reported(.userList, AuthUserListRequest()) == Self.denied)
+            #expect(try client.reported(.userGet, AuthUserGetRequest(name: "u")) == "ok")
+            #expect(try client.reported(.memberList, MemberListRequest()) == "ok")
+            #expect(try client.reported(.kvCompact, CompactionRequest(revision: 1)) == Self.denied)
             for bad in ["", "x", "abcdefghijklmnop.1", (client.token ?? "") + "1"] {
                 client.token = bad
                 #expect(try client.put("k") == Self.invalid && client.get("k") == Self.invalid)
-                #expect(try client.told(.memberList, MemberListRequest()) == Self.invalid)
-                #expect(try client.told(.authStatus, AuthStatusRequest()) == "ok")
+                #expect(try client.reported(.memberList, MemberListRequest()) == Self.invalid)
+                #expect(try client.reported(.authStatus, AuthStatusRequest()) == "ok")
             }
             client.token = nil
-            #expect(try client.told(.memberList, MemberListRequest()) == "etcdserver: user name is empty")
+            #expect(try client.reported(.memberList, MemberListRequest()) == "etcdserver: user name is empty")
         }
     }
 
@@ -146,15 +146,15 @@ import TimeTestKit
             try user.login("u", "the user's password")
             #expect(try user.put("k") == "ok")
             let revoke = AuthRoleRevokePermissionRequest(role: "r", key: Array("k".utf8))
-            #expect(try root.told(.roleRevokePermission, revoke) == "ok")
+            #expect(try root.reported(.roleRevokePermission, revoke) == "ok")
             #expect(try user.put("k") == Self.denied && user.get("k") == Self.denied)
             #expect(try user.get("r") == "ok")
             let change = AuthUserChangePasswordRequest(name: "u", password: "a new password")
-            #expect(try root.told(.userChangePassword, change) == "ok")
+            #expect(try root.reported(.userChangePassword, change) == "ok")
             #expect(try user.get("r") == Self.invalid)
             try user.login("u", "a new password")
             #expect(try user.get("r") == "ok")
-            #expect(try root.told(.authDisable, AuthDisableRequest()) == "ok")
+            #expect(try root.reported(.authDisable, AuthDisableRequest()) == "ok")
             #expect(try user.put("anything") == "ok", "tokens do not matter while authentication is off")
         }
     }
@@ -168,36 +168,36 @@ import TimeTestKit
             try root.login("root", "the root's password")
             try user.login("u", "the user's password")
             for lease in Int64(1)...3 {
-                #expect(try user.told(.leaseGrant, LeaseGrantRequest(ttl: 60, id: lease)) == "ok")
+                #expect(try user.reported(.leaseGrant, LeaseGrantRequest(ttl: 60, id: lease)) == "ok")
             }
             func attach(_ key: String, to lease: Int64) throws {
-                #expect(try root.told(.kvPut, PutRequest(key: Array(key.utf8), lease: lease)) == "ok")
+                #expect(try root.reported(.kvPut, PutRequest(key: Array(key.utf8), lease: lease)) == "ok")
             }
             func renewals(_ leases: [Int64], by client: Client) throws -> (timesToLive: [Int64], end: String?) {
                 let call = try client.caller.open(.leaseKeepAlive, metadata: client.metadata)
-                for lease in leases { try client.caller.say(LeaseKeepAliveRequest(id: lease), on: call) }
-                try client.caller.finishSaying(on: call)
-                let answer = try client.caller.end(of: call)
-                let answers = try answer.messages.map { try LeaseKeepAliveResponse(decoding: $0).ttl }
-                return (answers, answer.status?.message)
+                for lease in leases { try client.caller.emit(LeaseKeepAliveRequest(id: lease), on: call) }
+                try client.caller.finishSending(on: call)
+                let response = try client.caller.end(of: call)
+                let responses = try response.messages.map { try LeaseKeepAliveResponse(decoding: $0).ttl }
+                return (responses, response.status?.message)
             }
             try attach("k", to: 1)
             #expect(try renewals([1, 2, 99], by: user) == ([60, 60, 0], ""))
-            #expect(try user.told(.leaseLeases, LeaseLeasesRequest()) == "ok")
+            #expect(try user.reported(.leaseLeases, LeaseLeasesRequest()) == "ok")
             try attach("r", to: 2)
             #expect(
                 try renewals([1, 2, 3], by: user) == ([60], Self.denied), "what was asked before is answered before")
-            #expect(try user.told(.leaseLeases, LeaseLeasesRequest()) == "ok")
+            #expect(try user.reported(.leaseLeases, LeaseLeasesRequest()) == "ok")
             try attach("x", to: 3)
-            #expect(try user.told(.leaseLeases, LeaseLeasesRequest()) == Self.denied)
+            #expect(try user.reported(.leaseLeases, LeaseLeasesRequest()) == Self.denied)
             #expect(try renewals([1, 2, 3], by: root) == ([60, 60, 60], ""))
-            #expect(try root.told(.leaseLeases, LeaseLeasesRequest()) == "ok")
-            #expect(try user.told(.alarm, AlarmRequest()) == "ok")
+            #expect(try root.reported(.leaseLeases, LeaseLeasesRequest()) == "ok")
+            #expect(try user.reported(.alarm, AlarmRequest()) == "ok")
             for (method, request) in [
                 (.leaseLeases, LeaseLeasesRequest()), (.alarm, AlarmRequest()),
                 (.leaseTimeToLive, LeaseTimeToLiveRequest(id: 1)),
             ] as [(EtcdMethod, any ProtobufMessage)] {
-                #expect(try nobody.told(method, request) == "etcdserver: user name is empty", "\(method)")
+                #expect(try nobody.reported(method, request) == "etcdserver: user name is empty", "\(method)")
             }
             #expect(try renewals([1], by: nobody) == ([], "etcdserver: user name is empty"))
         }
@@ -216,23 +216,23 @@ import TimeTestKit
             func next() throws -> WatchResponse {
                 try WatchResponse(decoding: try #require(user.caller.messages(of: call, atLeast: 1).first))
             }
-            try user.caller.say(create("x"), on: call)
+            try user.caller.emit(create("x"), on: call)
             let rejected = try next()
             #expect(rejected.created && rejected.canceled && rejected.watchID == -1)
             #expect(rejected.cancelReason == "rpc error: code = PermissionDenied desc = \(Self.denied)")
-            try user.caller.say(create("k"), on: call)
+            try user.caller.emit(create("k"), on: call)
             #expect(try next().watchID == 0)
-            try user.caller.say(create("r"), on: call)
+            try user.caller.emit(create("r"), on: call)
             #expect(try next().watchID == 1)
             #expect(try root.put("k") == "ok")
             #expect(try next().events.count == 1)
             let revoke = AuthRoleRevokePermissionRequest(role: "r", key: Array("k".utf8))
-            #expect(try root.told(.roleRevokePermission, revoke) == "ok")
+            #expect(try root.reported(.roleRevokePermission, revoke) == "ok")
             let ended = try next()
             #expect(ended.canceled && ended.watchID == 0 && ended.cancelReason.hasSuffix(Self.denied))
             #expect(try root.put("k") == "ok" && root.put("r") == "ok")
-            let heard = try next()
-            #expect(heard.watchID == 1 && heard.events.map { $0.kv?.key } == [Array("r".utf8)])
+            let received = try next()
+            #expect(received.watchID == 1 && received.events.map { $0.kv?.key } == [Array("r".utf8)])
         }
     }
 
@@ -245,14 +245,15 @@ import TimeTestKit
             user.token? += "00"
             let call = try user.caller.open(.watch, metadata: user.metadata)
             for key in ["k", "x"] {
-                try user.caller.say(WatchRequest(request: .create(WatchCreateRequest(key: Array(key.utf8)))), on: call)
+                try user.caller.emit(WatchRequest(request: .create(WatchCreateRequest(key: Array(key.utf8)))), on: call)
             }
-            var heard: [WatchResponse] = []
-            while heard.count < 2 {
-                heard += try user.caller.messages(of: call, atLeast: 1).map { try WatchResponse(decoding: $0) }
+            var received: [WatchResponse] = []
+            while received.count < 2 {
+                received += try user.caller.messages(of: call, atLeast: 1).map { try WatchResponse(decoding: $0) }
             }
-            #expect(heard.allSatisfy { $0.created && $0.canceled && $0.watchID == -1 })
-            #expect(heard.allSatisfy { $0.cancelReason == "rpc error: code = Unauthenticated desc = \(Self.invalid)" })
+            #expect(received.allSatisfy { $0.created && $0.canceled && $0.watchID == -1 })
+            #expect(
+                received.allSatisfy { $0.cancelReason == "rpc error: code = Unauthenticated desc = \(Self.invalid)" })
         }
     }
 
@@ -279,12 +280,12 @@ import TimeTestKit
         try Self.with { member in
             let root = try Client(member)
             try root.login("root", "the root's password")
-            #expect(try root.told(.authDisable, AuthDisableRequest()) == "ok")
+            #expect(try root.reported(.authDisable, AuthDisableRequest()) == "ok")
             let nobody = try Client(member)
             let call = try nobody.caller.open(.watch)
-            try nobody.caller.say(WatchRequest(request: .create(WatchCreateRequest(key: [1]))), on: call)
+            try nobody.caller.emit(WatchRequest(request: .create(WatchCreateRequest(key: [1]))), on: call)
             _ = try nobody.caller.messages(of: call, atLeast: 1)
-            #expect(try root.told(.authEnable, AuthEnableRequest()) == "ok")
+            #expect(try root.reported(.authEnable, AuthEnableRequest()) == "ok")
             let message = try #require(nobody.caller.messages(of: call, atLeast: 1).first)
             let ended = try WatchResponse(decoding: message)
             #expect(ended.canceled && ended.cancelReason.hasSuffix("etcdserver: user name is empty"))
@@ -339,7 +340,7 @@ import TimeTestKit
                 try user.login("u", "the user's password")
                 #expect(user.token?.split(separator: ".").count == 3)
                 #expect(try user.put("k") == "ok")
-                #expect(try root.told(.roleAdd, AuthRoleAddRequest(name: "another")) == "ok")
+                #expect(try root.reported(.roleAdd, AuthRoleAddRequest(name: "another")) == "ok")
                 #expect(try user.put("k") == "etcdserver: revision of auth store is old")
                 #expect(try user.get("k") == "etcdserver: revision of auth store is old")
                 try user.login("u", "the user's password")
@@ -394,7 +395,7 @@ import TimeTestKit
             try user.login("u", "the user's password")
             for number in 0..<20 { #expect(try root.put("key\(number)") == "ok") }
             #expect(
-                try user.told(.authenticate, AuthenticateRequest(name: "u", password: "a wrong password"))
+                try user.reported(.authenticate, AuthenticateRequest(name: "u", password: "a wrong password"))
                     .hasPrefix("etcdserver: authentication failed"))
             user.token = (user.token ?? "") + "0"
             #expect(try user.get("k") == Self.invalid)
@@ -421,15 +422,16 @@ import TimeTestKit
         try Self.with { member in
             let user = try Client(member)
             try user.login("u", "the user's password")
-            var (tries, told) = (0, "")
-            while tries < 400, told != LoginFailures.rejection.message {
+            var (tries, reported) = (0, "")
+            while tries < 400, reported != LoginFailures.rejection.message {
                 let guesser = try Client(member)
-                for _ in 0..<20 where told != LoginFailures.rejection.message {
-                    told = try guesser.told(.authenticate, AuthenticateRequest(name: "u", password: "guess \(tries)"))
+                for _ in 0..<20 where reported != LoginFailures.rejection.message {
+                    reported = try guesser.reported(
+                        .authenticate, AuthenticateRequest(name: "u", password: "guess \(tries)"))
                     tries += 1
                 }
             }
-            #expect(told == LoginFailures.rejection.message && tries > LoginFailures.freeCount, "\(tries)")
+            #expect(reported == LoginFailures.rejection.message && tries > LoginFailures.freeCount, "\(tries)")
             #expect(try user.put("k") == "ok")
         }
     }

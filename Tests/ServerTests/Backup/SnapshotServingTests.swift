@@ -15,12 +15,12 @@ import TimeTestKit
 @testable import Services
 
 @Suite("Backups, over sockets and into directories", .ownTime(.seconds(60))) struct SnapshotServingTests {
-    private static let patience = Duration.seconds(10)
+    private static let timeLimit = Duration.seconds(10)
 
     private func fill(_ client: UnaryClient, keys: Int, bytes: Int) throws {
         for key in 0..<keys {
             let put = PutRequest(key: Array("key\(key)".utf8), value: [UInt8](repeating: 7, count: bytes))
-            _ = try client.put(put, timeout: Self.patience)
+            _ = try client.put(put, timeout: Self.timeLimit)
         }
     }
 
@@ -37,9 +37,9 @@ import TimeTestKit
             try fill(client, keys: 40, bytes: 10_000)
             var caller = try Caller(member.address)
             let call = try caller.begin(.snapshot, SnapshotRequest())
-            let answer = try caller.end(of: call)
-            #expect(answer.status?.code == .ok)
-            let parts = try answer.messages.map { try SnapshotResponse(decoding: $0, limits: .response) }
+            let response = try caller.end(of: call)
+            #expect(response.status?.code == .ok)
+            let parts = try response.messages.map { try SnapshotResponse(decoding: $0, limits: .response) }
             #expect(parts.count > 10)
             #expect(parts.dropLast(2).allSatisfy { $0.blob.count == 32 << 10 })
             #expect(parts.allSatisfy { $0.header == nil && !$0.version.isEmpty })
@@ -67,7 +67,7 @@ import TimeTestKit
             caller.pause(call)
             // The member continues to serve other clients, and their writes are not in the backup.
             try fill(client, keys: 80, bytes: 10)
-            let isOver = caller.hasAnswer(to: call)
+            let isOver = caller.hasResponse(to: call)
             #expect(!isOver)
             caller.resume(call)
             messages += try caller.end(of: call).messages
@@ -94,8 +94,8 @@ import TimeTestKit
             #expect(rejected.status?.message.contains("\(MaintenanceService.backupsMax)") == true)
             for call in calls { caller.resume(call) }
             for call in calls {
-                let answer = try caller.end(of: call)
-                #expect(answer.status?.code == .ok)
+                let response = try caller.end(of: call)
+                #expect(response.status?.code == .ok)
             }
             let granted = try other.end(of: try other.begin(.snapshot, SnapshotRequest()))
             #expect(granted.status?.code == .ok)
@@ -130,10 +130,10 @@ import TimeTestKit
                 let client = UnaryClient(address: member.address)
                 try fill(client, keys: 10, bytes: 1_000)
                 let lease: LeaseGrantResponse = try client.call(
-                    .leaseGrant, LeaseGrantRequest(ttl: 600, id: 77), timeout: Self.patience)
+                    .leaseGrant, LeaseGrantRequest(ttl: 600, id: 77), timeout: Self.timeLimit)
                 var put = PutRequest(key: Array("leased".utf8), value: [1])
                 put.lease = lease.id
-                revision = try client.put(put, timeout: Self.patience).header?.revision ?? 0
+                revision = try client.put(put, timeout: Self.timeLimit).header?.revision ?? 0
                 try BackupDownload(member.address, seconds: 10).save(to: file)
             }
             let backup = try BackupFile.read(file)
@@ -145,17 +145,17 @@ import TimeTestKit
             for _ in 0..<2 {
                 let member = try ServedMember(in: settings.dataDirectory, token: "another")
                 let client = UnaryClient(address: member.address)
-                let answer = try client.range(
-                    RangeRequest(key: Array("key".utf8), rangeEnd: Array("kez".utf8)), timeout: Self.patience)
-                #expect(answer.count == 10)
-                #expect((answer.header?.revision ?? 0) >= revision + 1 << 40)
-                #expect(answer.header?.clusterID == settings.initialCluster.clusterID)
-                let leased = try client.range(RangeRequest(key: Array("leased".utf8)), timeout: Self.patience)
+                let response = try client.range(
+                    RangeRequest(key: Array("key".utf8), rangeEnd: Array("kez".utf8)), timeout: Self.timeLimit)
+                #expect(response.count == 10)
+                #expect((response.header?.revision ?? 0) >= revision + 1 << 40)
+                #expect(response.header?.clusterID == settings.initialCluster.clusterID)
+                let leased = try client.range(RangeRequest(key: Array("leased".utf8)), timeout: Self.timeLimit)
                 #expect(leased.count == 0)
                 let incarnation: LeaseTimeToLiveResponse = try client.call(
-                    .leaseTimeToLive, LeaseTimeToLiveRequest(id: 77), timeout: Self.patience)
+                    .leaseTimeToLive, LeaseTimeToLiveRequest(id: 77), timeout: Self.timeLimit)
                 #expect(incarnation.ttl == -1)
-                _ = try client.put(PutRequest(key: [1], value: [1]), timeout: Self.patience)
+                _ = try client.put(PutRequest(key: [1], value: [1]), timeout: Self.timeLimit)
                 try member.stop()
             }
             #expect(throws: SnapshotError.self) { try RestoredDirectory.checkIsFree(settings.dataDirectory) }

@@ -11,19 +11,19 @@ import TimeTestKit
 
 /// `--force-new-cluster` with real members.
 @Suite("A survivor begins anew", .ownTime(.seconds(120))) struct ForceNewClusterTests {
-    private static let patience = ServedCluster.patience
+    private static let timeLimit = ServedCluster.timeLimit
 
     private func put(_ key: String, at number: Int, _ cluster: ServedCluster) throws -> Int64 {
         let request = PutRequest(key: Array(key.utf8), value: Array(key.utf8))
-        return try cluster.client(number).put(request, timeout: Self.patience).header?.revision ?? 0
+        return try cluster.client(number).put(request, timeout: Self.timeLimit).header?.revision ?? 0
     }
 
     private func has(_ key: String, at number: Int, _ cluster: ServedCluster) throws -> Bool {
-        try cluster.client(number).range(RangeRequest(key: Array(key.utf8)), timeout: Self.patience).count == 1
+        try cluster.client(number).range(RangeRequest(key: Array(key.utf8)), timeout: Self.timeLimit).count == 1
     }
 
     @Test("one of three goes on alone with everything, once; an old member is turned away; new ones are added")
-    func survivor() throws {
+    func survivingState() throws {
         try ServedCluster.with(places: 4) { cluster in
             for number in 0..<3 { try cluster.start(number, among: [0, 1, 2]) }
             var revision: Int64 = 0

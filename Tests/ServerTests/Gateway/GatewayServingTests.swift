@@ -86,7 +86,7 @@ import TimeTestKit
             var waiting = try WebCaller(member.address)
             try waiting.send("/v3/kv/range", #"{"key":"Zm9v"}"#)
             first = try WebCaller(member.address)
-            #expect(try waiting.answer().status == 200)
+            #expect(try waiting.respond().status == 200)
             for _ in 0..<3 { #expect(try first.call("/v3/kv/range", #"{"key":"Zm9v"}"#).status == 200) }
             let hasEnded = second.hasEnded
             #expect(!hasEnded)
@@ -108,11 +108,11 @@ import TimeTestKit
             #expect(try web.call("/v3/kv/rangestream", "{}").status == 404)
             #expect(try web.call("/v3/nothing", "{}").body == "Not Found\n")
             try web.send(WebCaller.text("/v3/kv/range", "", method: "GET"))
-            #expect(try web.answer().status == 405)
+            #expect(try web.respond().status == 405)
             let unserved = EtcdMethod.allCases.first { !ServiceTable.methods.contains($0) && !$0.gatewayPaths.isEmpty }
             if let path = unserved?.gatewayPaths.first {
-                let answer = try web.call(path, "{}")
-                #expect(answer.status == 501 && answer.body.contains(#""code":12"#))
+                let response = try web.call(path, "{}")
+                #expect(response.status == 501 && response.body.contains(#""code":12"#))
             }
         }
     }
@@ -124,9 +124,9 @@ import TimeTestKit
             let puts = (0..<20).map { WebCaller.text("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"\($0 + 10)==\"}") }
             let last = WebCaller.text("/v3/kv/range", #"{"key":"Zm9v"}"#, fields: ["Connection: close"])
             try web.send(puts.joined() + WebCaller.text("/livez", "", method: "GET") + last)
-            for number in 0..<20 { #expect(try revision(web.answer().body) == "\(number + 2)") }
-            #expect(try web.answer().body == "ok\n")
-            let range = try web.answer()
+            for number in 0..<20 { #expect(try revision(web.respond().body) == "\(number + 2)") }
+            #expect(try web.respond().body == "ok\n")
+            let range = try web.respond()
             #expect(range.fields["connection"] == "close" && range.body.contains(#""version":"20""#))
             #expect(try web.rest().isEmpty)
         }
@@ -219,7 +219,7 @@ import TimeTestKit
                 Thread.sleep(forTimeInterval: 0.01)
             }
             #expect(most >= 1 << 20 && most < 3 << 20)
-            for _ in 0..<count { #expect(try self.value(web.answer().body) == value) }
+            for _ in 0..<count { #expect(try self.value(web.respond().body) == value) }
         }
     }
 
@@ -243,9 +243,9 @@ import TimeTestKit
             for (method, path) in [("POST", "/v3/kv/put"), ("GET", "/health"), ("OPTIONS", "/v3/kv/put")] {
                 // The caller sends `Host: test`.
                 try web.send(WebCaller.text(path, #"{"key":"Zm9v"}"#, method: method))
-                let answer = try web.answer()
-                #expect(answer.status == 421 && answer.fields["access-control-allow-origin"] == nil)
-                #expect(answer.body.contains(#"asked as "test": nothing was read or changed"#))
+                let response = try web.respond()
+                #expect(response.status == 421 && response.fields["access-control-allow-origin"] == nil)
+                #expect(response.body.contains(#"asked as "test": nothing was read or changed"#))
             }
             let client = UnaryClient(address: member.address)
             #expect(try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .seconds(10)).kvs.isEmpty)
@@ -257,11 +257,11 @@ import TimeTestKit
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
             try web.send(WebCaller.text("/v3/kv/put", "", method: "OPTIONS"))
-            let asked = try web.answer()
-            #expect(asked.status == 200 && asked.fields["access-control-allow-origin"] == "*")
+            let requested = try web.respond()
+            #expect(requested.status == 200 && requested.fields["access-control-allow-origin"] == "*")
             #expect(try web.call("/v3/kv/range", "").fields["access-control-allow-origin"] == "*")
             try web.send(WebCaller.text("/version", "", method: "GET"))
-            #expect(try web.answer().fields["access-control-allow-origin"] == "*")
+            #expect(try web.respond().fields["access-control-allow-origin"] == "*")
         }
     }
 
@@ -273,8 +273,8 @@ import TimeTestKit
         }) { member in
             var web = try WebCaller(member.address)
             for (origin, allowed) in [("https://a", "https://a"), ("https://b", nil)] {
-                let answer = try web.call("/v3/kv/range", "{}", fields: ["Origin: \(origin)"])
-                #expect(answer.status == 404 && answer.fields["access-control-allow-origin"] == allowed)
+                let response = try web.call("/v3/kv/range", "{}", fields: ["Origin: \(origin)"])
+                #expect(response.status == 404 && response.fields["access-control-allow-origin"] == allowed)
             }
         }
     }

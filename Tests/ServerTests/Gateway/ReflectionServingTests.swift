@@ -17,13 +17,13 @@ import TimeTestKit
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             let call = try caller.open(method)
-            func ask(_ question: ReflectionRequest.Question) throws -> ReflectionResponse.Answer? {
-                let request = ReflectionRequest(host: "h", question: question)
-                try caller.say(request, on: call)
+            func ask(_ query: ReflectionRequest.Query) throws -> ReflectionResponse.Response? {
+                let request = ReflectionRequest(host: "h", query: query)
+                try caller.emit(request, on: call)
                 let bytes = try #require(try caller.messages(of: call, atLeast: 1).first)
                 let response = try ReflectionResponse(decoding: bytes)
                 #expect(response.host == "h" && response.request == request)
-                return response.answer
+                return response.result
             }
             let served = Set(ServiceTable.methods.map { String($0.service) })
             #expect(try ask(.listServices) == .services(served.sorted()))
@@ -51,15 +51,15 @@ import TimeTestKit
     @Test("a method that is not served is in no descriptor")
     func served() {
         let reflection = Reflection(served: [.kvPut])
-        #expect(reflection.answer(ReflectionRequest(question: .listServices)).answer == .services(["etcdserverpb.KV"]))
+        #expect(reflection.respond(ReflectionRequest(query: .listServices)).result == .services(["etcdserverpb.KV"]))
         for symbol in ["etcdserverpb.KV.Range", "etcdserverpb.Watch", "grpc.health.v1.Health", "v3lockpb.LockRequest"] {
-            guard case .failure = reflection.answer(ReflectionRequest(question: .fileContainingSymbol(symbol))).answer
+            guard case .failure = reflection.respond(ReflectionRequest(query: .fileContainingSymbol(symbol))).result
             else {
                 Issue.record("\(symbol) is told")
                 continue
             }
         }
-        guard case .failure(3, _) = reflection.answer(ReflectionRequest()).answer else {
+        guard case .failure(3, _) = reflection.respond(ReflectionRequest()).result else {
             Issue.record("no question is answered")
             return
         }

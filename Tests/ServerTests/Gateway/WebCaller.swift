@@ -6,7 +6,7 @@ import Testing
 
 /// An HTTP/1.1 client that reads the response byte by byte.
 struct WebCaller: ~Copyable {
-    struct Answer: Equatable {
+    struct Response: Equatable {
         var status: Int
         var fields: [String: String]
         var body: String
@@ -33,7 +33,7 @@ struct WebCaller: ~Copyable {
         return head.joined(separator: "\r\n") + "\r\n\r\n" + body
     }
 
-    /// Sends a request. Read the response with ``answer()`` or piece by piece.
+    /// Sends a request. Read the response with ``respond()`` or piece by piece.
     mutating func send(_ path: String, _ body: String, fields: [String] = []) throws {
         try send(Self.text(path, body, fields: fields))
     }
@@ -52,28 +52,28 @@ struct WebCaller: ~Copyable {
         }
     }
 
-    mutating func call(_ path: String, _ body: String, fields: [String] = []) throws -> Answer {
+    mutating func call(_ path: String, _ body: String, fields: [String] = []) throws -> Response {
         try send(path, body, fields: fields)
-        return try answer()
+        return try respond()
     }
 
     /// Reads a complete response that has a content length.
-    mutating func answer() throws -> Answer {
-        var answer = try head()
-        let length = try #require(answer.fields["content-length"].flatMap { Int($0) })
-        answer.body = String(decoding: try take(length), as: UTF8.self)
-        return answer
+    mutating func respond() throws -> Response {
+        var response = try head()
+        let length = try #require(response.fields["content-length"].flatMap { Int($0) })
+        response.body = String(decoding: try take(length), as: UTF8.self)
+        return response
     }
 
     /// Reads only the head of the response.
-    mutating func head() throws -> Answer {
+    mutating func head() throws -> Response {
         let status = try line()
-        var answer = Answer(status: Int(status.dropFirst(9).prefix(3)) ?? 0, fields: [:], body: "")
+        var response = Response(status: Int(status.dropFirst(9).prefix(3)) ?? 0, fields: [:], body: "")
         while true {
             let field = try line()
-            if field.isEmpty { return answer }
+            if field.isEmpty { return response }
             let name = field.prefix { $0 != ":" }
-            answer.fields[name.lowercased()] = field.dropFirst(name.count + 1).trimmingCharacters(in: .whitespaces)
+            response.fields[name.lowercased()] = field.dropFirst(name.count + 1).trimmingCharacters(in: .whitespaces)
         }
     }
 

@@ -26,11 +26,11 @@ import TimeTestKit
         init(_ member: ServedMember, _ path: String, fields: [String] = [], ahead: [String] = []) throws {
             var caller = try WebCaller(member.address)
             try caller.send(Array(Self.handshake(path, fields).utf8) + ahead.flatMap { Self.frame(1, Array($0.utf8)) })
-            let answer = try caller.head()
+            let result = try caller.head()
             web = caller
-            #expect(answer.status == 101 && answer.fields["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
+            #expect(result.status == 101 && result.fields["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
             #expect(
-                answer.fields["sec-websocket-protocol"] == (fields.contains { $0.contains("Bearer") } ? "Bearer" : nil))
+                result.fields["sec-websocket-protocol"] == (fields.contains { $0.contains("Bearer") } ? "Bearer" : nil))
         }
 
         private static func frame(_ opcode: UInt8, _ payload: [UInt8]) -> [UInt8] {
@@ -40,7 +40,7 @@ import TimeTestKit
             return [0x80 | opcode, 0x80 | length[0]] + length.dropFirst() + [0, 0, 0, 0] + payload
         }
 
-        mutating func say(_ text: String) throws { try web.send(Self.frame(1, Array(text.utf8))) }
+        mutating func emit(_ text: String) throws { try web.send(Self.frame(1, Array(text.utf8))) }
         mutating func ping(_ text: String) throws { try web.send(Self.frame(9, Array(text.utf8))) }
         mutating func close() throws { try web.send(Self.frame(8, [3, 0xE8])) }
 
@@ -60,7 +60,7 @@ import TimeTestKit
         try ServedMember.with { member in
             var client = try Client(member, "/v3/watch", ahead: [#"{"create_request":{"key":"Zm9v"}}"#])
             #expect(try client.text().contains(#""created":true"#))
-            try client.say(#"{"create_request":{"key":"YmFy","watch_id":"7"}}"#)
+            try client.emit(#"{"create_request":{"key":"YmFy","watch_id":"7"}}"#)
             #expect(try client.text().contains(#""watch_id":"7""#))
             let put = PutRequest(key: Array("bar".utf8), value: [1])
             _ = try UnaryClient(address: member.address).put(put, timeout: .seconds(10))
@@ -87,14 +87,14 @@ import TimeTestKit
             #expect(try web.call("/v3/lease/grant", #"{"ID":5,"TTL":60}"#).status == 200)
             var leases = try Client(member, "/v3beta/lease/keepalive")
             for _ in 0..<3 {
-                try leases.say(#"{"ID":"5"}"#)
+                try leases.emit(#"{"ID":"5"}"#)
                 #expect(try leases.text().contains(#""TTL":"60""#))
             }
             var range = try Client(member, "/v3/kv/range")
-            try range.say(#"{"key":"Zm9v","count_only":true}"#)
+            try range.emit(#"{"key":"Zm9v","count_only":true}"#)
             #expect(try range.text().hasPrefix(#"{"header":{"#) && range.next().code == 1000)
             var wrong = try Client(member, "/v3/watch")
-            try wrong.say("no JSON")
+            try wrong.emit("no JSON")
             #expect(try wrong.text().contains(#""code":3"#) && wrong.next().code == 1008)
             // The member waits for the client to close the connection, but only for a limited time.
             #expect(try wrong.web.rest().isEmpty)

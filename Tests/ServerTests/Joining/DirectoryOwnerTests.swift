@@ -13,11 +13,11 @@ import TimeTestKit
 @Suite("The data defines the member", .ownTime(.seconds(120))) struct DirectoryOwnerTests {
     private func write(_ cluster: ServedCluster) throws {
         let request = PutRequest(key: Array("k".utf8), value: Array("v".utf8))
-        _ = try cluster.client(0).put(request, timeout: ServedCluster.patience)
+        _ = try cluster.client(0).put(request, timeout: ServedCluster.timeLimit)
     }
 
     private func isKept(_ cluster: ServedCluster) throws -> Bool {
-        try cluster.client(0).range(RangeRequest(key: Array("k".utf8)), timeout: ServedCluster.patience).count == 1
+        try cluster.client(0).range(RangeRequest(key: Array("k".utf8)), timeout: ServedCluster.timeLimit).count == 1
     }
 
     @Test(
@@ -39,7 +39,7 @@ import TimeTestKit
             let url = cluster.peerURL(2).description
             #expect(moved.log.contains("holdfast member update \(MemberID(id)) --peer-urls \(url)"))
             try cluster.stop(0)
-            let broken = try cluster.start(0, among: [0]) { $0.firstStartObjection = SettingsError("--x", "no") }
+            let broken = try cluster.start(0, among: [0]) { $0.firstStartError = SettingsError("--x", "no") }
             #expect(try isKept(cluster))
             #expect(broken.log.contains("flags=--initial-cluster "))
             try cluster.stop(0)
@@ -94,12 +94,12 @@ import TimeTestKit
             #expect(etcd?.message.contains("holds the data of an etcd member") == true)
             #expect(
                 try Directory.open(path).items().allSatisfy { $0.name == "member" || $0.name == DiskExecutor.lockName })
-            let objection = #expect(throws: StartError.self) {
+            let rejectionReason = #expect(throws: StartError.self) {
                 try cluster.start(1, among: [0, 1]) {
-                    $0.firstStartObjection = SettingsError("--initial-cluster", "no")
+                    $0.firstStartError = SettingsError("--initial-cluster", "no")
                 }
             }
-            #expect(objection?.message == "--initial-cluster: no" && objection?.code == 2)
+            #expect(rejectionReason?.message == "--initial-cluster: no" && rejectionReason?.code == 2)
         }
     }
 
@@ -127,15 +127,15 @@ import TimeTestKit
     func formerDirectory() throws {
         try ServedMember.withDirectory { path in
             let (former, new) = ("\(path)/default.holdfast", "\(path)/new")
-            #expect(FormerDirectory.objection(to: new, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(to: new, insteadOf: former) == nil)
             _ = try Directory.create(former)
-            #expect(FormerDirectory.objection(to: new, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(to: new, insteadOf: former) == nil)
             try ServedMember(in: former).stop()
-            let objection = try #require(FormerDirectory.objection(to: new, insteadOf: former))
-            #expect(objection.contains(former) && objection.contains("HOLDFAST_DATA_DIR=\(new)"))
-            #expect(FormerDirectory.objection(to: former, insteadOf: former) == nil)
+            let rejectionReason = try #require(FormerDirectory.rejectionReason(to: new, insteadOf: former))
+            #expect(rejectionReason.contains(former) && rejectionReason.contains("HOLDFAST_DATA_DIR=\(new)"))
+            #expect(FormerDirectory.rejectionReason(to: former, insteadOf: former) == nil)
             try ServedMember(in: new).stop()
-            #expect(FormerDirectory.objection(to: new, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(to: new, insteadOf: former) == nil)
         }
     }
 }

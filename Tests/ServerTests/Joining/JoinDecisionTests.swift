@@ -28,16 +28,16 @@ import Testing
 
     @Test("a member finds its id by its URLs, whatever their order, and the cluster's with it")
     func found() {
-        let told = account([1, 2], started: [1])
-        let verdict = JoinDecision(told, for: "m2", in: list([1, 2]))
-        guard case .joins(let origin) = verdict else {
-            Issue.record("\(verdict)")
+        let reported = account([1, 2], started: [1])
+        let decision = JoinDecision(reported, for: "m2", in: list([1, 2]))
+        guard case .joins(let origin) = decision else {
+            Issue.record("\(decision)")
             return
         }
         #expect(origin.member == MemberID(102))
         #expect(origin.clusterID == 9)
         #expect(origin.way == .joining)
-        #expect(origin.configuration == told.configuration)
+        #expect(origin.configuration == reported.configuration)
 
         var two = account([1, 2])
         two.configuration.addresses[1].peerURLs = [url(7).description, url(2).description]
@@ -52,8 +52,8 @@ import Testing
 
     @Test("a peer that may lag behind is asked again; a member that has another directory never comes in")
     func rejections() {
-        func words(_ verdict: JoinDecision) -> (isFinal: Bool, text: String) {
-            switch verdict {
+        func words(_ decision: JoinDecision) -> (isFinal: Bool, text: String) {
+            switch decision {
             case .joins: (true, "joins")
             case .notYet(let text): (false, text)
             case .rejected(let text): (true, text)
@@ -73,16 +73,16 @@ import Testing
 
     @Test("an account is read back, and nothing else is read as one")
     func accountRoundTrip() {
-        let told = account([1, 2, 3], started: [1, 2])
-        #expect(ClusterInfo(decoding: told.encoded) == told)
-        for end in 0..<told.encoded.count { #expect(ClusterInfo(decoding: Array(told.encoded[..<end])) == nil) }
-        #expect(ClusterInfo(decoding: told.encoded + [0]) == nil)
+        let reported = account([1, 2, 3], started: [1, 2])
+        #expect(ClusterInfo(decoding: reported.encoded) == reported)
+        for end in 0..<reported.encoded.count { #expect(ClusterInfo(decoding: Array(reported.encoded[..<end])) == nil) }
+        #expect(ClusterInfo(decoding: reported.encoded + [0]) == nil)
         #expect(ClusterInfo(decoding: Array(repeating: 0xFF, count: 40)) == nil)
     }
 
     @Test("an origin is read back; damage anywhere in it is known, and a newer format told from damage")
     func originRoundTrip() throws {
-        for way in [MemberIdentity.Way.founding, .joining] {
+        for way in [MemberIdentity.Way.bootstrapping, .joining] {
             let origin = MemberIdentity(
                 clusterID: 3, member: MemberID(4), way: way, configuration: account([1, 2]).configuration)
             let bytes = origin.encoded
@@ -90,13 +90,13 @@ import Testing
             for place in bytes.indices {
                 var damaged = bytes
                 damaged[place] ^= 0x10
-                #expect(throws: MemberIdentity.Defect.damaged) { try MemberIdentity(decoding: damaged) }
-                #expect(throws: MemberIdentity.Defect.damaged) { try MemberIdentity(decoding: Array(bytes[..<place])) }
+                #expect(throws: MemberIdentity.Failure.damaged) { try MemberIdentity(decoding: damaged) }
+                #expect(throws: MemberIdentity.Failure.damaged) { try MemberIdentity(decoding: Array(bytes[..<place])) }
             }
             var newer = Array(bytes.dropLast(4))
             newer[11] = 2
             newer.appendBigEndian(CRC32C.of(newer))
-            #expect(throws: MemberIdentity.Defect.newerFormat(2)) { try MemberIdentity(decoding: newer) }
+            #expect(throws: MemberIdentity.Failure.newerFormat(2)) { try MemberIdentity(decoding: newer) }
         }
     }
 
@@ -105,7 +105,7 @@ import Testing
         try ServedMember.withDirectory { path in
             let directory = try Directory.create(path)
             #expect(try MemberIdentity.read(in: directory) == nil)
-            let origin = try #require(MemberIdentity(founding: list([1, 2]), as: "m2"))
+            let origin = try #require(MemberIdentity(bootstrapping: list([1, 2]), as: "m2"))
             try origin.write(in: directory)
             try origin.write(in: directory)
             #expect(try MemberIdentity.read(in: directory) == origin)
@@ -113,6 +113,6 @@ import Testing
             let rejection = #expect(throws: StartError.self) { try MemberIdentity.read(in: directory) }
             #expect(rejection?.message.contains("\(path)/origin is damaged") == true)
         }
-        #expect(MemberIdentity(founding: list([1, 2]), as: "m3") == nil)
+        #expect(MemberIdentity(bootstrapping: list([1, 2]), as: "m3") == nil)
     }
 }

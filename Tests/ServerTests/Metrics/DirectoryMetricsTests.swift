@@ -8,9 +8,9 @@ import TimeTestKit
 
 /// Metrics about data directories that were reset to an earlier copy.
 @Suite(.ownTime(.seconds(60))) struct DirectoryMetricsTests {
-    private func told(_ metrics: MemberMetrics) throws -> ScrapedMetrics {
+    private func reported(_ metrics: MemberMetrics) throws -> ScrapedMetrics {
         var text = MetricsText()
-        metrics.directory.tell(nil, &text)
+        metrics.directory.write(nil, &text)
         return try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
     }
 
@@ -19,9 +19,9 @@ import TimeTestKit
         var metrics = MemberMetrics()
         let (end, before) = (LogEnd(Term(2), LogIndex(7)), LogEnd(Term(2), LogIndex(9)))
         metrics.note(.logRepaired(before), at: 1)
-        #expect(try told(metrics).sum("holdfast_disk_set_back_total") == 0)
+        #expect(try reported(metrics).sum("holdfast_disk_set_back_total") == 0)
         for peer: UInt64 in [1, 2] { metrics.note(.diskSetBack(to: end, from: before, by: MemberID(peer)), at: 2) }
-        let seen = try told(metrics)
+        let seen = try reported(metrics)
         #expect(seen.sum("holdfast_disk_set_back_total") == 1)
         #expect(seen.kinds["holdfast_disk_set_back_total"] == "counter")
         #expect(seen.kinds["holdfast_log_entries_missing"] == "gauge")

@@ -41,7 +41,7 @@ import TimeTestKit
             do {
                 var caller = try Caller(member.address)
                 let call = try caller.open(.watch)
-                try caller.say(WatchRequest(request: .create(WatchCreateRequest(key: [0x6B]))), on: call)
+                try caller.emit(WatchRequest(request: .create(WatchCreateRequest(key: [0x6B]))), on: call)
                 _ = try caller.messages(of: call, atLeast: 1)
                 let seen = try ScrapedMetrics(member.address)
                 #expect(try isBegun(1))
@@ -68,7 +68,7 @@ import TimeTestKit
             let call = try caller.open(.watch)
             for start: Int64 in [2, -1] {
                 let create = WatchCreateRequest(key: [0x6B], startRevision: start)
-                try caller.say(WatchRequest(request: .create(create)), on: call)
+                try caller.emit(WatchRequest(request: .create(create)), on: call)
             }
             _ = try caller.messages(of: call, atLeast: 3)
             let seen = try ScrapedMetrics(member.address)
@@ -140,7 +140,7 @@ import TimeTestKit
             var web = try WebCaller(member.address)
             for path in ["/health", "/health?serializable=true", "/livez", "/readyz/linearizable_read"] {
                 try web.send(WebCaller.text(path, "", method: "GET"))
-                _ = try web.answer()
+                _ = try web.respond()
             }
             let seen = try ScrapedMetrics(member.address)
             #expect(seen.sum("etcd_server_health_failures") == 1 && seen.sum("etcd_server_health_success") == 1)

@@ -12,9 +12,10 @@ struct ScrapedMetrics {
     init(_ address: SocketAddress) throws {
         var web = try WebCaller(address)
         try web.send(WebCaller.text("/metrics", "", method: "GET"))
-        let answer = try web.answer()
-        #expect(answer.status == 200 && answer.fields["content-type"]?.hasPrefix("text/plain; version=0.0.4") == true)
-        try self.init(text: answer.body)
+        let response = try web.respond()
+        #expect(
+            response.status == 200 && response.fields["content-type"]?.hasPrefix("text/plain; version=0.0.4") == true)
+        try self.init(text: response.body)
     }
 
     init(text: String) throws {

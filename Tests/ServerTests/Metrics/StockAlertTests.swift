@@ -73,43 +73,43 @@ import TimeTestKit
     func communication() throws {
         var probes = PeerProbes()
         let peer = MemberID(7)
-        let slow = answer(to: probes.ask(peer, monotonic: 1_000), realtime: 5_000_000_000)
+        let slow = respond(to: probes.ask(peer, monotonic: 1_000), realtime: 5_000_000_000)
         slow.withUnsafeBytes {
-            probes.answered($0, by: peer, monotonic: 200_001_000, realtime: 3_000_000_000)
+            probes.responded($0, by: peer, monotonic: 200_001_000, realtime: 3_000_000_000)
             // A duplicate response is ignored.
-            probes.answered($0, by: peer, monotonic: 900_001_000, realtime: 3_000_000_000)
+            probes.responded($0, by: peer, monotonic: 900_001_000, realtime: 3_000_000_000)
         }
         var text = MetricsText()
-        probes.tell(&text)
-        let told = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
+        probes.write(&text)
+        let reported = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
         let name = "etcd_network_peer_round_trip_time_seconds"
-        #expect(told.sum("\(name)_bucket", #"To="7""#, #"le="0.1024""#) == 0)
-        #expect(told.sum("\(name)_count", #"To="7""#) == 1)
-        #expect(told.sum("holdfast_peer_clock_offset_seconds", #"To="7""#) == 2.1)
+        #expect(reported.sum("\(name)_bucket", #"To="7""#, #"le="0.1024""#) == 0)
+        #expect(reported.sum("\(name)_count", #"To="7""#) == 1)
+        #expect(reported.sum("holdfast_peer_clock_offset_seconds", #"To="7""#) == 2.1)
     }
 
-    private func answer(to probe: [UInt8], realtime: UInt64) -> [UInt8] {
-        probe.withUnsafeBytes { PeerProbes.answer(to: $0, realtime: realtime) } ?? []
+    private func respond(to probe: [UInt8], realtime: UInt64) -> [UInt8] {
+        probe.withUnsafeBytes { PeerProbes.respond(to: $0, realtime: realtime) } ?? []
     }
 
     @Test("answers that nobody asked for, or that are none, are dropped")
-    func forgedAnswers() throws {
+    func forgedResponses() throws {
         var probes = PeerProbes()
         let (peer, stranger) = (MemberID(1), MemberID(2))
         let probe = probes.ask(peer, monotonic: 50)
-        #expect(answer(to: Array(probe.dropLast()), realtime: 0).isEmpty)
-        let good = answer(to: probe, realtime: .max)
+        #expect(respond(to: Array(probe.dropLast()), realtime: 0).isEmpty)
+        let good = respond(to: probe, realtime: .max)
         for (bytes, sender, time) in [
             (Array(good.dropLast()), peer, UInt64(60)), (good, stranger, 60), (good, peer, 49),
             ([0] + good.dropLast(), peer, 60),
         ] {
-            bytes.withUnsafeBytes { probes.answered($0, by: sender, monotonic: time, realtime: 0) }
+            bytes.withUnsafeBytes { probes.responded($0, by: sender, monotonic: time, realtime: 0) }
         }
-        good.withUnsafeBytes { probes.answered($0, by: peer, monotonic: 60, realtime: 0) }
+        good.withUnsafeBytes { probes.responded($0, by: peer, monotonic: 60, realtime: 0) }
         var text = MetricsText()
-        probes.tell(&text)
-        let told = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
-        #expect(told.sum("etcd_network_peer_round_trip_time_seconds_count") == 1)
+        probes.write(&text)
+        let reported = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
+        #expect(reported.sum("etcd_network_peer_round_trip_time_seconds_count") == 1)
     }
 
     @Test(
@@ -120,17 +120,17 @@ import TimeTestKit
         times.wrote(4_096, from: 590_000_000, to: 600_000_000)
         times.flushed(from: 600_000_000, to: 1_200_000_000, handedOverAt: 100_000_000)
         var text = MetricsText()
-        times.tell(&text)
-        let told = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
+        times.write(&text)
+        let reported = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
         for (name, below, above) in [
             ("etcd_disk_wal_write_duration_seconds", "0.008", "0.016"),
             ("etcd_disk_wal_fsync_duration_seconds", "0.512", "1.024"),
             ("etcd_disk_backend_commit_duration_seconds", "1.024", "2.048"),
         ] {
-            #expect(told.samples["\(name)_bucket{le=\"\(below)\"}"] == 0, "\(name)")
-            #expect(told.samples["\(name)_bucket{le=\"\(above)\"}"] == 1, "\(name)")
+            #expect(reported.samples["\(name)_bucket{le=\"\(below)\"}"] == 0, "\(name)")
+            #expect(reported.samples["\(name)_bucket{le=\"\(above)\"}"] == 1, "\(name)")
         }
-        #expect(told.sum("etcd_disk_wal_write_bytes_total") == 4_096)
+        #expect(reported.sum("etcd_disk_wal_write_bytes_total") == 4_096)
     }
 
     @Test("a snapshot is timed from its start until it is taken")
@@ -143,11 +143,11 @@ import TimeTestKit
         metrics.note(.diskRecovered, at: 1_100_000_000)
         metrics.note(.snapshotTaken(metadata, bytes: 1), at: 1_300_000_000)
         var text = MetricsText()
-        metrics.tell(&text)
-        let told = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
+        metrics.write(&text)
+        let reported = try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
         let name = "etcd_debugging_snap_save_total_duration_seconds"
-        #expect(told.sum("\(name)_count") == 1 && told.sum("\(name)_sum") == 0.3)
-        #expect(told.samples["\(name)_bucket{le=\"0.256\"}"] == 0)
+        #expect(reported.sum("\(name)_count") == 1 && reported.sum("\(name)_sum") == 0.3)
+        #expect(reported.samples["\(name)_bucket{le=\"0.256\"}"] == 0)
     }
 
     @Test("slow applies are counted once however many steps they take, late heartbeats once for each other member")

@@ -8,7 +8,7 @@ import Testing
 
 /// A client with any number of concurrent calls on one connection. The server alone handles timeouts.
 struct Caller: ~Copyable {
-    struct Answer {
+    struct Response {
         var messages: [[UInt8]] = []
         var status: Status?
         /// The outcome in the member's error response.
@@ -17,7 +17,7 @@ struct Caller: ~Copyable {
 
     private let socket: Socket
     private var connection: ClientConnection
-    private var answers: [CallID: Answer] = [:]
+    private var results: [CallID: Response] = [:]
     private var isOver = false
 
     init(_ address: SocketAddress) throws {
@@ -45,37 +45,37 @@ struct Caller: ~Copyable {
         let begun = connection.call(
             id, request.encoded(), metadata: metadata, timeoutNanoseconds: timeoutNanoseconds, now: Clocks.monotonic())
         let call = try #require(begun)
-        answers[call] = Answer()
+        results[call] = Response()
         return call
     }
 
     /// Waits until a call has ended.
-    mutating func end(of call: CallID) throws -> Answer {
+    mutating func end(of call: CallID) throws -> Response {
         let deadline = Deadline(after: .seconds(10))
-        while answers[call]?.status == nil {
+        while results[call]?.status == nil {
             guard !deadline.hasPassed, !isOver else { throw SystemError(.timedOut, call: "answer") }
             try exchange(deadline)
         }
-        return try #require(answers[call])
+        return try #require(results[call])
     }
 
-    /// Starts a call that stays open for `say`.
+    /// Starts a call that stays open for `emit`.
     mutating func open(_ method: EtcdMethod, metadata: Metadata = Metadata()) throws -> CallID {
         let id = connection.method(method.path)
         let begun = connection.start(id, metadata: metadata, now: Clocks.monotonic())
         let call = try #require(begun)
-        answers[call] = Answer()
+        results[call] = Response()
         return call
     }
 
     /// Sends another message on an open call.
-    mutating func say(_ request: some ProtobufMessage, on call: CallID) throws {
+    mutating func emit(_ request: some ProtobufMessage, on call: CallID) throws {
         connection.send(call, request.encoded())
         try send()
     }
 
     /// Signals the end of the messages on an open call.
-    mutating func finishSaying(on call: CallID) throws {
+    mutating func finishSending(on call: CallID) throws {
         connection.halfClose(call)
         try send()
     }
@@ -95,16 +95,16 @@ struct Caller: ~Copyable {
     /// Waits until a call has at least this many messages or has ended, and returns them.
     mutating func messages(of call: CallID, atLeast count: Int) throws -> [[UInt8]] {
         let deadline = Deadline(after: .seconds(10))
-        while answers[call]?.status == nil, (answers[call]?.messages.count ?? 0) < count {
+        while results[call]?.status == nil, (results[call]?.messages.count ?? 0) < count {
             guard !deadline.hasPassed, !isOver else { throw SystemError(.timedOut, call: "message") }
             try exchange(deadline)
         }
-        defer { answers[call]?.messages = [] }
-        return answers[call]?.messages ?? []
+        defer { results[call]?.messages = [] }
+        return results[call]?.messages ?? []
     }
 
     /// Whether a call has ended, according to the data read so far.
-    func hasAnswer(to call: CallID) -> Bool { answers[call]?.status != nil }
+    func hasResponse(to call: CallID) -> Bool { results[call]?.status != nil }
 
     /// Sends all pending output, however long the server takes to read it.
     mutating func send() throws {
@@ -140,10 +140,10 @@ struct Caller: ~Copyable {
         var input = bytes
         while let event = connection.poll(&input, now: Clocks.monotonic()) {
             switch event {
-            case .message(let call, let message): answers[call]?.messages.append([UInt8](message))
+            case .message(let call, let message): results[call]?.messages.append([UInt8](message))
             case .finished(let call, let status, _):
-                answers[call]?.status = status
-                answers[call]?.outcome = connection.received.first("holdfast-outcome").map {
+                results[call]?.status = status
+                results[call]?.outcome = connection.received.first("holdfast-outcome").map {
                     String(decoding: $0, as: UTF8.self)
                 }
             case .ready, .metadata, .writable, .goAway, .closed: continue

@@ -16,9 +16,9 @@ import TimeTestKit
     }
 
     private func elected(_ call: CallID, _ caller: inout Caller) throws -> LeaderKey {
-        let answer = try caller.end(of: call)
-        try #require(answer.status?.code == .ok, "\(String(describing: answer.status))")
-        return try #require(try CampaignResponse(decoding: answer.messages[0]).leader)
+        let response = try caller.end(of: call)
+        try #require(response.status?.code == .ok, "\(String(describing: response.status))")
+        return try #require(try CampaignResponse(decoding: response.messages[0]).leader)
     }
 
     private func status(
@@ -28,9 +28,9 @@ import TimeTestKit
         return try caller.end(of: call).status
     }
 
-    private func told(_ call: CallID, _ caller: inout Caller) throws -> String {
-        let answer = try LeaderResponse(decoding: try #require(try caller.messages(of: call, atLeast: 1).first))
-        return String(decoding: answer.kv?.value ?? [], as: UTF8.self)
+    private func reported(_ call: CallID, _ caller: inout Caller) throws -> String {
+        let response = try LeaderResponse(decoding: try #require(try caller.messages(of: call, atLeast: 1).first))
+        return String(decoding: response.kv?.value ?? [], as: UTF8.self)
     }
 
     @Test("one leads, proclaims and resigns; the next one leads with a higher token")
@@ -50,8 +50,8 @@ import TimeTestKit
             let proclaimed = try status(
                 .electionProclaim, ProclaimRequest(leader: first, value: Array("more".utf8)), &caller)
             #expect(proclaimed?.code == .ok)
-            let asked = try caller.begin(.electionLeader, LeaderRequest(name: name))
-            let leader = try LeaderResponse(decoding: caller.end(of: asked).messages[0])
+            let requested = try caller.begin(.electionLeader, LeaderRequest(name: name))
+            let leader = try LeaderResponse(decoding: caller.end(of: requested).messages[0])
             #expect(leader.kv?.value == Array("more".utf8) && leader.kv?.createRevision == first.revision)
             #expect(try status(.electionResign, ResignRequest(leader: first), &caller)?.code == .ok)
             let second = try elected(waits, &caller)
@@ -93,24 +93,24 @@ import TimeTestKit
             let early = try watcher.begin(.electionObserve, LeaderRequest(name: name))
             try watcher.send()
             let first = try elected(campaign(1, "one", &caller), &caller)
-            #expect(try told(early, &watcher) == "one")
+            #expect(try reported(early, &watcher) == "one")
             let late = try watcher.begin(.electionObserve, LeaderRequest(name: name))
-            #expect(try told(late, &watcher) == "one")
+            #expect(try reported(late, &watcher) == "one")
             let waits = [try campaign(2, "two", &caller), try campaign(3, "three", &caller)]
             _ = try LockServingTests.awaitKeys(3, "e/", &caller)
             #expect(
                 try status(.electionProclaim, ProclaimRequest(leader: first, value: Array("1".utf8)), &caller)?.code
                     == .ok)
             // Observers receive no values of candidates.
-            for call in [early, late] { #expect(try told(call, &watcher) == "1") }
+            for call in [early, late] { #expect(try reported(call, &watcher) == "1") }
             try LockServingTests.revoke(1, &caller)
             let second = try elected(waits[0], &caller)
-            for call in [early, late] { #expect(try told(call, &watcher) == "two") }
+            for call in [early, late] { #expect(try reported(call, &watcher) == "two") }
             try LockServingTests.revoke(3, &caller)
             #expect(try status(.electionResign, ResignRequest(leader: second), &caller)?.code == .ok)
             let again = try elected(campaign(2, "back", &caller), &caller)
             #expect(again.revision > second.revision)
-            for call in [early, late] { #expect(try told(call, &watcher) == "back") }
+            for call in [early, late] { #expect(try reported(call, &watcher) == "back") }
             #expect(try member.lockCallCount() == 2)
             try watcher.cancel(early)
             try watcher.cancel(late)
@@ -127,7 +127,7 @@ import TimeTestKit
             try LockServingTests.grant(1, &caller)
             let leader = try elected(campaign(1, "0", &caller), &caller)
             let call = try slow.begin(.electionObserve, LeaderRequest(name: name))
-            #expect(try told(call, &slow) == "0")
+            #expect(try reported(call, &slow) == "0")
             slow.pause(call)
             for number in 0..<40 {
                 let value = [UInt8](repeating: UInt8(number), count: 500_000)

@@ -20,7 +20,7 @@ import TimeTestKit
             }
             let leader = try cluster.leader()
             let client = try cluster.client(leader)
-            _ = try client.put(PutRequest(key: [1], value: [2]), timeout: ServedCluster.patience)
+            _ = try client.put(PutRequest(key: [1], value: [2]), timeout: ServedCluster.timeLimit)
             let address = try #require(cluster.members[leader]).address
             if hasLeases {
                 try cluster.eventually("there is no lease") {
@@ -30,7 +30,7 @@ import TimeTestKit
                 #expect(try ScrapedMetrics(address).samples["holdfast_leader_lease"] == 0)
             }
             let sleeps = try cluster.members.filter { $0.key != leader }.map { try $0.value.sleep(for: duration) }
-            #expect(try client.range(RangeRequest(key: [1]), timeout: ServedCluster.patience).count == 1)
+            #expect(try client.range(RangeRequest(key: [1]), timeout: ServedCluster.timeLimit).count == 1)
             isAlone = sleeps.allSatisfy(\.lasts)
         }
         return isAlone

@@ -33,13 +33,13 @@ import TimeTestKit
             var caller = try Caller(member.address)
             for lease in 1...200 as ClosedRange<Int64> { _ = try grant(lease, seconds: 60, &caller) }
             let call = try caller.open(.leaseKeepAlive)
-            let asked = (0..<1_000).map { Int64($0 % 250 + 1) }
-            for lease in asked { try caller.say(LeaseKeepAliveRequest(id: lease), on: call) }
-            var heard: [LeaseKeepAliveResponse] = []
-            while heard.count < asked.count { heard += try keepAlives(call, 1, &caller) }
-            #expect(heard.map(\.id) == asked)
-            #expect(heard.allSatisfy { $0.ttl == ($0.id <= 200 ? 60 : 0) })
-            try caller.finishSaying(on: call)
+            let requested = (0..<1_000).map { Int64($0 % 250 + 1) }
+            for lease in requested { try caller.emit(LeaseKeepAliveRequest(id: lease), on: call) }
+            var received: [LeaseKeepAliveResponse] = []
+            while received.count < requested.count { received += try keepAlives(call, 1, &caller) }
+            #expect(received.map(\.id) == requested)
+            #expect(received.allSatisfy { $0.ttl == ($0.id <= 200 ? 60 : 0) })
+            try caller.finishSending(on: call)
             #expect(try caller.end(of: call).status?.code == .ok)
         }
     }
@@ -58,13 +58,13 @@ import TimeTestKit
             }
             let call = try caller.open(.leaseKeepAlive)
             for _ in 0..<15 {
-                try caller.say(LeaseKeepAliveRequest(id: 2), on: call)
+                try caller.emit(LeaseKeepAliveRequest(id: 2), on: call)
                 #expect(try keepAlives(call, 1, &caller).first?.ttl == 1)
                 Thread.sleep(forTimeInterval: 0.1)
             }
             let range = try caller.begin(.kvRange, RangeRequest(key: [0], rangeEnd: [0]))
-            let answer = try #require(try caller.messages(of: range, atLeast: 1).first)
-            #expect(try RangeResponse(decoding: answer).kvs.map(\.key) == [[2]])
+            let response = try #require(try caller.messages(of: range, atLeast: 1).first)
+            #expect(try RangeResponse(decoding: response).kvs.map(\.key) == [[2]])
         }
     }
 
@@ -74,18 +74,18 @@ import TimeTestKit
             var caller = try Caller(member.address)
             _ = try grant(1, seconds: 60, &caller)
             let call = try caller.open(.leaseKeepAlive)
-            try caller.say(LeaseKeepAliveRequest(id: 1), on: call)
+            try caller.emit(LeaseKeepAliveRequest(id: 1), on: call)
             #expect(try keepAlives(call, 1, &caller).count == 1)
             caller.pause(call)
             // Their responses exceed the limit for pending data of a stream.
             let count = 40_000
-            for _ in 0..<count { try caller.say(LeaseKeepAliveRequest(id: 1), on: call) }
+            for _ in 0..<count { try caller.emit(LeaseKeepAliveRequest(id: 1), on: call) }
             _ = try grant(3, seconds: 60, &caller)
             caller.resume(call)
-            var answered = 0
-            while answered < count { answered += try caller.messages(of: call, atLeast: 1).count }
-            let hasEnded = caller.hasAnswer(to: call)
-            #expect(answered == count && !hasEnded)
+            var responded = 0
+            while responded < count { responded += try caller.messages(of: call, atLeast: 1).count }
+            let hasEnded = caller.hasResponse(to: call)
+            #expect(responded == count && !hasEnded)
         }
     }
 
@@ -104,15 +104,15 @@ import TimeTestKit
             let calls = try [read(2, serializable: true), read(3, serializable: false), read(1, serializable: true)]
             let late = try read(1_000, serializable: true)
             #expect(try caller.messages(of: calls[2], atLeast: 1).count == 1)
-            #expect(!caller.hasAnswer(to: calls[0]) && !caller.hasAnswer(to: calls[1]))
+            #expect(!caller.hasResponse(to: calls[0]) && !caller.hasResponse(to: calls[1]))
             for value in [7, 8] as [UInt8] {
                 let put = try writer.begin(.kvPut, PutRequest(key: [1], value: [value]))
                 #expect(try writer.end(of: put).status?.code == .ok)
             }
             for (call, least) in [(calls[0], 2), (calls[1], 3)] as [(CallID, Int64)] {
                 let message = try #require(try caller.messages(of: call, atLeast: 1).first)
-                let answer = try RangeResponse(decoding: message)
-                #expect((answer.header?.revision ?? 0) >= least && answer.kvs.count == 1)
+                let response = try RangeResponse(decoding: message)
+                #expect((response.header?.revision ?? 0) >= least && response.kvs.count == 1)
             }
             let status = try caller.end(of: late).status?.code
             #expect(status == .unavailable || status == .deadlineExceeded)

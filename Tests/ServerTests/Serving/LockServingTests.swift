@@ -24,13 +24,13 @@ import TimeTestKit
     }
 
     static func held(_ call: CallID, _ caller: inout Caller) throws -> LockResponse {
-        let answer = try caller.end(of: call)
-        try #require(answer.status?.code == .ok, "\(String(describing: answer.status))")
-        return try LockResponse(decoding: answer.messages[0])
+        let response = try caller.end(of: call)
+        try #require(response.status?.code == .ok, "\(String(describing: response.status))")
+        return try LockResponse(decoding: response.messages[0])
     }
 
     /// Whether a call has no response yet, according to the data read so far.
-    static func isWaiting(_ call: CallID, _ caller: inout Caller) -> Bool { !caller.hasAnswer(to: call) }
+    static func isWaiting(_ call: CallID, _ caller: inout Caller) -> Bool { !caller.hasResponse(to: call) }
 
     static func unlock(_ key: [UInt8], _ caller: inout Caller) throws {
         let call = try caller.begin(.unlock, UnlockRequest(key: key))

@@ -11,15 +11,15 @@ import TimeTestKit
 
 /// Members with real sockets and directories are added, removed and moved.
 @Suite("Members come and go", .ownTime(.seconds(120))) struct MembershipServingTests {
-    private static let patience = ServedCluster.patience
+    private static let timeLimit = ServedCluster.timeLimit
 
     private func put(_ key: String, at number: Int, _ cluster: ServedCluster) throws {
         let request = PutRequest(key: Array(key.utf8), value: Array(key.utf8))
-        _ = try cluster.client(number).put(request, timeout: Self.patience)
+        _ = try cluster.client(number).put(request, timeout: Self.timeLimit)
     }
 
     private func has(_ key: String, at number: Int, _ cluster: ServedCluster) throws -> Bool {
-        try cluster.client(number).range(RangeRequest(key: Array(key.utf8)), timeout: Self.patience).count == 1
+        try cluster.client(number).range(RangeRequest(key: Array(key.utf8)), timeout: Self.timeLimit).count == 1
     }
 
     /// Three members, each added to the previous ones and then started.
@@ -78,7 +78,7 @@ import TimeTestKit
     }
 
     @Test("a founder comes back with the state existing as well")
-    func founder() throws {
+    func initialMember() throws {
         try ServedCluster.with(places: 2) { cluster in
             try cluster.start(0, among: [0])
             try put("kept", at: 0, cluster)
@@ -89,14 +89,14 @@ import TimeTestKit
     }
 
     @Test("members of a new cluster have names before they have published them")
-    func foundersNames() throws {
+    func initialMemberNames() throws {
         try ServedCluster.with(places: 3) { cluster in
             try cluster.start(0, among: [0, 1, 2])
             // Without a majority the member cannot publish its attributes.
-            let answer: MemberListResponse = try cluster.client(0).call(
-                .memberList, MemberListRequest(), timeout: Self.patience)
-            #expect(answer.members.map(\.name).sorted() == ["m0", "m1", "m2"])
-            #expect(answer.members.filter { !$0.clientURLs.isEmpty }.map(\.name) == ["m0"])
+            let response: MemberListResponse = try cluster.client(0).call(
+                .memberList, MemberListRequest(), timeout: Self.timeLimit)
+            #expect(response.members.map(\.name).sorted() == ["m0", "m1", "m2"])
+            #expect(response.members.filter { !$0.clientURLs.isEmpty }.map(\.name) == ["m0"])
         }
     }
 
@@ -143,7 +143,7 @@ import TimeTestKit
             #expect(try cluster.rejection(of: .memberList, MemberListRequest(), at: 1) == rejected)
             #expect(try cluster.rejection(of: .healthCheck, HealthCheckRequest(), at: 1) == rejected)
             try cluster.eventually("the learner has not what was written") {
-                try cluster.client(1).range(RangeRequest(key: key, serializable: true), timeout: Self.patience).count
+                try cluster.client(1).range(RangeRequest(key: key, serializable: true), timeout: Self.timeLimit).count
                     == 1
             }
             try cluster.eventually("the learner does not get in sync") {
@@ -285,7 +285,7 @@ import TimeTestKit
         try ServedCluster.with(places: 1) { cluster in
             try grow(cluster, to: 1)
             let done: DefragmentResponse = try cluster.client(0).call(
-                .defragment, DefragmentRequest(), timeout: Self.patience)
+                .defragment, DefragmentRequest(), timeout: Self.timeLimit)
             #expect(done.header == nil)
             for (action, version, error) in [
                 (.validate, "3.5", .invalidDowngradeTargetVersion), (.enable, "3.5.0", .invalidDowngradeTargetVersion),

@@ -14,12 +14,13 @@ import TimeTestKit
             var (configure, settings) = (ConfigurePartitionsRequest(), PartitionSettingsMessage())
             settings.partitions = 1
             (configure.group, configure.settings) = ("jobs", settings)
-            #expect(try client.told(.partitionsConfigure, configure) == "ok")
+            #expect(try client.reported(.partitionsConfigure, configure) == "ok")
             var release = ReleasePartitionsRequest()
             (release.group, release.member) = ("jobs", 1)
             release.partitions = Array(repeating: 0, count: PartitionLimits.partitionsMax + 1)
             release.epochs = Array(repeating: 1, count: release.partitions.count)
-            #expect(try client.told(.partitionsRelease, release).contains("each partition to release needs its epoch"))
+            #expect(
+                try client.reported(.partitionsRelease, release).contains("each partition to release needs its epoch"))
             #expect(try client.put("k") == "ok")
         }
     }

@@ -11,7 +11,7 @@ import TimeTestKit
 /// HTTP/2 requests without gRPC, and compressed requests.
 @Suite("Plain HTTP/2, and compressed requests", .ownTime(.seconds(60))) struct PlainServingTests {
     /// An HTTP/2 client that sends one request at a time.
-    private struct Asker: ~Copyable {
+    private struct Requester: ~Copyable {
         private let socket: Socket
         private var connection: HTTP2.Connection
 
@@ -34,7 +34,7 @@ import TimeTestKit
         ) throws -> (status: String, fields: HeaderList, body: String) {
             var fields = HeaderList([":method": method, ":scheme": "http", ":path": path, ":authority": "test"])
             for (name, value) in extra { fields.append(name, value) }
-            var (answer, content) = (HeaderList(), [UInt8]())
+            var (result, content) = (HeaderList(), [UInt8]())
             var stream: StreamID?
             let deadline = Deadline(after: .seconds(10))
             var hasEnded = false
@@ -58,7 +58,7 @@ import TimeTestKit
                     var input = UnsafeRawBufferPointer(rebasing: buffer[..<count])
                     while let event = connection.poll(&input, now: Clocks.monotonic()) {
                         switch event {
-                        case .headers(_, let endStream): (answer, hasEnded) = (connection.fields, endStream)
+                        case .headers(_, let endStream): (result, hasEnded) = (connection.fields, endStream)
                         case .data(let stream, let bytes, let endStream):
                             connection.consumed(stream, bytes: bytes.count)
                             content += bytes
@@ -69,40 +69,41 @@ import TimeTestKit
                     }
                 }
             }
-            let status = answer.first(.status).map { String(decoding: $0, as: UTF8.self) } ?? ""
-            return (status, answer, String(decoding: content, as: UTF8.self))
+            let status = result.first(.status).map { String(decoding: $0, as: UTF8.self) } ?? ""
+            return (status, result, String(decoding: content, as: UTF8.self))
         }
     }
 
     @Test("health, versions, metrics and JSON are answered over HTTP/2 as over HTTP/1.1") func plain() throws {
         try ServedMember.with { member in
-            var asker = try Asker(member.address)
+            var requester = try Requester(member.address)
             // The member responds once there is a leader.
             let json = ["content-type": "application/json"] as KeyValuePairs
-            let put = try asker.ask("POST", "/v3/kv/put", json, body: Array(#"{"key":"YQ==","value":"Yg=="}"#.utf8))
+            let put = try requester.ask("POST", "/v3/kv/put", json, body: Array(#"{"key":"YQ==","value":"Yg=="}"#.utf8))
             #expect(put.status == "200" && put.body.contains("revision"))
-            let health = try asker.ask("GET", "/health")
+            let health = try requester.ask("GET", "/health")
             #expect(health.status == "200" && health.body.contains("true"))
             #expect(health.fields.first("content-type")?.starts(with: Array("text/plain".utf8)) == true)
-            #expect(try asker.ask("GET", "/readyz?verbose").body.contains("ok"))
-            #expect(try asker.ask("GET", "/version").body.contains("etcdserver"))
-            #expect(try asker.ask("GET", "/metrics").body.contains("etcd_server_has_leader 1"))
-            #expect(try asker.ask("GET", "/nothing").status == "404")
-            let head = try asker.ask("HEAD", "/health")
+            #expect(try requester.ask("GET", "/readyz?verbose").body.contains("ok"))
+            #expect(try requester.ask("GET", "/version").body.contains("etcdserver"))
+            #expect(try requester.ask("GET", "/metrics").body.contains("etcd_server_has_leader 1"))
+            #expect(try requester.ask("GET", "/nothing").status == "404")
+            let head = try requester.ask("HEAD", "/health")
             #expect(head.status == "200" && head.body.isEmpty && head.fields.first(.contentLength) != nil)
-            let range = try asker.ask("POST", "/v3/kv/range", json, body: Array(#"{"key":"YQ=="}"#.utf8))
+            let range = try requester.ask("POST", "/v3/kv/range", json, body: Array(#"{"key":"YQ=="}"#.utf8))
             #expect(range.body.contains(#""value":"Yg==""#))
-            #expect(try asker.ask("POST", "/v3/kv/range", json, body: [0x7B]).status == "400")
+            #expect(try requester.ask("POST", "/v3/kv/range", json, body: [0x7B]).status == "400")
         }
     }
 
     @Test("a body that is too large is refused") func tooLarge() throws {
         try ServedMember.with { member in
-            var asker = try Asker(member.address)
+            var requester = try Requester(member.address)
             let large = [UInt8](repeating: 0x20, count: 4 << 20)
             #expect(
-                try asker.ask("POST", "/v3/kv/put", ["content-type": "application/json"], body: large).status == "413")
-            #expect(try asker.ask("GET", "/health").status == "200")
+                try requester.ask("POST", "/v3/kv/put", ["content-type": "application/json"], body: large).status
+                    == "413")
+            #expect(try requester.ask("GET", "/health").status == "200")
         }
     }
 
@@ -110,13 +111,13 @@ import TimeTestKit
         throws
     {
         try ServedMember.with { member in
-            var asker = try Asker(member.address)
+            var requester = try Requester(member.address)
             for (first, code) in [([0, 0x7F, 0, 0, 0], "8"), ([1, 0, 0, 0, 1, 1], "12")] as [([UInt8], String)] {
-                let answer = try asker.ask(
+                let response = try requester.ask(
                     "POST", "/etcdserverpb.KV/Put", ["content-type": "application/grpc", "grpc-encoding": "snappy"],
                     body: first)
-                #expect(answer.fields.first(.grpcStatus) == Array(code.utf8))
-                #expect(answer.fields.first("holdfast-outcome") == Array("not-applied".utf8))
+                #expect(response.fields.first(.grpcStatus) == Array(code.utf8))
+                #expect(response.fields.first("holdfast-outcome") == Array("not-applied".utf8))
             }
         }
     }

@@ -16,7 +16,7 @@ final class ServedCluster {
     private(set) var members: [Int: ServedMember] = [:]
 
     /// Enough for several elections in tests with paused members, which have election timeouts of five seconds and more.
-    static let patience = Duration.seconds(30)
+    static let timeLimit = Duration.seconds(30)
 
     private init(_ directory: String, places: Int) throws {
         self.directory = directory
@@ -78,22 +78,22 @@ final class ServedCluster {
 
     // MARK: Requests
 
-    func status(_ number: Int) throws -> StatusResponse { try client(number).status(timeout: Self.patience) }
+    func status(_ number: Int) throws -> StatusResponse { try client(number).status(timeout: Self.timeLimit) }
 
     func list(at number: Int) throws -> [Member] {
         let request = MemberListRequest(linearizable: true)
-        let answer: MemberListResponse = try client(number).call(.memberList, request, timeout: Self.patience)
-        #expect(answer.header?.revision == 0)
-        return answer.members
+        let response: MemberListResponse = try client(number).call(.memberList, request, timeout: Self.timeLimit)
+        #expect(response.header?.revision == 0)
+        return response.members
     }
 
     /// Adds a member and returns its ID.
-    func add(_ number: Int, at asked: Int, isLearner: Bool = false) throws -> UInt64 {
+    func add(_ number: Int, at requested: Int, isLearner: Bool = false) throws -> UInt64 {
         let request = MemberAddRequest(peerURLs: [peerURL(number).description], isLearner: isLearner)
-        let answer: MemberAddResponse = try client(asked).call(.memberAdd, request, timeout: Self.patience)
-        let member = try #require(answer.member)
-        #expect(member.name == "" && member.isLearner == isLearner && answer.members.contains(member))
-        #expect(answer.header?.revision == 0)
+        let response: MemberAddResponse = try client(requested).call(.memberAdd, request, timeout: Self.timeLimit)
+        let member = try #require(response.member)
+        #expect(member.name == "" && member.isLearner == isLearner && response.members.contains(member))
+        #expect(response.header?.revision == 0)
         return member.id
     }
 
@@ -105,7 +105,7 @@ final class ServedCluster {
     }
 
     func eventually(_ what: Comment, _ condition: () throws -> Bool) throws {
-        let deadline = Deadline(after: Self.patience)
+        let deadline = Deadline(after: Self.timeLimit)
         while try !condition() {
             guard !deadline.hasPassed else {
                 Issue.record(what)

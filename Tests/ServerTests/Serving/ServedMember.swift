@@ -58,23 +58,23 @@ final class ServedMember {
     }
 
     /// Reads internal data of the member on its event loop.
-    private func ask<Answer: Sendable>(_ question: @escaping @Sendable (MemberServer) -> Answer) throws -> Answer {
+    private func ask<Response: Sendable>(_ query: @escaping @Sendable (MemberServer) -> Response) throws -> Response {
         let known = shared.state.withLock { $0.running }
         let running = try #require(known)
         let member = running.member
-        let box = Box<Answer>()
+        let box = Box<Response>()
         running.handle.post {
-            box.answer.withLock { $0 = question(member.value) }
-            box.answered.signal()
+            box.result.withLock { $0 = query(member.value) }
+            box.responded.signal()
         }
-        try #require(box.answered.wait(timeout: .now() + .seconds(10)) == .success)
-        let answer = box.answer.withLock { $0 }
-        return try #require(answer)
+        try #require(box.responded.wait(timeout: .now() + .seconds(10)) == .success)
+        let response = box.result.withLock { $0 }
+        return try #require(response)
     }
 
-    private final class Box<Answer: Sendable>: Sendable {
-        let answer = Mutex<Answer?>(nil)
-        let answered = DispatchSemaphore(value: 0)
+    private final class Box<Response: Sendable>: Sendable {
+        let result = Mutex<Response?>(nil)
+        let responded = DispatchSemaphore(value: 0)
     }
 
     /// Whether the pause of the member's event loop has started and has ended.

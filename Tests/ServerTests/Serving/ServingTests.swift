@@ -10,7 +10,7 @@ import TimeTestKit
 
 /// One member with real sockets and a real directory.
 @Suite("One member, over its sockets", .ownTime(.seconds(60))) struct ServingTests {
-    private static let patience = Duration.seconds(10)
+    private static let timeLimit = Duration.seconds(10)
 
     /// Runs the body with a member in a temporary directory.
     private func withMember(others: Int = 0, _ body: (ServedMember, UnaryClient) throws -> Void) throws {
@@ -22,22 +22,22 @@ import TimeTestKit
     }
 
     private func value(of key: String, _ client: UnaryClient) throws -> String? {
-        let answer = try client.range(RangeRequest(key: Array(key.utf8)), timeout: Self.patience)
-        return answer.kvs.first.map { String(decoding: $0.value, as: UTF8.self) }
+        let response = try client.range(RangeRequest(key: Array(key.utf8)), timeout: Self.timeLimit)
+        return response.kvs.first.map { String(decoding: $0.value, as: UTF8.self) }
     }
 
     @Test("what is put is read back, and a transaction sees it")
     func reading() throws {
         try withMember { _, client in
-            let first = try client.put(put("color", "red"), timeout: Self.patience)
+            let first = try client.put(put("color", "red"), timeout: Self.timeLimit)
             #expect(first.header?.revision == 2)
             #expect(try value(of: "color", client) == "red")
             let swap = TxnRequest(
                 compares: [Compare(target: .value, key: Array("color".utf8), operand: .value(Array("red".utf8)))],
                 success: [RequestOp(request: .put(put("color", "blue")))])
-            let swapped: TxnResponse = try client.call(.kvTxn, swap, timeout: Self.patience)
+            let swapped: TxnResponse = try client.call(.kvTxn, swap, timeout: Self.timeLimit)
             #expect(swapped.succeeded)
-            let again: TxnResponse = try client.call(.kvTxn, swap, timeout: Self.patience)
+            let again: TxnResponse = try client.call(.kvTxn, swap, timeout: Self.timeLimit)
             #expect(!again.succeeded)
             #expect(try value(of: "color", client) == "blue")
         }
@@ -48,14 +48,14 @@ import TimeTestKit
         try withMember { member, client in
             let names = (0..<40).map { "key\(10 + $0)" }
             let puts = names.map { RequestOp(request: .put(put($0, $0))) }
-            let _: TxnResponse = try client.call(.kvTxn, TxnRequest(success: puts), timeout: Self.patience)
+            let _: TxnResponse = try client.call(.kvTxn, TxnRequest(success: puts), timeout: Self.timeLimit)
             var caller = try Caller(member.address)
             let call = try caller.begin(
                 .kvRangeStream, RangeRequest(key: Array("key".utf8), rangeEnd: Array("kez".utf8)))
-            let answer = try caller.end(of: call)
-            #expect(answer.status?.code == .ok)
-            #expect(answer.messages.count > 1)
-            let parts = try answer.messages.map { try RangeStreamResponse(decoding: $0, limits: .response) }
+            let response = try caller.end(of: call)
+            #expect(response.status?.code == .ok)
+            #expect(response.messages.count > 1)
+            let parts = try response.messages.map { try RangeStreamResponse(decoding: $0, limits: .response) }
             let kvs = parts.flatMap { $0.rangeResponse?.kvs ?? [] }
             #expect(kvs.map { String(decoding: $0.key, as: UTF8.self) } == names)
             #expect(kvs.allSatisfy { $0.value == $0.key })
@@ -67,10 +67,10 @@ import TimeTestKit
     func health() throws {
         try withMember { member, client in
             // The response to a write shows that there is a leader.
-            _ = try client.put(put("key", "x"), timeout: Self.patience)
-            let answer: HealthCheckResponse = try client.call(
-                .healthCheck, HealthCheckRequest(), timeout: Self.patience)
-            #expect(answer.status == .serving)
+            _ = try client.put(put("key", "x"), timeout: Self.timeLimit)
+            let response: HealthCheckResponse = try client.call(
+                .healthCheck, HealthCheckRequest(), timeout: Self.timeLimit)
+            #expect(response.status == .serving)
             let text = try plainRequest("GET /health HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n", member.address)
             #expect(text.hasPrefix("HTTP/1.1 200 "))
             #expect(text.hasSuffix("{\"health\":\"true\",\"reason\":\"\"}"))
@@ -82,12 +82,12 @@ import TimeTestKit
         try withMember { member, client in
             var caller = try Caller(member.address)
             let call = try caller.begin(.kvPut, put("big", String(repeating: "x", count: 1_600_000)))
-            let answer = try caller.end(of: call)
-            #expect(answer.status?.code == .invalidArgument)
-            #expect(answer.status?.message == "etcdserver: request is too large")
-            #expect(answer.outcome == "not-applied")
+            let response = try caller.end(of: call)
+            #expect(response.status?.code == .invalidArgument)
+            #expect(response.status?.message == "etcdserver: request is too large")
+            #expect(response.outcome == "not-applied")
             #expect(try value(of: "big", client) == nil)
-            #expect(try client.put(put("small", "x"), timeout: Self.patience).header?.revision == 2)
+            #expect(try client.put(put("small", "x"), timeout: Self.timeLimit).header?.revision == 2)
         }
     }
 
@@ -95,12 +95,12 @@ import TimeTestKit
     func late() throws {
         try withMember(others: 2) { member, _ in
             var caller = try Caller(member.address)
-            let patient = try caller.begin(.kvPut, put("key", "x"))
-            let answer = try caller.end(of: caller.begin(.kvPut, put("key", "x"), timeoutNanoseconds: 1))
-            #expect(answer.status == Status(.unavailable, "etcdserver: request timed out"))
-            #expect(answer.outcome == "not-applied")
-            let isPatientAnswered = caller.hasAnswer(to: patient)
-            #expect(!isPatientAnswered)
+            let waiter = try caller.begin(.kvPut, put("key", "x"))
+            let response = try caller.end(of: caller.begin(.kvPut, put("key", "x"), timeoutNanoseconds: 1))
+            #expect(response.status == Status(.unavailable, "etcdserver: request timed out"))
+            #expect(response.outcome == "not-applied")
+            let waiterGotResponse = caller.hasResponse(to: waiter)
+            #expect(!waiterGotResponse)
         }
     }
 
@@ -114,9 +114,9 @@ import TimeTestKit
             #expect(try caller.end(of: status).status?.code == .ok)
             member.beginStop()
             for call in calls {
-                let answer = try caller.end(of: call)
-                #expect(answer.status?.code == .unavailable)
-                #expect(answer.outcome == "not-applied")
+                let response = try caller.end(of: call)
+                #expect(response.status?.code == .unavailable)
+                #expect(response.outcome == "not-applied")
             }
         }
     }
@@ -131,18 +131,18 @@ import TimeTestKit
             let calls = try (0..<200).map { try caller.begin(.kvPut, put("key\($0)", "x")) }
             try caller.send()
             member.beginStop()
-            let answers = try calls.map { try caller.end(of: $0) }
+            let responses = try calls.map { try caller.end(of: $0) }
             try member.stop()
 
             let again = try ServedMember(in: directory)
             let client = UnaryClient(address: again.address)
             #expect(try value(of: "first", client) == "x")
-            for (number, answer) in answers.enumerated() {
-                switch (answer.status?.code, answer.outcome) {
+            for (number, response) in responses.enumerated() {
+                switch (response.status?.code, response.outcome) {
                 case (.ok, _): #expect(try value(of: "key\(number)", client) == "x")
                 case (_, "not-applied"): #expect(try value(of: "key\(number)", client) == nil)
                 case (_, "unknown"), (.unavailable, nil): continue
-                default: Issue.record("an answer that says nothing: \(answer)")
+                default: Issue.record("an answer that says nothing: \(response)")
                 }
             }
             try again.stop()
@@ -154,7 +154,7 @@ import TimeTestKit
         try withMember { member, _ in
             var caller = try Caller(member.address)
             #expect(try caller.end(of: caller.begin(.kvPut, put("a", "x"))).status?.code == .ok)
-            for _ in 0..<40 { _ = try say("PRI NONSENSE", member.address) }
+            for _ in 0..<40 { _ = try emit("PRI NONSENSE", member.address) }
             // Enough time for the server to read the requests that had to wait.
             Clocks.sleep(.milliseconds(500))
             let began = Clocks.monotonic()
@@ -168,18 +168,18 @@ import TimeTestKit
     }
 
     /// Connects and sends the text.
-    private func say(_ text: String, _ address: SocketAddress) throws -> Socket {
+    private func emit(_ text: String, _ address: SocketAddress) throws -> Socket {
         let socket = try Socket.startConnecting(to: address)
-        _ = socket.wait(for: .writable, nanosecondsMax: Deadline(after: Self.patience).remaining)
+        _ = socket.wait(for: .writable, nanosecondsMax: Deadline(after: Self.timeLimit).remaining)
         _ = try Array(text.utf8).withUnsafeBytes { try socket.write($0) }
         return socket
     }
 
     /// Sends the text and returns everything until the member closes the connection.
     private func plainRequest(_ text: String, _ address: SocketAddress) throws -> String {
-        let socket = try say(text, address)
-        let deadline = Deadline(after: Self.patience)
-        var heard: [UInt8] = []
+        let socket = try emit(text, address)
+        let deadline = Deadline(after: Self.timeLimit)
+        var received: [UInt8] = []
         while !deadline.hasPassed {
             _ = socket.wait(for: .readable, nanosecondsMax: deadline.remaining)
             var bytes = [UInt8](repeating: 0, count: 4096)
@@ -187,8 +187,8 @@ import TimeTestKit
                 continue
             }
             if count == 0 { break }
-            heard += bytes[..<count]
+            received += bytes[..<count]
         }
-        return String(decoding: heard, as: UTF8.self)
+        return String(decoding: received, as: UTF8.self)
     }
 }

@@ -9,13 +9,13 @@ import TimeTestKit
 
 /// Topics of one member with real sockets.
 @Suite("Topics of one member, over its sockets", .ownTime(.seconds(60))) struct TopicServingTests {
-    private func ask<Answer: ProtobufMessage>(
+    private func ask<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller
-    ) throws -> Answer {
+    ) throws -> Response {
         let call = try caller.begin(method, request)
-        let answer = try caller.end(of: call)
-        #expect(answer.status?.code == .ok, "\(answer.status?.message ?? "")")
-        return try Answer(decoding: answer.messages.first ?? [])
+        let response = try caller.end(of: call)
+        #expect(response.status?.code == .ok, "\(response.status?.message ?? "")")
+        return try Response(decoding: response.messages.first ?? [])
     }
 
     private func configure(_ topic: String, messages: UInt64 = 0, _ caller: inout Caller) throws {
@@ -27,8 +27,8 @@ import TimeTestKit
     private func publish(_ topic: String, _ payloads: [[UInt8]], _ caller: inout Caller) throws -> Int64 {
         var request = PublishRequest()
         (request.topic, request.payloads) = (topic, payloads)
-        let answer: PublishResponse = try ask(.topicsPublish, request, &caller)
-        return answer.offset
+        let response: PublishResponse = try ask(.topicsPublish, request, &caller)
+        return response.offset
     }
 
     private func subscribe(_ topics: [(String, Int64)], _ caller: inout Caller) throws -> CallID {

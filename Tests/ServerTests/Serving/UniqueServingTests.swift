@@ -10,19 +10,19 @@ import TimeTestKit
 
 /// Claims of one member with real sockets.
 @Suite("Claims of one member, over its sockets", .ownTime(.seconds(60))) struct UniqueServingTests {
-    private func answer(_ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller) throws
-        -> Caller.Answer
+    private func respond(_ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller) throws
+        -> Caller.Response
     {
         let call = try caller.begin(method, request)
         return try caller.end(of: call)
     }
 
-    private func ask<Answer: ProtobufMessage>(
+    private func ask<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller
-    ) throws -> Answer {
-        let answer = try answer(method, request, &caller)
-        try #require(answer.status?.code == .ok, "\(answer.status?.message ?? "")")
-        return try Answer(decoding: answer.messages.first ?? [])
+    ) throws -> Response {
+        let response = try respond(method, request, &caller)
+        try #require(response.status?.code == .ok, "\(response.status?.message ?? "")")
+        return try Response(decoding: response.messages.first ?? [])
     }
 
     private func namespace(_ name: String, _ adjust: (inout NamespaceMessage) -> Void = { _ in })
@@ -66,7 +66,7 @@ import TimeTestKit
                 #expect(found.claims.map(\.state) == [.taken, .blocked, .free, .unfit])
                 #expect(found.claims[0] == made.claims[0])
             }
-            let rejection = try answer(.uniqueChange, claims(["ann"], "2"), &caller).status?.message ?? ""
+            let rejection = try respond(.uniqueChange, claims(["ann"], "2"), &caller).status?.message ?? ""
             #expect(rejection.contains("names/ann belongs to another owner"))
             request.revision = made.claims[0].token - 1
             let before: ClaimsResponse = try ask(.uniqueFind, request, &caller)
@@ -107,14 +107,14 @@ import TimeTestKit
             var caller = try Caller(member.address)
             let names = (100...220).map { "n\($0)" }
             for name in names { let _: DefineNamespaceResponse = try ask(.uniqueDefine, namespace(name), &caller) }
-            var (request, told) = (NamespacesRequest(), [String]())
+            var (request, reported) = (NamespacesRequest(), [String]())
             while true {
                 let page: NamespacesResponse = try ask(.uniqueNamespaces, request, &caller)
-                told += page.namespaces.map(\.name)
+                reported += page.namespaces.map(\.name)
                 guard page.more, let last = page.namespaces.last else { break }
                 request.after = last.name
             }
-            #expect(told == names)
+            #expect(reported == names)
         }
     }
 
@@ -128,7 +128,7 @@ import TimeTestKit
                 let _: ClaimsResponse = try ask(.uniqueChange, claims(["\(long)\(number)"], "1"), &caller)
             }
             let next = namespace("names") { ($0.version, $0.steps) = (1, ["ascii-lowercase"]) }
-            #expect(try answer(.uniqueDefine, next, &caller).status?.message.contains("LIMIT") == true)
+            #expect(try respond(.uniqueDefine, next, &caller).status?.message.contains("LIMIT") == true)
             let _: ClaimsResponse = try ask(.uniqueChange, claims(["b"], "1"), &caller)
         }
     }
@@ -142,19 +142,19 @@ import TimeTestKit
                 ($0.bytesMin, $0.bytesMax, $0.claimsMax, $0.quarantineMilliseconds) = (3, 9, 7, 5)
             }
             let _: DefineNamespaceResponse = try ask(.uniqueDefine, rules, &caller)
-            let told: NamespacesResponse = try ask(.uniqueNamespaces, NamespacesRequest(), &caller)
+            let reported: NamespacesResponse = try ask(.uniqueNamespaces, NamespacesRequest(), &caller)
             var expected = try #require(rules.namespace)
             expected.version = 1
-            #expect(told.namespaces.map { $0.encoded() } == [expected.encoded()])
+            #expect(reported.namespaces.map { $0.encoded() } == [expected.encoded()])
             for bad in [
                 namespace("a/b"), namespace("x") { $0.steps = ["nfkc"] }, namespace("x") { $0.claimsPerOwnerMax = 1 },
                 namespace("x") { ($0.bytesMin, $0.bytesMax) = (2, 1) }, namespace("x") { $0.allowed = "ä" }, rules,
                 namespace("x") { $0.allowed = String(repeating: "a", count: 257) },
             ] {
-                let status = try answer(.uniqueDefine, bad, &caller).status
+                let status = try respond(.uniqueDefine, bad, &caller).status
                 #expect(status != nil && status?.code != .ok)
             }
-            let rejection = try answer(.uniqueChange, claims(["a@b", "x"], "1"), &caller).status?.message ?? ""
+            let rejection = try respond(.uniqueChange, claims(["a@b", "x"], "1"), &caller).status?.message ?? ""
             #expect(rejection.split(separator: "POLICY_REJECTED").count == 3, "\(rejection)")
         }
     }

@@ -21,7 +21,7 @@ import TimeTestKit
                 WatchCreateRequest(key: Array(key.utf8), startRevision: revision, progressNotify: progress)))
     }
 
-    private func answers(_ call: CallID, _ caller: inout Caller, atLeast count: Int) throws -> [WatchResponse] {
+    private func results(_ call: CallID, _ caller: inout Caller, atLeast count: Int) throws -> [WatchResponse] {
         try caller.messages(of: call, atLeast: count).map { try WatchResponse(decoding: $0) }
     }
 
@@ -32,19 +32,19 @@ import TimeTestKit
             var slow = try Caller(member.address)
             var quick = try Caller(member.address)
             let (slowCall, quickCall) = (try slow.open(.watch), try quick.open(.watch))
-            try slow.say(create("k"), on: slowCall)
-            try quick.say(create("k"), on: quickCall)
-            #expect(try answers(slowCall, &slow, atLeast: 1).first?.created == true)
-            #expect(try answers(quickCall, &quick, atLeast: 1).first?.created == true)
+            try slow.emit(create("k"), on: slowCall)
+            try quick.emit(create("k"), on: quickCall)
+            #expect(try results(slowCall, &slow, atLeast: 1).first?.created == true)
+            #expect(try results(quickCall, &quick, atLeast: 1).first?.created == true)
             // More data than the windows, buffers and queues of one connection can hold.
             let count = 60
             for number in 0..<count {
                 try put("k", [UInt8](repeating: UInt8(number), count: 300_000), &writer)
-                let heard = try answers(quickCall, &quick, atLeast: 1)
-                #expect(heard.flatMap(\.events).map { $0.kv?.value.first } == [UInt8(number)])
+                let received = try results(quickCall, &quick, atLeast: 1)
+                #expect(received.flatMap(\.events).map { $0.kv?.value.first } == [UInt8(number)])
             }
             var seen: [Event] = []
-            while seen.count < count { seen += try answers(slowCall, &slow, atLeast: 1).flatMap(\.events) }
+            while seen.count < count { seen += try results(slowCall, &slow, atLeast: 1).flatMap(\.events) }
             #expect(seen.map { $0.kv?.value.first } == (0..<count).map { UInt8($0) })
             #expect(seen.map { $0.kv?.version } == (1...Int64(count)).map { $0 })
         }
@@ -55,10 +55,10 @@ import TimeTestKit
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             let call = try caller.open(.watch)
-            try caller.say(create("k", progress: true), on: call)
-            let heard = try answers(call, &caller, atLeast: 2)
-            #expect(heard.map(\.created) == [true, false] && heard[1].events.isEmpty && heard[1].watchID == 0)
-            #expect(heard[1].header?.revision == 1)
+            try caller.emit(create("k", progress: true), on: call)
+            let received = try results(call, &caller, atLeast: 2)
+            #expect(received.map(\.created) == [true, false] && received[1].events.isEmpty && received[1].watchID == 0)
+            #expect(received[1].header?.revision == 1)
         }
     }
 
@@ -67,7 +67,7 @@ import TimeTestKit
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             let call = try caller.open(.watch)
-            try caller.say(PutRequest(key: [0x0A, 0xFF], value: [1]), on: call)
+            try caller.emit(PutRequest(key: [0x0A, 0xFF], value: [1]), on: call)
             _ = try caller.messages(of: call, atLeast: 1_000)
             #expect(try caller.end(of: call).status?.code == .internal)
         }
@@ -79,18 +79,18 @@ import TimeTestKit
             var caller = try Caller(member.address)
             let call = try caller.open(.watch)
             // This watch starts at a future revision. Progress is then reported for each of the others in a separate response.
-            try caller.say(create("k", from: 1 << 40), on: call)
-            for _ in 0..<500 { try caller.say(create("k"), on: call) }
+            try caller.emit(create("k", from: 1 << 40), on: call)
+            for _ in 0..<500 { try caller.emit(create("k"), on: call) }
             var created = 0
-            while created <= 500 { created += try answers(call, &caller, atLeast: 1).count }
+            while created <= 500 { created += try results(call, &caller, atLeast: 1).count }
             caller.pause(call)
-            for _ in 0..<200 { try caller.say(WatchRequest(request: .progress(WatchProgressRequest())), on: call) }
+            for _ in 0..<200 { try caller.emit(WatchRequest(request: .progress(WatchProgressRequest())), on: call) }
             // The server handles other calls in the meantime.
             try put("other", [1], &caller)
             caller.resume(call)
-            try caller.say(create("k"), on: call)
-            while created <= 501 { created += try answers(call, &caller, atLeast: 1).count { $0.created } }
-            let hasEnded = caller.hasAnswer(to: call)
+            try caller.emit(create("k"), on: call)
+            while created <= 501 { created += try results(call, &caller, atLeast: 1).count { $0.created } }
+            let hasEnded = caller.hasResponse(to: call)
             #expect(!hasEnded)
         }
     }
@@ -102,12 +102,12 @@ import TimeTestKit
             var calls: [CallID] = []
             for number in 0..<3_000 {
                 calls.append(try caller.open(.watch))
-                try caller.say(create("k\(number)"), on: calls[number])
+                try caller.emit(create("k\(number)"), on: calls[number])
             }
-            for call in calls { #expect(try answers(call, &caller, atLeast: 1).first?.created == true) }
+            for call in calls { #expect(try results(call, &caller, atLeast: 1).first?.created == true) }
             for number in [0, 1_500, 2_999] {
                 try put("k\(number)", [1], &caller)
-                #expect(try answers(calls[number], &caller, atLeast: 1).first?.events.count == 1)
+                #expect(try results(calls[number], &caller, atLeast: 1).first?.events.count == 1)
             }
             for call in calls { try caller.cancel(call) }
             try put("other", [1], &caller)
@@ -121,14 +121,14 @@ import TimeTestKit
             var caller = try Caller(member.address)
             let watching = [try caller.open(.watch), try caller.open(.watch)]
             for call in watching {
-                try caller.say(create("k"), on: call)
-                #expect(try answers(call, &caller, atLeast: 1).first?.created == true)
+                try caller.emit(create("k"), on: call)
+                #expect(try results(call, &caller, atLeast: 1).first?.created == true)
             }
             let read = try caller.begin(.kvRange, RangeRequest(key: [1]))
-            try caller.say(WatchRequest(request: .progress(WatchProgressRequest())), on: watching[1])
-            #expect(try answers(watching[1], &caller, atLeast: 1).count == 1)
-            let wasAnswered = caller.hasAnswer(to: read)
-            #expect(!wasAnswered)
+            try caller.emit(WatchRequest(request: .progress(WatchProgressRequest())), on: watching[1])
+            #expect(try results(watching[1], &caller, atLeast: 1).count == 1)
+            let gotResponse = caller.hasResponse(to: read)
+            #expect(!gotResponse)
             try caller.cancel(watching[0])
             #expect(try caller.end(of: read).status == .ok)
         }
@@ -141,16 +141,16 @@ import TimeTestKit
             let (idle, watching, rejected) = (
                 try caller.open(.watch), try caller.open(.watch), try caller.open(.watch)
             )
-            try caller.finishSaying(on: idle)
+            try caller.finishSending(on: idle)
             #expect(try caller.end(of: idle).status == .ok)
-            try caller.say(create("k"), on: watching)
-            try caller.finishSaying(on: watching)
-            try caller.say(create("k", from: -1), on: rejected)
-            try caller.finishSaying(on: rejected)
+            try caller.emit(create("k"), on: watching)
+            try caller.finishSending(on: watching)
+            try caller.emit(create("k", from: -1), on: rejected)
+            try caller.finishSending(on: rejected)
             #expect(try caller.end(of: rejected).messages.count == 1)
             try put("k", [1], &caller)
-            #expect(try answers(watching, &caller, atLeast: 2).last?.events.count == 1)
-            let hasEnded = caller.hasAnswer(to: watching)
+            #expect(try results(watching, &caller, atLeast: 2).last?.events.count == 1)
+            let hasEnded = caller.hasResponse(to: watching)
             #expect(try !hasEnded && member.watchStreamCount() == 1)
         }
     }

@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test("a page that is named is told so, and another hears nothing")
-    func telling() {
+    func reporting() {
         #expect(allowed(.all, "https://x") == "*")
         #expect(allowed(.all, nil) == "*")
         #expect(allowed(.allNaming(["https://a"]), "https://x") == "*")

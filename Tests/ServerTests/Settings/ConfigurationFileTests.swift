@@ -81,7 +81,7 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         #expect(
             settings.name == "m1" && settings.dataDirectory == "/var/lib/holdfast" && settings.snapshotCount == 5_000)
         #expect(settings.advertisePeerURLs.map(\.description) == ["http://m1.example:2380"])
-        #expect(settings.initialCluster.members.count == 2 && settings.firstStartObjection == nil)
+        #expect(settings.initialCluster.members.count == 2 && settings.firstStartError == nil)
         #expect(settings.autoCompaction == AutoCompactionMode("periodic", retention: "1"))
         #expect(settings.logLevel == .debug)
         #expect(notes.allSatisfy { $0.hasPrefix("information: e.yml, line ") }, "\(notes)")

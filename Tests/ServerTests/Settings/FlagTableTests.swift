@@ -68,7 +68,7 @@ import Testing
         for rule in FlagTable.rules {
             guard case .withoutMeaning(let reason) = rule.treatment else { continue }
             let value = ["text", "7", "false", "7s"][
-                [.text, .integer, .truth, .duration].firstIndex(of: rule.shape) ?? 0]
+                [.text, .integer, .boolean, .duration].firstIndex(of: rule.shape) ?? 0]
             let (settings, notes) = try accepted(["--\(rule.name)=\(value)", "--data-dir=default.holdfast"])
             #expect(settings == ServerSettings())
             #expect(notes == ["information: --\(rule.name) is ignored: \(reason)"])
@@ -88,7 +88,7 @@ import Testing
                 #expect(notes == [])
             }
             let others = ["secret", "77", allowed.contains("true") ? "false" : "true", "77s"]
-            let other = others[[.text, .integer, .truth, .duration].firstIndex(of: rule.shape) ?? 0]
+            let other = others[[.text, .integer, .boolean, .duration].firstIndex(of: rule.shape) ?? 0]
             let line = try #require(rejection(["--\(rule.name)=\(other)"]), "--\(rule.name)=\(other)")
             #expect(
                 line.hasPrefix("--\(rule.name): \(allowed == [""] ? "not" : "only ")")

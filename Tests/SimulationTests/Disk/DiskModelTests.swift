@@ -41,8 +41,8 @@ import Testing
                 let crashed = disk.crashed(mode, seed: random.next())
                 for name in crashed.fileNames {
                     let found = crashed.contents(of: name) ?? []
-                    let objection = model.objection(to: found, of: name.rawValue, stale: written)
-                    #expect(objection == nil, "seed \(seed), step \(step), \(mode)")
+                    let rejectionReason = model.rejectionReason(to: found, of: name.rawValue, stale: written)
+                    #expect(rejectionReason == nil, "seed \(seed), step \(step), \(mode)")
                 }
                 for name in disk.durableFileNames { #expect(crashed.fileNames.contains(name), "seed \(seed)") }
             }

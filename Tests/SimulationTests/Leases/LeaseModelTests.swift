@@ -89,10 +89,10 @@ import Testing
         private var revision: Int64 = 1
 
         mutating func add(
-            _ command: Command, _ result: Answer, at milliseconds: UInt64, changes: [Change] = []
+            _ command: Command, _ result: CommandResult, at milliseconds: UInt64, changes: [Change] = []
         ) {
             index += 1
-            let outcome = Outcome(answer: .success(result), revision: Revision(revision), changes: changes)
+            let outcome = Outcome(result: .success(result), revision: Revision(revision), changes: changes)
             model.record(command, index: index, term: 1, stamp: milliseconds * 1_000_000, outcome)
         }
 

@@ -16,7 +16,7 @@ import Testing
         var log = Log()
         log.grant(1, 2)
         log.add(.registry(.hold(.acquire(FencedLockRequest(Self.lock, .exclusive, lease: LeaseID(1)))), nil))
-        let result = RegistryAnswer.hold(.placed(token: 1, isHeld: false, behind: 1))
+        let result = RegistryOutput.hold(.placed(token: 1, isHeld: false, behind: 1))
         log.add(
             .registry(.hold(.acquire(FencedLockRequest(Self.lock, .exclusive, lease: LeaseID(2)))), nil),
             returning: .registry(RegistryResult(result)))
@@ -120,19 +120,19 @@ import Testing
         var model = RegistryModel()
 
         /// Applies a command and passes it to the model, with its real result or another one.
-        mutating func add(_ command: Command, returning other: Answer? = nil, isHidden: Bool = false) {
+        mutating func add(_ command: Command, returning other: CommandResult? = nil, isHidden: Bool = false) {
             guard
                 case .done(var outcome) = state.apply(
                     index: state.appliedIndex + 1, term: 1, stamp: 0, payload: command.encode()[...])
             else { return }
-            if let other { outcome.answer = .success(other) }
+            if let other { outcome.result = .success(other) }
             if !isHidden { model.record(command, index: state.appliedIndex, outcome, state.view) }
         }
 
         /// Passes an entry to the model that does not exist in the log.
-        mutating func record(_ command: Command, _ result: Answer) {
+        mutating func record(_ command: Command, _ result: CommandResult) {
             model.record(
-                command, index: 0, Outcome(answer: .success(result), revision: state.revision), state.view)
+                command, index: 0, Outcome(result: .success(result), revision: state.revision), state.view)
         }
 
         mutating func grant(_ leases: Int64...) {

@@ -125,7 +125,7 @@ struct Member {
         model.restart(at: position, recovered)
         model.durableSnapshot = covered
         guard let promised = recovered.hardState.promisedEnd else { return nil }
-        if let problem = complaint(about: recovered) { return problem }
+        if let problem = problem(about: recovered) { return problem }
         refill(recovered, to: promised)
         settle()
         return nil
@@ -144,7 +144,7 @@ struct Member {
         }
     }
 
-    private func complaint(about log: RecoveredLog) -> String? {
+    private func problem(about log: RecoveredLog) -> String? {
         if log.damage.isEmpty { return "entries are lost and no place is named" }
         let base = log.snapshot?.index ?? .zero
         let lost = log.damage.map(\.firstLostIndex)

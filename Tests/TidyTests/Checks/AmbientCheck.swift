@@ -7,7 +7,7 @@ enum AmbientCheck {
 
     static func violations(in repository: Repository) -> [String] {
         repository.sources.flatMap { file in
-            guard let module = file.module, FloorPlan.cores.contains(module) else { return [String]() }
+            guard let module = file.module, ModuleLayers.cores.contains(module) else { return [String]() }
             guard (ambient + [".random(in:"]).contains(where: file.code.holds) else { return [] }
             return file.codeLines.enumerated().flatMap { number, line in
                 ambient.filter(line.contains).map { "\(file.path):\(number + 1) reaches for \($0)" }

@@ -6,7 +6,7 @@ extension AuthStore {
     mutating func apply(
         _ command: AuthCommand, index: UInt64, time: UInt64, _ hash: inout StableHash
     ) -> Result<AuthResult, AuthError> {
-        var answer = AuthResult.done
+        var result = AuthResult.done
         do throws(AuthError) {
             switch command {
             case .enable: try enable()
@@ -21,7 +21,7 @@ extension AuthStore {
             case .grantPermission(let permission, let role): try grant(permission, to: role, &hash)
             case .revokePermission(let range, let role): try revoke(range, from: role, &hash)
             case .authenticate(let user, let checked, let token):
-                answer = try authenticate(user, checkedAt: checked, token, index: index, time: time, &hash)
+                result = try authenticate(user, checkedAt: checked, token, index: index, time: time, &hash)
             case .extendToken(let digest):
                 if let token = tokens.extend(digest, at: time) { add(token, digest, to: &hash) }
             }
@@ -31,7 +31,7 @@ extension AuthStore {
         }
         hash.add(isEnabled ? 1 : 0)
         hash.add(revision.number)
-        return .success(answer)
+        return .success(result)
     }
 
     private mutating func enable() throws(AuthError) {

@@ -88,10 +88,10 @@ extension PartitionCommand {
 
     private func settle(
         _ state: inout PartitionGroup, _ registry: RegistryView, _ changes: [MVCC.Operation] = [],
-        _ answer: Revision = .zero, isApproved: Bool = false
+        _ result: Revision = .zero, isApproved: Bool = false
     ) -> RegistryDecision {
         state.settle(at: registry.revision, isApproved: isApproved)
-        return .done(changes + state.changes.map(MVCC.Operation.put), .partitions(answer))
+        return .done(changes + state.changes.map(MVCC.Operation.put), .partitions(result))
     }
 
     private static func notMember(_ number: Revision) -> RegistryError {

@@ -6,7 +6,7 @@ struct PartitionPlacement {
     private let group: PartitionGroup
     private let seats: PartitionSeats
     /// For each member, whether it gets partitions.
-    private let isTaker: [Bool]
+    private let isReceiver: [Bool]
     private let shares: PartitionShares
     /// The member that should own each partition, as an index into the members. Nil if the partition keeps its owner, or stays without one.
     private(set) var targets: [Int?]
@@ -17,8 +17,8 @@ struct PartitionPlacement {
         self.group = group
         seats = group.seats
         let closed = Set(group.settings.cordoned + group.settings.draining)
-        isTaker = group.members.map { !closed.contains($0.name) }
-        shares = PartitionShares(weights: zip(group.members, isTaker).map { $1 ? $0.weight : 0 })
+        isReceiver = group.members.map { !closed.contains($0.name) }
+        shares = PartitionShares(weights: zip(group.members, isReceiver).map { $1 ? $0.weight : 0 })
         targets = Array(repeating: nil, count: group.partitions.count)
         fix()
         switch group.settings.assignor {
@@ -41,7 +41,7 @@ struct PartitionPlacement {
             }
         }
         for pin in group.settings.pins {
-            guard let member = names[pin.member], isTaker[member] else { continue }
+            guard let member = names[pin.member], isReceiver[member] else { continue }
             for partition in pin.first...pin.last { targets[partition] = member }
             pinned.formUnion(pin.first...pin.last)
         }
@@ -66,27 +66,27 @@ struct PartitionPlacement {
             for standby in partition.standbys { keep(index, standby) }
         }
         // The rest is distributed in turn, so that the partitions of a member that left are divided among all others.
-        var takers = rooms.indices.filter { rooms[$0] > 0 }
+        var receivers = rooms.indices.filter { rooms[$0] > 0 }
         var turn = 0
-        for index in targets.indices where targets[index] == nil && !takers.isEmpty {
-            let member = takers[turn]
+        for index in targets.indices where targets[index] == nil && !receivers.isEmpty {
+            let member = receivers[turn]
             targets[index] = member
             rooms[member] -= 1
-            if rooms[member] == 0 { takers.remove(at: turn) } else { turn += 1 }
-            if turn == takers.count { turn = 0 }
+            if rooms[member] == 0 { receivers.remove(at: turn) } else { turn += 1 }
+            if turn == receivers.count { turn = 0 }
         }
     }
 
     private mutating func placeRange() {
         let rooms = rooms(holding: group.members.map { _ in 0 })
         let names = group.members.map(\.name)
-        var takers = rooms.indices.sorted { names[$0].lexicographicallyPrecedes(names[$1]) }
+        var receivers = rooms.indices.sorted { names[$0].lexicographicallyPrecedes(names[$1]) }
             .flatMap { Array(repeating: $0, count: rooms[$0]) }[...]
-        for partition in targets.indices where targets[partition] == nil { targets[partition] = takers.popFirst() }
+        for partition in targets.indices where targets[partition] == nil { targets[partition] = receivers.popFirst() }
     }
 
     private mutating func placeRendezvous() {
-        let race = RendezvousHash(group.members, isTaker)
+        let race = RendezvousHash(group.members, isReceiver)
         for partition in targets.indices where targets[partition] == nil {
             targets[partition] = race.winner(of: partition)
         }
@@ -118,8 +118,8 @@ struct PartitionPlacement {
 struct RendezvousHash {
     private let runners: [(member: Int, weight: UInt64, hash: StableHash)]
 
-    init(_ members: [PartitionMember], _ isTaker: [Bool]) {
-        runners = members.indices.filter { isTaker[$0] }.map { index in
+    init(_ members: [PartitionMember], _ isReceiver: [Bool]) {
+        runners = members.indices.filter { isReceiver[$0] }.map { index in
             var hash = StableHash()
             hash.add(members[index].name)
             return (index, UInt64(members[index].weight), hash)

@@ -8,26 +8,26 @@ struct PartitionShares {
     /// If the exact shares are not whole numbers, members that hold more now are rounded up first, so that as few items as possible move.
     func rooms(for count: Int, besides fixed: [Int], holding held: [Int]) -> [Int] {
         var rooms = weights.map { _ in 0 }
-        var takers = weights.indices.filter { weights[$0] > 0 }
-        var total = count + takers.reduce(0) { $0 + fixed[$1] }
-        var weight = takers.reduce(0) { $0 + weights[$1] }
+        var receivers = weights.indices.filter { weights[$0] > 0 }
+        var total = count + receivers.reduce(0) { $0 + fixed[$1] }
+        var weight = receivers.reduce(0) { $0 + weights[$1] }
         // Members that already have more than their share get nothing, and the others divide the rest.
-        while let over = takers.firstIndex(where: { fixed[$0] * weight > total * weights[$0] }) {
-            let member = takers.remove(at: over)
+        while let over = receivers.firstIndex(where: { fixed[$0] * weight > total * weights[$0] }) {
+            let member = receivers.remove(at: over)
             total -= fixed[member]
             weight -= weights[member]
         }
-        guard !takers.isEmpty else { return rooms }
-        for member in takers { rooms[member] = total * weights[member] / weight }
-        let left = total - takers.reduce(0) { $0 + rooms[$1] }
-        let byClaim = takers.sorted { a, b in
+        guard !receivers.isEmpty else { return rooms }
+        for member in receivers { rooms[member] = total * weights[member] / weight }
+        let left = total - receivers.reduce(0) { $0 + rooms[$1] }
+        let byClaim = receivers.sorted { a, b in
             let (first, second) = (held[a] > rooms[a], held[b] > rooms[b])
             if first != second { return first }
             let rests = (total * weights[a] % weight, total * weights[b] % weight)
             return rests.0 != rests.1 ? rests.0 > rests.1 : a < b
         }
         for member in byClaim.prefix(left) { rooms[member] += 1 }
-        for member in takers { rooms[member] -= fixed[member] }
+        for member in receivers { rooms[member] -= fixed[member] }
         return rooms
     }
 }

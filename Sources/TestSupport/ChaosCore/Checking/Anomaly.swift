@@ -90,22 +90,22 @@ public struct Anomaly: Hashable, Sendable {
     /// The same for the workload `lock`.
     public var events: [LockEvent]
     /// The same for the workloads that use the client library.
-    public var deeds: [WorkloadEvent]
+    public var workloadEvents: [WorkloadEvent]
 
     public init(
         _ kind: Kind, _ explanation: String, _ operations: [Operation] = [], events: [LockEvent] = [],
-        deeds: [WorkloadEvent] = []
+        workloadEvents: [WorkloadEvent] = []
     ) {
         self.kind = kind
         self.explanation = explanation
         self.operations = operations.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
         self.events = events.sorted { $0.time < $1.time }
-        self.deeds = deeds.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
+        self.workloadEvents = workloadEvents.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
     }
 
     /// The explanation, and one line for each operation or event.
     public var lines: [String] {
         ["\(kind.name): \(explanation)"] + operations.map { "    \($0)" } + events.map { "    \($0)" }
-            + deeds.map { "    \($0)" }
+            + workloadEvents.map { "    \($0)" }
     }
 }

@@ -17,8 +17,8 @@ public struct FinalState: Hashable, Sendable {
     /// Returns the members that have not caught up, and whether the others have different stores.
     ///
     /// - Parameter committed: the highest commit index that any member reported before the states were read.
-    public static func complaints(about states: [FinalState], committed: UInt64) -> [String] {
-        var complaints = states.filter { $0.applied < committed }.map {
+    public static func problems(about states: [FinalState], committed: UInt64) -> [String] {
+        var problems = states.filter { $0.applied < committed }.map {
             "m\($0.member) did not catch up: it applied \($0.applied) of \(committed) log entries"
         }
         let level = states.filter { $0.applied >= committed }
@@ -26,8 +26,8 @@ public struct FinalState: Hashable, Sendable {
             let hashes = level.map {
                 "m\($0.member) \(String($0.hash, radix: 16)) (compacted at \($0.compactRevision))"
             }
-            complaints.append("the members' final data differs; hashes: \(hashes.joined(separator: ", "))")
+            problems.append("the members' final data differs; hashes: \(hashes.joined(separator: ", "))")
         }
-        return complaints
+        return problems
     }
 }

@@ -13,7 +13,7 @@ extension RegisterChecker {
     private mutating func checkHistory(of member: MemberEvidence) {
         var latest: [String: StoredVersion] = [:]
         var expected: Int64 = 2
-        for version in truth.versions {
+        for version in reference.versions {
             if version.revision != expected {
                 report(
                     .brokenHistory,
@@ -59,7 +59,7 @@ extension RegisterChecker {
     /// Checks that every key at the final revision matches the history.
     private mutating func checkState(of member: MemberEvidence) {
         var latest: [String: StoredVersion] = [:]
-        for version in truth.versions where version.revision <= finalRevision { latest[version.key] = version }
+        for version in reference.versions where version.revision <= finalRevision { latest[version.key] = version }
         let expected = latest.values.sorted { $0.key < $1.key }
         let found = member.state.sorted { $0.key < $1.key }
         guard expected != found else { return }

@@ -4,7 +4,7 @@ extension RegisterChecker {
     mutating func checkAcknowledgedWrites() {
         // Most members have the same history as the first one and need no separate index.
         let indexes = history.evidence.map {
-            (member: $0.member, index: $0.versions == truth.versions ? truth : VersionIndex($0.versions))
+            (member: $0.member, index: $0.versions == reference.versions ? reference : VersionIndex($0.versions))
         }
         for operation in operations {
             guard case .written(let revision) = operation.outcome, let value = operation.request.value else { continue }
@@ -25,7 +25,7 @@ extension RegisterChecker {
     /// Checks that every stored version was written exactly once, by an operation that did not fail and had started before.
     mutating func checkStoredVersions() {
         var homes: [String: StoredVersion] = [:]
-        for version in truth.versions {
+        for version in reference.versions {
             guard let writer = writer(of: version) else {
                 report(.inventedValue, "no client wrote \(Self.text(version))")
                 continue
@@ -64,7 +64,7 @@ extension RegisterChecker {
 
     private mutating func checkComparison(of writer: Operation, _ version: StoredVersion) {
         guard case .compareAndSet(let key, let expected, _) = writer.request else { return }
-        let before = truth.latest(of: key, through: version.revision &- 1)
+        let before = reference.latest(of: key, through: version.revision &- 1)
         guard before?.revision ?? 0 != expected else { return }
         report(
             .wrongComparison,

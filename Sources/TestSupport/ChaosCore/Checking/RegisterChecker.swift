@@ -11,7 +11,7 @@ public struct RegisterChecker {
     let operations: [Operation]
     let floor: RevisionFloor
     /// The history of the first member that was read. The others are compared with it.
-    let truth: VersionIndex
+    let reference: VersionIndex
     let finalRevision: Int64
     /// Indexes into ``operations`` by the value that the operation writes.
     let writers: [String: Int]
@@ -21,7 +21,7 @@ public struct RegisterChecker {
         self.history = history
         operations = history.operations
         floor = RevisionFloor(operations.lazy.map { ($0.end, $0.outcome.revision) })
-        truth = VersionIndex(history.evidence.first?.versions ?? [])
+        reference = VersionIndex(history.evidence.first?.versions ?? [])
         finalRevision = history.evidence.first?.finalRevision ?? 0
         var writers: [String: Int] = [:]
         for (position, operation) in operations.enumerated() {
@@ -127,18 +127,18 @@ extension RegisterChecker {
                 [operation])
             return
         }
-        let expected = truth.latest(of: key, through: revision)
+        let expected = reference.latest(of: key, through: revision)
         guard reading != expected?.reading else { return }
         // The minimum revision: the highest one in any response received before this operation started.
         let floor = floor.before(operation.start)
-        let known = floor.flatMap { truth.latest(of: key, through: $0.revision) }
+        let known = floor.flatMap { reference.latest(of: key, through: $0.revision) }
         if let floor, let known, reading?.modRevision ?? 0 < known.revision {
-            let isOwnWitness = operations[floor.operation].outcome.revision == known.revision
+            let isOwnEvidence = operations[floor.operation].outcome.revision == known.revision
             let writer = writer(of: known)
             report(
                 .staleRead,
                 "it returned \(Operation.text(reading)), but a client knew \(Self.text(known)) before it began",
-                [operation, isOwnWitness ? writer ?? operations[floor.operation] : operations[floor.operation]])
+                [operation, isOwnEvidence ? writer ?? operations[floor.operation] : operations[floor.operation]])
             return
         }
         report(

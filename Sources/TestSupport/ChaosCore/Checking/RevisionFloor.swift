@@ -15,13 +15,13 @@ struct RevisionFloor {
 
     /// - Parameter ends: the end time of each operation, and the revision of its response, if there was one.
     init(_ ends: some Sequence<(end: UInt64, revision: Int64?)>) {
-        let answers = ends.enumerated().compactMap { position, operation in
+        let responses = ends.enumerated().compactMap { position, operation in
             operation.revision.map { Mark(end: operation.end, revision: $0, operation: position) }
         }
         var highest: Mark?
-        marks = answers.sorted { ($0.end, $0.revision) < ($1.end, $1.revision) }.map { answer in
-            var mark = answer
-            if let highest, highest.revision >= answer.revision {
+        marks = responses.sorted { ($0.end, $0.revision) < ($1.end, $1.revision) }.map { response in
+            var mark = response
+            if let highest, highest.revision >= response.revision {
                 mark.revision = highest.revision
                 mark.operation = highest.operation
             }

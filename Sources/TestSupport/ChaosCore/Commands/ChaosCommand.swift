@@ -3,7 +3,7 @@ public import LocalCluster
 /// A command of the program `chaos`.
 public enum ChaosCommand: Hashable, Sendable {
     /// The hidden command with which `all` starts each of its runs.
-    public static let trialCommand = "trial"
+    public static let singleRunCommand = "trial"
 
     /// The hidden command with which a child process starts another program, which is still killed when the parent ends.
     public static let becomeCommand = "become"
@@ -24,8 +24,8 @@ public enum ChaosCommand: Hashable, Sendable {
     case replay(directory: String)
     /// Run a member. Hidden: the program starts itself with this command. The value contains the arguments after `serve`.
     case serve([String])
-    /// Run one test of `all`. Hidden. The value contains the arguments after `trial`.
-    case trial([String])
+    /// Run one test of `all`. Hidden. The value contains the arguments after `singleRun`.
+    case singleRun([String])
     /// Run another program. Hidden. The value contains the arguments after `become`.
     case become([String])
     /// Run a client of the workload `lock`. Hidden. The value contains the arguments after `hold`.
@@ -42,7 +42,7 @@ public enum ChaosCommand: Hashable, Sendable {
         case "all": self = rest.contains("--help") ? .help : .all(try MatrixOptions(rest))
         case "soak": self = rest.contains("--help") ? .help : .soak(try MatrixOptions(soak: rest))
         case "corrupt": self = rest.contains("--help") ? .help : .corrupt(try CorruptionOptions(rest))
-        case Self.trialCommand: self = .trial(rest)
+        case Self.singleRunCommand: self = .singleRun(rest)
         case "replay":
             guard rest.count == 1, let directory = rest.first, !directory.isEmpty, !directory.hasPrefix("-") else {
                 throw .usage("chaos replay requires one argument: the directory of a kept run")

@@ -44,7 +44,7 @@ extension RunOptions {
             throw .usage(
                 "--members \(members): the nemesis \(nemesis.rawValue) requires at least \(nemesis.membersMin) members")
         }
-        if nemeses.contains(.compact), !workload.bearsCompaction {
+        if nemeses.contains(.compact), !workload.toleratesCompaction {
             throw .usage(
                 "--nemesis compact cannot be used with the workload \(workload.rawValue), which reads old revisions")
         }
@@ -56,18 +56,18 @@ extension RunOptions {
                 "--nemesis setback cannot be combined with \(nemesis.rawValue), which discards writes to files that setback replaces"
             )
         }
-        if etcd != nil, let breakage, breakage.isOfMembers {
-            throw .usage("--break \(breakage.rawValue) cannot be used with --etcd")
+        if etcd != nil, let injectedBug, injectedBug.isOfMembers {
+            throw .usage("--break \(injectedBug.rawValue) cannot be used with --etcd")
         }
-        if breakage == .flushing, !nemeses.contains(.power) {
+        if injectedBug == .flushing, !nemeses.contains(.power) {
             throw .usage("--break flushing requires --nemesis power")
         }
         if etcd != nil, !workload.isForEtcd {
             throw .usage("the workload \(workload.rawValue) cannot be used with --etcd")
         }
-        if let breakage, !breakage.workloads.contains(workload) {
-            let known = breakage.workloads.map(\.rawValue).joined(separator: " or ")
-            throw .usage("--break \(breakage.rawValue) requires the workload \(known)")
+        if let injectedBug, !injectedBug.workloads.contains(workload) {
+            let known = injectedBug.workloads.map(\.rawValue).joined(separator: " or ")
+            throw .usage("--break \(injectedBug.rawValue) requires the workload \(known)")
         }
         if workload != .register, nemeses.contains(.damage) || valueBytes != nil && workload != .watch {
             throw .usage(
@@ -110,7 +110,7 @@ extension RunOptions {
         case "--clients": clients = try Self.number(flag, value, Self.clientsAllowed)
         case "--rate": rate = try Self.number(flag, value, Self.ratesAllowed)
         case "--value-bytes": valueBytes = try Self.number(flag, value, Self.valueBytesAllowed)
-        case "--break": breakage = try Self.choice("bug for --break:", value)
+        case "--break": injectedBug = try Self.choice("bug for --break:", value)
         case "--seed":
             guard let seed = UInt64(value) else {
                 throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")

@@ -26,7 +26,7 @@ public struct RunOptions: Hashable, Sendable {
     /// The path of an etcd binary. If set, its members are tested instead of Holdfast's.
     public var etcd: String?
     /// The bug to inject.
-    public var breakage: InjectedBug?
+    public var injectedBug: InjectedBug?
     /// In the order in which they were named, without duplicates.
     public var nemeses: [Nemesis] = [.kill]
     /// The duration of the phases before the final reads.
@@ -58,7 +58,7 @@ public struct RunOptions: Hashable, Sendable {
             "--rate", "\(rate)",
         ]
         if let etcd { words += ["--etcd", etcd] }
-        if let breakage { words += ["--break", breakage.rawValue] }
+        if let injectedBug { words += ["--break", injectedBug.rawValue] }
         if let valueBytes { words += ["--value-bytes", "\(valueBytes)"] }
         if hasNetworks { words.append(Self.networksFlag) }
         if let seed { words += ["--seed", "\(seed)"] }
@@ -71,7 +71,8 @@ public struct RunOptions: Hashable, Sendable {
 
     /// The command that repeats this run.
     public var command: String {
-        let flags = breakage?.isOfMembers == true ? "--traits Mutations --scratch-path .build/mutations" : "-c release"
+        let flags =
+            injectedBug?.isOfMembers == true ? "--traits Mutations --scratch-path .build/mutations" : "-c release"
         return "swift run \(flags) chaos run \(words.map(ShellWord.quoted).joined(separator: " "))"
     }
 

@@ -3,7 +3,7 @@ internal import Determinism
 /// One kind of corruption of one kind of file, on as many members at once as a cluster can lose.
 public struct CorruptionCase: Hashable, Sendable {
     public var file: StoredFile
-    public var spoiling: FileCorruption
+    public var corruption: FileCorruption
     /// The corrupted members, numbered from 1, ascending.
     public var victims: [Int]
     /// Selects the position in the file.
@@ -16,17 +16,17 @@ public struct CorruptionCase: Hashable, Sendable {
         let pairs = StoredFile.allCases.flatMap { file in FileCorruption.allCases.map { (file, $0) } }
         return pairs.enumerated().map { number, pair in
             let victims = (0..<(members - 1) / 2).map { (first + number + $0) % members + 1 }.sorted()
-            return CorruptionCase(file: pair.0, spoiling: pair.1, victims: victims, choice: chance.next())
+            return CorruptionCase(file: pair.0, corruption: pair.1, victims: victims, choice: chance.next())
         }
     }
 
     /// Whether the corruption may be undetectable: the log only ends earlier, at a point where it really did end once.
-    var mayBeUnnoticed: Bool { file == .lastSegment && spoiling == .stale }
+    var mayBeUnnoticed: Bool { file == .lastSegment && corruption == .stale }
 
     /// Whether a member may need no repair and log nothing: if the log reaches back to an older snapshot, losing the newest one leaves no gap.
-    var mayBeElsewhere: Bool { file == .snapshot && spoiling == .missing }
+    var mayBeElsewhere: Bool { file == .snapshot && corruption == .missing }
 }
 
 extension CorruptionCase: CustomStringConvertible {
-    public var description: String { "\(file.rawValue), \(spoiling.rawValue)" }
+    public var description: String { "\(file.rawValue), \(corruption.rawValue)" }
 }

@@ -1,20 +1,20 @@
 /// The results of `chaos corrupt` as a self-contained HTML page.
 public struct CorruptionPage: Sendable {
     private let options: CorruptionOptions
-    private let verdict: CorruptionVerdict
+    private let runResult: CorruptionReport
     private let subject: String
 
     /// - Parameter subject: the tested version, such as a commit.
-    public init(_ options: CorruptionOptions, _ verdict: CorruptionVerdict, subject: String) {
+    public init(_ options: CorruptionOptions, _ runResult: CorruptionReport, subject: String) {
         self.options = options
-        self.verdict = verdict
+        self.runResult = runResult
         self.subject = subject
     }
 
     public var html: String {
         let title =
-            "Corrupted files of \((options.members - 1) / 2) of \(options.members) members, \(verdict.results.count) cases"
-        return Markup.page(verdict.isGood ? "Pass" : "Fail", isGood: verdict.isGood, about: title) { page in
+            "Corrupted files of \((options.members - 1) / 2) of \(options.members) members, \(runResult.results.count) cases"
+        return Markup.page(runResult.isGood ? "Pass" : "Fail", isGood: runResult.isGood, about: title) { page in
             addFindings(to: &page)
             addMatrix(to: &page)
             addCases(to: &page)
@@ -25,8 +25,8 @@ public struct CorruptionPage: Sendable {
     }
 
     private func addFindings(to page: inout Markup) {
-        page.element("p", ["class": "note"], verdict.summary)
-        let findings = verdict.complaints + verdict.verdict.findings
+        page.element("p", ["class": "note"], runResult.summary)
+        let findings = runResult.problems + runResult.runResult.findings
         guard !findings.isEmpty else { return }
         page.element("h2", "Problems")
         page.element("ul") { page in for finding in findings { page.element("li", finding) } }
@@ -37,12 +37,12 @@ public struct CorruptionPage: Sendable {
         page.element("table", ["class": "runs"]) { page in
             page.element("tr") { page in
                 page.element("th", "")
-                for spoiling in FileCorruption.allCases { page.element("th", spoiling.rawValue) }
+                for corruption in FileCorruption.allCases { page.element("th", corruption.rawValue) }
             }
             for file in StoredFile.allCases {
                 page.element("tr") { page in
                     page.element("th", file.rawValue)
-                    for result in verdict.cells(of: file) {
+                    for result in runResult.cells(of: file) {
                         page.element("td", ["class": result.isGood ? "good" : "bad"], result.endings)
                     }
                 }
@@ -58,13 +58,13 @@ public struct CorruptionPage: Sendable {
                     page.element("th", name)
                 }
             }
-            for (result, gap) in zip(verdict.results, verdict.gaps) {
-                for answer in result.answers {
+            for (result, gap) in zip(runResult.results, runResult.gaps) {
+                for response in result.results {
                     page.element("tr") { page in
                         page.element("th", result.item.description)
-                        page.element("td", "m\(answer.member)")
-                        page.element("td", answer.harm)
-                        page.element("td", "\(answer.finding.ending.name): \(answer.finding.text)")
+                        page.element("td", "m\(response.member)")
+                        page.element("td", response.damage)
+                        page.element("td", "\(response.finding.ending.name): \(response.finding.text)")
                         page.element("td", Seconds.text(result.end - result.start))
                         page.element("td", Seconds.text(gap))
                     }

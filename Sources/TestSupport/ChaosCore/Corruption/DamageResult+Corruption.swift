@@ -7,18 +7,19 @@ extension DamageResult {
     ///   - exitCode: the member's exit code, if it has ended; 128 and more for a signal.
     ///   - hasCaughtUp: whether the member has applied everything that was committed when it became ready.
     public init?(_ item: CorruptionCase, named name: String, log: String, exitCode: Int?, hasCaughtUp: Bool) {
-        let tale = MemberLogSummary(log)
+        let logSummary = MemberLogSummary(log)
         if let exitCode {
-            let words = tale.exitMessage ?? "no error message"
-            let isRight = item.file.provesPromises && 1..<128 ~= exitCode && tale.namesReplacement
+            let words = logSummary.exitMessage ?? "no error message"
+            let isRight = item.file.provesPromises && 1..<128 ~= exitCode && logSummary.namesReplacement
             self.init(isRight ? .rejected : .wrong, "exit code \(exitCode): \(words)")
             return
         }
-        guard tale.isServing, hasCaughtUp, !tale.isRepairing || tale.isRepaired else { return nil }
+        guard logSummary.isServing, hasCaughtUp, !logSummary.isRepairing || logSummary.isRepaired else { return nil }
         let isNamed = log.split(separator: "\n").contains { $0.contains(" warn ") && $0.contains("file=\(name)") }
-        if tale.isRepaired {
+        if logSummary.isRepaired {
             self.init(
-                .repaired, "\(isNamed ? "reported the file, and " : "")recovered what was lost \(Self.source(tale))")
+                .repaired,
+                "\(isNamed ? "reported the file, and " : "")recovered what was lost \(Self.source(logSummary))")
         } else if isNamed {
             self.init(.repaired, "reported the file; its directory has the data elsewhere")
         } else if item.file.isSpare {

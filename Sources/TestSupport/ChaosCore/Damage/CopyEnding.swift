@@ -12,7 +12,7 @@ public enum CopyEnding {
     /// - Parameters:
     ///   - exitCode: 128 and more for a signal; nil if it had to be killed.
     ///   - log: its complete log.
-    public static func complaint(exitCode: Int?, log: String) -> String? {
+    public static func problem(exitCode: Int?, log: String) -> String? {
         guard let exitCode else { return "did not exit by itself" }
         let lastWords = log.split(separator: "\n").last { $0.hasPrefix("holdfast: ") }
         let isReasonGiven = reasons.contains { lastWords?.contains($0) == true }

@@ -12,20 +12,20 @@ public enum DamageKind: String, Hashable, Sendable, CaseIterable {
     case wipe
 
     /// The required reaction of the member.
-    public enum Answer: Hashable, Sendable {
+    public enum Reaction: Hashable, Sendable {
         /// Report the damage, recover the lost data from other members, and take part again.
         case repair
         /// Report the reason and how to replace the member, and exit: it cannot prove its votes and acknowledged entries.
         case rejection
     }
 
-    public var answer: Answer {
+    public var result: Reaction {
         switch self {
         case .flip, .truncate, .missing: .repair
         case .tail, .wipe: .rejection
         }
     }
 
-    public static let repaired = allCases.filter { $0.answer == .repair }
-    public static let rejected = allCases.filter { $0.answer == .rejection }
+    public static let repaired = allCases.filter { $0.result == .repair }
+    public static let rejected = allCases.filter { $0.result == .rejection }
 }

@@ -4,21 +4,21 @@ public struct DamageRecord: Hashable, Sendable {
     /// The member's number, from 1.
     public var member: Int
     /// A description of the damage.
-    public var harm: String
+    public var damage: String
     public var finding: DamageResult
     /// When the damaged member was started, and when its reaction was known, in nanoseconds since the start of the run.
     public var start: UInt64
     public var end: UInt64
 
-    public init(kind: DamageKind, member: Int, harm: String, finding: DamageResult, start: UInt64, end: UInt64) {
+    public init(kind: DamageKind, member: Int, damage: String, finding: DamageResult, start: UInt64, end: UInt64) {
         self.kind = kind
         self.member = member
-        self.harm = harm
+        self.damage = damage
         self.finding = finding
         self.start = start
         self.end = end
     }
 
     /// Whether the member stayed out of the cluster from then on.
-    public var leavesMemberOut: Bool { kind.answer == .rejection }
+    public var leavesMemberOut: Bool { kind.result == .rejection }
 }

@@ -31,29 +31,31 @@ public struct DamageResult: Hashable, Sendable {
     /// - Parameters:
     ///   - exitCode: the member's exit code, if it has ended; 128 and more for a signal, as in a shell.
     ///   - before: the state of the directory before the damage.
-    public init?(_ kind: DamageKind, _ harm: FileDamage, _ tale: MemberLogSummary, exitCode: Int?, before: PriorDamage)
-    {
-        switch kind.answer {
-        case .repair: self.init(repairOf: harm, tale, exitCode: exitCode, before)
-        case .rejection: self.init(rejectionOf: harm, tale, exitCode: exitCode, before)
+    public init?(
+        _ kind: DamageKind, _ damage: FileDamage, _ logSummary: MemberLogSummary, exitCode: Int?, before: PriorDamage
+    ) {
+        switch kind.result {
+        case .repair: self.init(repairOf: damage, logSummary, exitCode: exitCode, before)
+        case .rejection: self.init(rejectionOf: damage, logSummary, exitCode: exitCode, before)
         }
     }
 
-    private init?(repairOf harm: FileDamage, _ tale: MemberLogSummary, exitCode: Int?, _ before: PriorDamage) {
+    private init?(repairOf damage: FileDamage, _ logSummary: MemberLogSummary, exitCode: Int?, _ before: PriorDamage) {
         if let exitCode {
-            self.init(.wrong, "it exited with code \(exitCode): \(tale.exitMessage ?? "no error message")")
+            self.init(.wrong, "it exited with code \(exitCode): \(logSummary.exitMessage ?? "no error message")")
             return
         }
         // A member reports the start of a damaged range. If it is next to earlier damage, that is where the earlier damage starts.
-        let named = tale.places.first(where: harm.lies) ?? tale.places.first { before.files.contains($0.file) }
+        let named =
+            logSummary.places.first(where: damage.lies) ?? logSummary.places.first { before.files.contains($0.file) }
         let place = named.map { "it reported damage of \($0.file) from byte \($0.offset) on" }
-        if tale.isRepaired {
+        if logSummary.isRepaired {
             if let place {
-                self.init(.repaired, "\(place), and recovered what was lost \(Self.source(tale))")
+                self.init(.repaired, "\(place), and recovered what was lost \(Self.source(logSummary))")
             } else {
                 self.init(.wrong, "it reported a repair, but never the damage")
             }
-        } else if tale.isServing, !tale.isRepairing {
+        } else if logSummary.isServing, !logSummary.isRepairing {
             self.init(
                 before.mayHoldTwice ? .unaffected : .wrong,
                 "\(place ?? "it reported no damage"), and serves clients without a repair")
@@ -62,8 +64,8 @@ public struct DamageResult: Hashable, Sendable {
         }
     }
 
-    static func source(_ tale: MemberLogSummary) -> String {
-        switch (tale.recalled, tale.tookSnapshot) {
+    static func source(_ logSummary: MemberLogSummary) -> String {
+        switch (logSummary.recalled, logSummary.tookSnapshot) {
         case (0, false): "from the leader's log"
         case (0, true): "from the leader's snapshot"
         case (let count, false): "from peers' logs, \(count) entries"
@@ -71,25 +73,26 @@ public struct DamageResult: Hashable, Sendable {
         }
     }
 
-    private init?(rejectionOf harm: FileDamage, _ tale: MemberLogSummary, exitCode: Int?, _ before: PriorDamage) {
-        if tale.isRepairing {
+    private init?(rejectionOf damage: FileDamage, _ logSummary: MemberLogSummary, exitCode: Int?, _ before: PriorDamage)
+    {
+        if logSummary.isRepairing {
             self.init(
                 .wrong, "it started a repair instead of refusing to start, and may have lost acknowledged entries")
             return
         }
         guard let exitCode else { return nil }
-        guard exitCode != 0, exitCode < 128, let words = tale.exitMessage else {
-            self.init(.wrong, "it exited with code \(exitCode): \(tale.exitMessage ?? "no error message")")
+        guard exitCode != 0, exitCode < 128, let words = logSummary.exitMessage else {
+            self.init(.wrong, "it exited with code \(exitCode): \(logSummary.exitMessage ?? "no error message")")
             return
         }
-        let names = harm.file.map { [$0] + Self.standIns(for: harm, before) } ?? []
-        let namesIt = harm.file == nil || names.contains { words.contains($0) }
-        self.init(namesIt && tale.namesReplacement ? .rejected : .wrong, "exit code \(exitCode): \(words)")
+        let names = damage.file.map { [$0] + Self.standIns(for: damage, before) } ?? []
+        let namesIt = damage.file == nil || names.contains { words.contains($0) }
+        self.init(namesIt && logSummary.namesReplacement ? .rejected : .wrong, "exit code \(exitCode): \(words)")
     }
 
     /// Texts that a member may report instead of the name of a removed segment: the segment where the log now ends, or that all segments are missing.
-    private static func standIns(for harm: FileDamage, _ before: PriorDamage) -> [String] {
-        guard case .removed = harm else { return [] }
+    private static func standIns(for damage: FileDamage, _ before: PriorDamage) -> [String] {
+        guard case .removed = damage else { return [] }
         return [before.nextToLast ?? "all log segments are missing"]
     }
 }

@@ -50,9 +50,9 @@ public struct DirectoryContents: Hashable, Sendable {
     }
 
     /// Returns the file to damage; empty for the whole directory; nil if there is no suitable file yet.
-    public func target(of round: DamagePlan.Round, sparing harmed: Set<String>) -> String? {
+    public func target(of round: DamagePlan.Round, sparing damaged: Set<String>) -> String? {
         switch round.kind {
-        case .flip, .truncate, .missing: return newestUncovered.flatMap { harmed.contains($0) ? nil : $0 }
+        case .flip, .truncate, .missing: return newestUncovered.flatMap { damaged.contains($0) ? nil : $0 }
         case .tail: return segments.last
         case .wipe: return segments.isEmpty ? nil : ""
         }

@@ -12,10 +12,10 @@ public struct FaultSchedule: Hashable, Sendable {
     /// Milliseconds until a killed member is restarted.
     static let downtimes = 50...3_000
     /// Milliseconds reserved for an operator action, which ends when it is complete.
-    static let choreTimes = 500...3_000
+    static let operatorActionTimes = 500...3_000
 
     /// How many milliseconds a fault waits for its target, for example a leader. After that it is skipped.
-    public static let patience = 3_000
+    public static let timeLimit = 3_000
 
     /// One list for each nemesis, in the order in which they were named; each in order of time.
     public var lanes: [[PlannedFault]]
@@ -39,26 +39,28 @@ public struct FaultSchedule: Hashable, Sendable {
     /// before them had to wait. Returns none for operator actions, because their duration is unknown.
     public func targetsDue(of nemesis: Nemesis) -> [PlannedFault.Target] {
         guard !nemesis.isOperatorAction else { return [] }
-        let strikes = lanes.joined().filter { $0.nemesis == nemesis && $0.start + 2 * Self.patience < milliseconds }
-        return PlannedFault.Target.allCases.filter { target in strikes.contains { $0.target == target } }
+        let plannedFaults = lanes.joined().filter {
+            $0.nemesis == nemesis && $0.start + 2 * Self.timeLimit < milliseconds
+        }
+        return PlannedFault.Target.allCases.filter { target in plannedFaults.contains { $0.target == target } }
     }
 
     private static func lane(
         _ nemesis: Nemesis, _ milliseconds: Int, _ electionTimeout: Int, _ chance: inout SplitMix64
     ) -> [PlannedFault] {
-        var strikes: [PlannedFault] = []
+        var plannedFaults: [PlannedFault] = []
         var targets: [PlannedFault.Target] = []
         var now = Int.random(in: firstPauses, using: &chance)
         while now < milliseconds {
             if targets.isEmpty { targets = nemesis.targets.shuffled(using: &chance) }
-            let wanted = duration(of: nemesis, electionTimeout, number: strikes.count, &chance)
-            let strike = PlannedFault(
+            let wanted = duration(of: nemesis, electionTimeout, number: plannedFaults.count, &chance)
+            let plannedFault = PlannedFault(
                 nemesis: nemesis, target: targets.removeLast(), start: now,
                 duration: min(wanted, milliseconds - now), choice: chance.next())
-            strikes.append(strike)
-            now += strike.duration + Int.random(in: pauses, using: &chance)
+            plannedFaults.append(plannedFault)
+            now += plannedFault.duration + Int.random(in: pauses, using: &chance)
         }
-        return strikes
+        return plannedFaults
     }
 
     private static func duration(
@@ -66,7 +68,8 @@ public struct FaultSchedule: Hashable, Sendable {
     ) -> Int {
         switch nemesis {
         case .kill, .damage, .power: Int.random(in: downtimes, using: &chance)
-        case .transfer, .rolling, .members, .compact, .copy, .setback: Int.random(in: choreTimes, using: &chance)
+        case .transfer, .rolling, .members, .compact, .copy, .setback:
+            Int.random(in: operatorActionTimes, using: &chance)
         // Two long faults, then a short one. The order of the three targets changes, so each soon gets both.
         case _ where number % 3 == 1:
             Int.random(in: electionTimeout / 10...electionTimeout * 7 / 10, using: &chance)

@@ -15,22 +15,22 @@ public struct NetworkFault: Hashable, Sendable {
     /// Returns nil for a fault that does not affect links.
     ///
     /// - Parameter victim: the target member; any member if the fault affects all.
-    public init?(_ strike: PlannedFault, against victim: Int, of count: Int) {
-        let choice = Int(strike.choice % 1_000_003)
-        switch strike.nemesis {
+    public init?(_ plannedFault: PlannedFault, against victim: Int, of count: Int) {
+        let choice = Int(plannedFault.choice % 1_000_003)
+        switch plannedFault.nemesis {
         case .kill, .pause, .damage, .transfer, .rolling, .members, .compact, .copy, .setback, .clock, .disk, .power,
             .overload:
             return nil
         case .partition, .flap:
-            let rifts = NetworkPartitionShape.choices(for: strike.target)
-            let rift = rifts[choice % rifts.count]
-            cuts = rift.cuts(around: victim, of: count)
+            let shapes = NetworkPartitionShape.choices(for: plannedFault.target)
+            let shape = shapes[choice % shapes.count]
+            cuts = shape.cuts(around: victim, of: count)
             trouble = LinkCondition(isCut: true)
             let periods = Self.flapPeriods
-            period = strike.nemesis == .flap ? periods.lowerBound + choice % periods.count : nil
-            name = rift.name
+            period = plannedFault.nemesis == .flap ? periods.lowerBound + choice % periods.count : nil
+            name = shape.name
         case .slow:
-            let isForAll = strike.target == .all
+            let isForAll = plannedFault.target == .all
             cuts = (isForAll ? NetworkPartitionShape.allIsolated : .isolated).cuts(around: victim, of: count)
             trouble = LinkCondition(
                 delay: .milliseconds(10 + choice % 300), bytesPerSecond: choice.isMultiple(of: 2) ? 100_000 : nil,
@@ -38,7 +38,7 @@ public struct NetworkFault: Hashable, Sendable {
             period = nil
             name = "delay \(trouble.delay)"
         case .clients:
-            let members = strike.target == .all ? 1...count : victim...victim
+            let members = plannedFault.target == .all ? 1...count : victim...victim
             let there = members.map { NetworkLink(from: NetworkLink.external, to: $0) }
             let back = members.map { NetworkLink(from: $0, to: NetworkLink.external) }
             let late = LinkCondition(delay: .milliseconds(10 + choice % 300), bytesPerSecond: 100_000)

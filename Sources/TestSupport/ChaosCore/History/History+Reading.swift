@@ -57,7 +57,7 @@ extension History {
         case "kills": kills = try reader.number("number of kills")
         case "remark": remarks.append(try reader.text("remark"))
         case "op": operations.append(try Self.operation(&reader))
-        case WorkloadEvent.word[...]: deeds.append(try WorkloadEvent(&reader))
+        case WorkloadEvent.word[...]: workloadEvents.append(try WorkloadEvent(&reader))
         case LockEvent.word[...]: holds.append(try LockEvent(&reader))
         case "member":
             evidence.append(
@@ -80,10 +80,10 @@ extension History {
         let end: UInt64 = try reader.number("end")
         let kind = try reader.choice("kind of damage", of: DamageKind.self)
         let member: Int = try reader.number("member")
-        let harm = try reader.text("harm")
+        let fileDamage = try reader.text("harm")
         let ending = try reader.choice("ending", of: DamageResult.Ending.self)
         return DamageRecord(
-            kind: kind, member: member, harm: harm, finding: DamageResult(ending, try reader.text("finding")),
+            kind: kind, member: member, damage: fileDamage, finding: DamageResult(ending, try reader.text("finding")),
             start: start, end: end)
     }
 

@@ -21,7 +21,7 @@ extension History {
         for damage in damages {
             try add(
                 "damage \(damage.start) \(damage.end) \(damage.kind.rawValue) \(damage.member)"
-                    + " \(HistoryWord.encode(damage.harm)) \(damage.finding.ending.rawValue)"
+                    + " \(HistoryWord.encode(damage.damage)) \(damage.finding.ending.rawValue)"
                     + " \(HistoryWord.encode(damage.finding.text))")
         }
         try add("subject \(HistoryWord.encode(subject))")
@@ -29,7 +29,7 @@ extension History {
         for remark in remarks { try add("remark \(HistoryWord.encode(remark))") }
         for operation in operations { try add(Self.line(operation)) }
         for event in holds { try add(event.line) }
-        for deed in deeds { try add(deed.line) }
+        for workloadEvent in workloadEvents { try add(workloadEvent.line) }
         for member in evidence {
             try add("member \(member.member) \(member.finalRevision)")
             for version in member.versions { try add("version \(Self.words(version))") }

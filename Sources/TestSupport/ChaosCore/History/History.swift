@@ -9,7 +9,7 @@ public struct History: Hashable, Sendable {
     /// The events of the workload `lock`, in order for each client.
     public var holds: [LockEvent] = []
     /// The events of the workloads that use the client library, in order for each client.
-    public var deeds: [WorkloadEvent] = []
+    public var workloadEvents: [WorkloadEvent] = []
     public var faults: [FaultRecord] = []
     public var damages: [DamageRecord] = []
     /// How many times a member was killed with SIGKILL while clients were active.

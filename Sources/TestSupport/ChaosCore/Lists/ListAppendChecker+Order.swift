@@ -30,7 +30,7 @@ extension ListAppendChecker {
     private func shortened(_ circle: [Edge]) -> [Edge] {
         let back = circle.first { edge in
             edge.kind != .realTime && transactions[edge.to].revision != nil
-                && deeds[edge.to].end < deeds[edge.from].start
+                && workloadEvents[edge.to].end < workloadEvents[edge.from].start
         }
         guard let back, circle.contains(where: { $0.kind == .realTime }) else { return circle }
         return [Edge(from: back.to, to: back.from, kind: .realTime), back]
@@ -54,7 +54,7 @@ extension ListAppendChecker {
 
     private func text(_ edge: DependencyGraph.Edge) -> String {
         func name(_ position: Int) -> String {
-            "client \(deeds[position].client) (at \(Seconds.text(deeds[position].start, digits: 6)))"
+            "client \(workloadEvents[position].client) (at \(Seconds.text(workloadEvents[position].start, digits: 6)))"
         }
         let (first, second) = (name(edge.from), name(edge.to))
         guard let evidence = edge.evidence else { return "\(first) ended before \(second) began" }
@@ -99,17 +99,17 @@ extension ListAppendChecker {
     /// because each client runs one transaction at a time.
     private func addRealTime(to graph: inout DependencyGraph) {
         let order = transactions.indices.filter { isCarriedOut(transactions[$0]) }.sorted {
-            deeds[$0].start < deeds[$1].start
+            workloadEvents[$0].start < workloadEvents[$1].start
         }
         // The end of a transaction with an unknown outcome is unknown.
-        let ends = order.map { transactions[$0].revision == nil ? UInt64.max : deeds[$0].end }
+        let ends = order.map { transactions[$0].revision == nil ? UInt64.max : workloadEvents[$0].end }
         var earliestEnds = ends
         for place in order.indices.dropLast().reversed() {
             earliestEnds[place] = min(ends[place], earliestEnds[place + 1])
         }
         for (place, end) in ends.enumerated() {
-            let first = order.partitioningIndex { deeds[$0].start > end }
-            for later in order[first...].prefix(while: { deeds[$0].start <= earliestEnds[first] }) {
+            let first = order.partitioningIndex { workloadEvents[$0].start > end }
+            for later in order[first...].prefix(while: { workloadEvents[$0].start <= earliestEnds[first] }) {
                 graph.add(Edge(from: order[place], to: later, kind: .realTime))
             }
         }

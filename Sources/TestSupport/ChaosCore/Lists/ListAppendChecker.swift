@@ -4,7 +4,7 @@
 /// gives the order of transactions without using revisions. If it has a cycle, the transactions were not serializable. The method is that of Elle
 /// (Kingsbury and Alvaro, 2020); the names of anomalies are Adya's.
 struct ListAppendChecker {
-    let deeds: [WorkloadEvent]
+    let workloadEvents: [WorkloadEvent]
     let transactions: [ListTransaction]
     /// The final state of each list.
     private(set) var lists: [String: [Int]] = [:]
@@ -13,14 +13,14 @@ struct ListAppendChecker {
     var anomalies: [Anomaly] = []
 
     private init(_ history: History) {
-        var (deeds, transactions) = ([WorkloadEvent](), [ListTransaction]())
-        for deed in history.deeds {
-            guard case .transacted(let transaction) = deed.kind else { continue }
+        var (workloadEvents, transactions) = ([WorkloadEvent](), [ListTransaction]())
+        for event in history.workloadEvents {
+            guard case .transacted(let transaction) = event.kind else { continue }
             for appending in transaction.appendings { writers[appending.number] = transactions.count }
-            deeds.append(deed)
+            workloadEvents.append(event)
             transactions.append(transaction)
         }
-        (self.deeds, self.transactions) = (deeds, transactions)
+        (self.workloadEvents, self.transactions) = (workloadEvents, transactions)
         for version in history.evidence.first?.state ?? [] {
             guard version.key.hasPrefix(ListGenerator.keyPrefix) else { continue }
             guard let numbers = ListGenerator.numbers(version.value) else {
@@ -41,7 +41,7 @@ struct ListAppendChecker {
 
     mutating func report(_ kind: Anomaly.Kind, _ explanation: String, _ positions: [Int] = []) {
         guard anomalies.count < RegisterChecker.anomaliesMax else { return }
-        anomalies.append(Anomaly(kind, explanation, deeds: Set(positions).sorted().map { deeds[$0] }))
+        anomalies.append(Anomaly(kind, explanation, workloadEvents: Set(positions).sorted().map { workloadEvents[$0] }))
     }
 
     /// Whether the transaction was acknowledged, or one of its appends is in the final state.

@@ -24,20 +24,20 @@ public struct LockGenerator: Sendable {
     }
 
     /// A fault of the holder's process.
-    public enum Accident: Hashable, Sendable {
+    public enum ClientFault: Hashable, Sendable {
         case stop(milliseconds: Int)
         case kill
     }
 
     public struct Turn: Hashable, Sendable {
         public var care: Care
-        public var accident: Accident?
+        public var clientFault: ClientFault?
         /// Microseconds from acquiring the lock to the fault.
         public var delay: Int
     }
 
     /// One of this many turns has a fault.
-    private static let accidentEvery = 50
+    private static let clientFaultEvery = 50
     /// About the duration of a turn.
     private static let delays = 0..<8_000
     private static let stops = 500...5_000
@@ -47,10 +47,10 @@ public struct LockGenerator: Sendable {
 
     /// - Parameters:
     ///   - client: the client's number, from 1.
-    ///   - life: the number of earlier processes of this client.
-    public init(seed: UInt64, client: Int, life: Int, isBroken: Bool = false) {
+    ///   - lifetime: the number of earlier processes of this client.
+    public init(seed: UInt64, client: Int, lifetime: Int, isBroken: Bool = false) {
         self.isBroken = isBroken
-        let place = UInt64(truncatingIfNeeded: client) << 32 | UInt64(truncatingIfNeeded: life)
+        let place = UInt64(truncatingIfNeeded: client) << 32 | UInt64(truncatingIfNeeded: lifetime)
         var seeds = SplitMix64(seed: seed ^ place &* 0xE703_7ED1_A0B4_28DB)
         chance = SplitMix64(seed: seeds.next())
     }
@@ -58,11 +58,11 @@ public struct LockGenerator: Sendable {
     public mutating func next() -> Turn {
         let care = [Care.full, .deaf, .tokenOnly].randomElement(using: &chance) ?? .full
         let delay = Int.random(in: Self.delays, using: &chance)
-        let isAccident = Int.random(in: 0..<Self.accidentEvery, using: &chance) == 0
+        let isClientFault = Int.random(in: 0..<Self.clientFaultEvery, using: &chance) == 0
         let isEnd = Int.random(in: 0..<3, using: &chance) == 0
         let stop = Int.random(in: Self.stops, using: &chance)
         return Turn(
             care: isBroken ? .none : care,
-            accident: !isAccident ? nil : isEnd ? .kill : .stop(milliseconds: stop), delay: delay)
+            clientFault: !isClientFault ? nil : isEnd ? .kill : .stop(milliseconds: stop), delay: delay)
     }
 }

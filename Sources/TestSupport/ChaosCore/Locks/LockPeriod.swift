@@ -16,17 +16,17 @@ struct LockPeriod: Hashable, Sendable {
         var holds: [LockPeriod] = []
         var stops: [Int: [Range<UInt64>]] = [:]
         for (client, events) in Dictionary(grouping: events, by: \.client) {
-            var tale = Tale(client: client)
-            for event in events { tale.take(event) }
-            tale.end(at: events.last?.time ?? 0)
-            holds += tale.holds
-            stops[client] = tale.stops
+            var logSummary = Timeline(client: client)
+            for event in events { logSummary.take(event) }
+            logSummary.end(at: events.last?.time ?? 0)
+            holds += logSummary.holds
+            stops[client] = logSummary.stops
         }
         return (holds.sorted { ($0.start, $0.token) < ($1.start, $1.token) }, stops)
     }
 
     /// The state of one client while its events are read in order.
-    private struct Tale {
+    private struct Timeline {
         let client: Int
         var holds: [LockPeriod] = []
         var stops: [Range<UInt64>] = []

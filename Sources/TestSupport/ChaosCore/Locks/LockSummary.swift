@@ -58,15 +58,15 @@ public struct LockSummary: Hashable, Sendable {
     }
 
     /// Reasons why the run proves nothing, or a report that no client could get the lock for too long.
-    var complaints: [String] {
-        var complaints: [String] = []
+    var problems: [String] {
+        var problems: [String] = []
         if outlived == 0 {
-            complaints.append(
+            problems.append(
                 "invalid run: no holder was paused until another client had the lock. Use a longer --time.")
         }
         if isLate {
-            complaints.append("a paused or killed client kept the lock for longer than its TTL")
+            problems.append("a paused or killed client kept the lock for longer than its TTL")
         }
-        return complaints
+        return problems
     }
 }

@@ -24,7 +24,7 @@ public struct MatrixPlan: Sendable {
             var options = RunOptions()
             options.nemeses = mixes[place % mixes.count]
             let workload = workloads[place % workloads.count]
-            options.workload = options.nemeses.allSatisfy(workload.bears) ? workload : .register
+            options.workload = options.nemeses.allSatisfy(workload.tolerates) ? workload : .register
             options.members = Bool.random(using: &chance) ? 3 : 5
             options.seconds = matrix.secondsPerRun
             options.seed = chance.next() >> 32

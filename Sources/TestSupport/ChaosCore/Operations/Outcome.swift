@@ -24,7 +24,7 @@ public enum Outcome: Hashable, Sendable {
     }
 
     /// Whether the client received a response.
-    public var isAnswered: Bool { revision != nil }
+    public var gotResponse: Bool { revision != nil }
 }
 
 /// Maps a failed request to its outcome. If in doubt, the outcome is unknown: if a write that may have been applied counted as failed, a correct
@@ -40,9 +40,9 @@ extension Outcome {
         switch failure.cause {
         // No connection was opened, so nothing was sent.
         case .rejected: self = .failed(reason)
-        case .timedOut, .disconnected, .malformedAnswer: self = .unknown(reason)
+        case .timedOut, .disconnected, .malformedResponse: self = .unknown(reason)
         case .status(let status, let trailers):
-            let isDefinite = CallEnd.saysNotApplied(trailers) ?? CallEnd.isDefinite(status)
+            let isDefinite = CallEnd.reportsNotApplied(trailers) ?? CallEnd.isDefinite(status)
             self = isDefinite ? .failed(reason) : .unknown(reason)
         }
     }

@@ -49,7 +49,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
 
     /// Whether its clients never read old revisions, so that the history can be compacted during the run. A watch that was disconnected for long
     /// would correctly get the error that its revision was compacted.
-    var bearsCompaction: Bool {
+    var toleratesCompaction: Bool {
         switch self {
         case .register, .bank, .append, .set, .mirror: true
         case .lock, .watch, .lease, .topic, .unique, .partition, .election: false
@@ -57,8 +57,8 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     }
 
     /// Whether the workload can be combined with a nemesis.
-    public func bears(_ nemesis: Nemesis) -> Bool {
-        (nemesis != .compact || bearsCompaction) && (nemesis != .damage || self == .register)
+    public func tolerates(_ nemesis: Nemesis) -> Bool {
+        (nemesis != .compact || toleratesCompaction) && (nemesis != .damage || self == .register)
     }
 
     /// The prefix of all keys that it writes.

@@ -12,7 +12,7 @@ struct Latencies: Hashable, Sendable {
         let ends = history.phases.dropFirst().map(\.start) + [.max]
         return zip(history.phases, ends).compactMap { phase, end in
             guard phase.phase != .finalReads else { return nil }
-            let times = spans.filter { $0.ending == .answered && $0.start >= phase.start && $0.start < end }
+            let times = spans.filter { $0.ending == .responded && $0.start >= phase.start && $0.start < end }
                 .map(\.nanoseconds).sorted()
             guard !times.isEmpty else { return nil }
             let quantiles = parts.map { times[min(times.count - 1, Int(Double(times.count) * $0))] }

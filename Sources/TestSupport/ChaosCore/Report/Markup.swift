@@ -13,12 +13,12 @@ struct Markup {
     }
 
     mutating func element(_ name: String, _ attributes: KeyValuePairs<String, String>, _ words: String) {
-        element(name, attributes) { $0.say(words) }
+        element(name, attributes) { $0.emit(words) }
     }
 
     mutating func element(_ name: String, _ words: String) { element(name, [:], words) }
 
-    mutating func say(_ words: String) { text += Self.escaped(words) }
+    mutating func emit(_ words: String) { text += Self.escaped(words) }
 
     /// Adds a tag without an end tag, such as `!doctype html`.
     mutating func tag(_ words: String) { text += "<\(words)>\n" }
@@ -47,10 +47,10 @@ extension Markup {
     /// Returns a self-contained HTML page with the result at the top.
     ///
     /// - Parameters:
-    ///   - verdict: the result in one to three words.
+    ///   - runResult: the result in one to three words.
     ///   - title: the subject of the page.
     static func page(
-        _ verdict: String, isGood: Bool, about title: String, _ content: (inout Markup) -> Void
+        _ runResult: String, isGood: Bool, about title: String, _ content: (inout Markup) -> Void
     ) -> String {
         var page = Markup()
         page.tag("!doctype html")
@@ -58,12 +58,12 @@ extension Markup {
             page.element("head") { page in
                 page.tag("meta charset=\"utf-8\"")
                 page.tag("meta name=\"viewport\" content=\"width=device-width\"")
-                page.element("title", "\(verdict): \(title)")
+                page.element("title", "\(runResult): \(title)")
                 page.element("style") { $0.embed(Report.style) }
             }
             page.element("body") { page in
                 page.element("header", ["class": isGood ? "good" : "bad"]) { page in
-                    page.element("h1", verdict)
+                    page.element("h1", runResult)
                     page.element("p", title)
                 }
                 content(&page)

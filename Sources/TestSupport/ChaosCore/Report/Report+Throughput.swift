@@ -6,22 +6,22 @@ extension Report {
     private static let laneHeight = 20
 
     func addThroughput(to page: inout Markup) {
-        let harms = history.harms
-        let height = Self.bottom + 28 + harms.count * Self.laneHeight
+        let faultPeriods = history.faultPeriods
+        let height = Self.bottom + 28 + faultPeriods.count * Self.laneHeight
         page.element("h2", history.options.workload == .lock ? "Lock acquisitions per second" : "Operations per second")
         page.element("svg", ["viewBox": "0 0 \(TimeAxis.right + 16) \(height)", "role": "img"]) { page in
             addPhases(to: &page, from: Self.top, to: Self.bottom)
-            for harm in harms {
-                for time in harm.times {
+            for damage in faultPeriods {
+                for time in damage.times {
                     addBar(time.range, y: Self.top, height: Self.bottom - Self.top, "band", "", &page)
                 }
             }
             addBins(to: &page)
             addTicks(to: &page, at: Self.bottom)
-            for (lane, harm) in harms.enumerated() {
+            for (lane, damage) in faultPeriods.enumerated() {
                 let y = Self.bottom + 26 + lane * Self.laneHeight
-                page.element("text", ["x": "4", "y": "\(y + 10)", "class": "label"], harm.name)
-                for time in harm.times { addBar(time.range, y: y, height: 12, "fault", time.text, &page) }
+                page.element("text", ["x": "4", "y": "\(y + 10)", "class": "label"], damage.name)
+                for time in damage.times { addBar(time.range, y: y, height: 12, "fault", time.text, &page) }
             }
         }
         page.element("p", ["class": "legend"]) { page in

@@ -3,13 +3,13 @@ internal import JSON
 /// The report of a run as a self-contained HTML page: the result, the proof of an anomaly, statistics, and the command that repeats the run.
 public struct Report: Sendable {
     let history: History
-    let verdict: Verdict
+    let runResult: RunResult
     let spans: [Span]
     let axis: TimeAxis
 
-    public init(_ history: History, _ verdict: Verdict) {
+    public init(_ history: History, _ runResult: RunResult) {
         self.history = history
-        self.verdict = verdict
+        self.runResult = runResult
         spans = history.spans
         let ends = spans.map(\.end) + history.phases.map(\.start) + history.faults.map(\.end)
         axis = TimeAxis(0, ends.max() ?? 1)
@@ -17,7 +17,7 @@ public struct Report: Sendable {
 
     /// The whole page.
     public var html: String {
-        Markup.page(verdict.isGood ? "Pass" : "Fail", isGood: verdict.isGood, about: title) { page in
+        Markup.page(runResult.isGood ? "Pass" : "Fail", isGood: runResult.isGood, about: title) { page in
             addFigures(to: &page)
             addFindings(to: &page)
             addThroughput(to: &page)
@@ -36,12 +36,13 @@ public struct Report: Sendable {
 
     private func addFigures(to page: inout Markup) {
         page.element("dl", ["class": "figures"]) { page in
-            let faults = verdict.faultCounts.reduce(0) { $0 + $1.count }
+            let faults = runResult.faultCounts.reduce(0) { $0 + $1.count }
             for (name, figure) in [
-                ("answered", Self.grouped(verdict.tally.answered)), ("unknown", Self.grouped(verdict.tally.unknown)),
-                ("failed", Self.grouped(verdict.tally.failed)), ("faults", Self.grouped(faults)),
-                ("longest unavailability", Seconds.text(verdict.availability.longestGap)),
-                ("anomalies", Self.grouped(verdict.anomalies.count)),
+                ("answered", Self.grouped(runResult.counts.responded)),
+                ("unknown", Self.grouped(runResult.counts.unknown)),
+                ("failed", Self.grouped(runResult.counts.failed)), ("faults", Self.grouped(faults)),
+                ("longest unavailability", Seconds.text(runResult.availability.longestGap)),
+                ("anomalies", Self.grouped(runResult.anomalies.count)),
             ] {
                 page.element("div") { page in
                     page.element("dt", name)
@@ -49,7 +50,7 @@ public struct Report: Sendable {
                 }
             }
         }
-        for line in [verdict.totals.promise] + (verdict.holds?.lines ?? []) {
+        for line in [runResult.totals.promise] + (runResult.holds?.lines ?? []) {
             page.element("p", ["class": "note"], line)
         }
     }
@@ -78,9 +79,9 @@ extension Report {
     /// Light or dark, according to the system setting.
     static let style = """
         :root { color-scheme: light dark; --back: #ffffff; --ink: #1f2328; --soft: #656d76; --rule: #e4e8ec;
-          --answered: #3b7dbf; --failed: #8c959f; --unknown: #d18616; --harm: #c4432b; --good: #1a7f37; --bad: #b3261e; }
+          --responded: #3b7dbf; --failed: #8c959f; --unknown: #d18616; --harm: #c4432b; --good: #1a7f37; --bad: #b3261e; }
         @media (prefers-color-scheme: dark) { :root { --back: #14171c; --ink: #e3e7eb; --soft: #98a1ab; --rule: #2c323a;
-          --answered: #6aa9e4; --failed: #7d8793; --unknown: #e6a23c; --harm: #e0705a; --good: #56b870; --bad: #f0776c; } }
+          --responded: #6aa9e4; --failed: #7d8793; --unknown: #e6a23c; --harm: #e0705a; --good: #56b870; --bad: #f0776c; } }
         body { max-width: 1040px; margin: 0 auto; padding: 24px 20px 64px; background: var(--back); color: var(--ink);
           font: 15px/1.5 system-ui, "DejaVu Sans", sans-serif; }
         h1, h2, h3, p { margin: 0; } h1 { font-size: 34px; line-height: 1.2; }
@@ -92,14 +93,14 @@ extension Report {
         svg { display: block; width: 100%; height: auto; } text { font-size: 12px; fill: var(--ink); }
         .label, .tick, .number { fill: var(--soft); } .tick { text-anchor: middle; } .number { text-anchor: end; }
         .rule { stroke: var(--rule); } .axis { stroke: var(--soft); } .phase { stroke: var(--soft); stroke-dasharray: 2 4; }
-        path.answered { fill: var(--answered); } path.failed { fill: var(--failed); } path.unknown { fill: var(--unknown); }
+        path.responded { fill: var(--responded); } path.failed { fill: var(--failed); } path.unknown { fill: var(--unknown); }
         path.dots { fill: none; stroke-width: 2.5; stroke-linecap: round; stroke-opacity: 0.55; }
-        path.dots.answered { stroke: var(--answered); } path.dots.failed { stroke: var(--failed); }
+        path.dots.responded { stroke: var(--responded); } path.dots.failed { stroke: var(--failed); }
         path.dots.unknown { stroke: var(--unknown); stroke-opacity: 1; }
         rect.band { fill: var(--harm); opacity: 0.1; } rect.fault { fill: var(--harm); opacity: 0.75; } rect.witness { fill: var(--bad); }
         .legend span { margin-right: 20px; font-size: 13px; color: var(--soft); }
         .legend span::before { content: ""; display: inline-block; width: 10px; height: 10px; margin-right: 6px; background: currentColor; }
-        .legend .answered::before { color: var(--answered); } .legend .failed::before { color: var(--failed); }
+        .legend .responded::before { color: var(--responded); } .legend .failed::before { color: var(--failed); }
         .legend .unknown::before { color: var(--unknown); } .legend .fault::before { color: var(--harm); }
         table { margin-top: 12px; border-collapse: collapse; font-variant-numeric: tabular-nums; }
         th, td { padding: 4px 20px 4px 0; text-align: right; font-weight: normal; border-bottom: 1px solid var(--rule); }
@@ -117,26 +118,26 @@ extension Report {
     private static let rowHeight = 40
 
     func addFindings(to page: inout Markup) {
-        guard !verdict.isGood else { return }
+        guard !runResult.isGood else { return }
         page.element("h2", "Problems")
-        if !verdict.complaints.isEmpty {
-            page.element("ul") { page in for complaint in verdict.complaints { page.element("li", complaint) } }
+        if !runResult.problems.isEmpty {
+            page.element("ul") { page in for problem in runResult.problems { page.element("li", problem) } }
         }
-        for anomaly in verdict.anomalies.prefix(Self.anomaliesShown) {
+        for anomaly in runResult.anomalies.prefix(Self.anomaliesShown) {
             page.element("h3", anomaly.kind.name)
             page.element("p", anomaly.explanation)
-            addWitness(of: anomaly, to: &page)
+            addEvidence(of: anomaly, to: &page)
         }
-        let more = verdict.anomalies.count - Self.anomaliesShown
+        let more = runResult.anomalies.count - Self.anomaliesShown
         if more > 0 { page.element("p", ["class": "note"], "\(more) more anomalies; run chaos replay to print them.") }
     }
 
     /// Adds a bar or a dot for each operation or event of the proof, with its description.
-    private func addWitness(of anomaly: Anomaly, to page: inout Markup) {
+    private func addEvidence(of anomaly: Anomaly, to page: inout Markup) {
         let rows =
             anomaly.operations.map { (start: $0.start, end: $0.end, text: $0.description) }
             + anomaly.events.map { (start: $0.time, end: $0.time, text: $0.description) }
-            + anomaly.deeds.map { (start: $0.start, end: $0.end, text: $0.description) }
+            + anomaly.workloadEvents.map { (start: $0.start, end: $0.end, text: $0.description) }
         guard let start = rows.map(\.start).min(), let end = rows.map(\.end).max() else { return }
         let margin = max(1, (end - start) / 20)
         let axis = TimeAxis(start - min(start, margin), end + margin)
@@ -172,7 +173,7 @@ extension Report {
         let options = history.options
         let record = JSONValue.members([
             "format": .number(Self.recordFormat),
-            "isGood": .flag(verdict.isGood),
+            "isGood": .flag(runResult.isGood),
             "workload": .text(options.workload.rawValue),
             "nemeses": .array(options.nemeses.map { .text($0.rawValue) }),
             "members": .number(options.members),
@@ -180,21 +181,21 @@ extension Report {
             "seed": .text("\(options.seed ?? 0)"),
             "command": .text(options.command),
             "subject": .text(history.subject),
-            Totals.name: verdict.totals.json,
+            Totals.name: runResult.totals.json,
             "calls": .members([
-                "answered": .number(verdict.tally.answered), "unknown": .number(verdict.tally.unknown),
-                "failed": .number(verdict.tally.failed),
+                "answered": .number(runResult.counts.responded), "unknown": .number(runResult.counts.unknown),
+                "failed": .number(runResult.counts.failed),
             ]),
             "unavailability": .members([
-                "start": .unsigned(verdict.availability.gapStart),
-                "longest": .unsigned(verdict.availability.longestGap),
+                "start": .unsigned(runResult.availability.gapStart),
+                "longest": .unsigned(runResult.availability.longestGap),
             ]),
             "latencies": .array(Latencies.byPhase(of: history, spans).map(Self.json)),
             "phases": .array(
                 history.phases.map { .members(["phase": .text($0.phase.rawValue), "start": .unsigned($0.start)]) }),
             "faults": .array(history.faults.map(Self.json)),
-            "complaints": .array(verdict.complaints.map { .text($0) }),
-            "findings": .array(verdict.anomalies.map(Self.json)),
+            "complaints": .array(runResult.problems.map { .text($0) }),
+            "findings": .array(runResult.anomalies.map(Self.json)),
         ])
         return record.encoded + [UInt8(ascii: "\n")]
     }

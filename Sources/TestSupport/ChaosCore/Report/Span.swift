@@ -1,6 +1,6 @@
 /// An operation of a client from start to end, for charts.
 struct Span: Hashable, Sendable {
-    enum Ending: String, Hashable, Sendable, CaseIterable { case answered, failed, unknown }
+    enum Ending: String, Hashable, Sendable, CaseIterable { case responded, failed, unknown }
 
     var start: UInt64
     var end: UInt64
@@ -17,27 +17,29 @@ extension History {
             operations.map { operation in
                 let ending: Span.Ending =
                     switch operation.outcome {
-                    case .written, .rejected, .read: .answered
+                    case .written, .rejected, .read: .responded
                     case .failed: .failed
                     case .unknown: .unknown
                     }
                 return Span(start: operation.start, end: operation.end, ending: ending)
             }
         case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror:
-            deeds.compactMap { deed in deed.ending.map { Span(start: deed.start, end: deed.end, ending: $0) } }
+            workloadEvents.compactMap { event in
+                event.ending.map { Span(start: event.start, end: event.end, ending: $0) }
+            }
         case .lock:
             LockPeriod.read(holds).holds.map { hold in
-                let tally = OperationCounts(hold.counts)
+                let counts = OperationCounts(hold.counts)
                 let ending: Span.Ending =
-                    tally.unknown > 0 || hold.wasKilled ? .unknown : tally.failed > 0 ? .failed : .answered
+                    counts.unknown > 0 || hold.wasKilled ? .unknown : counts.failed > 0 ? .failed : .responded
                 return Span(start: hold.start, end: hold.end, ending: ending)
             }
         }
     }
 
     /// The faults of members and clients, by kind.
-    var harms: [(name: String, times: [(range: Range<UInt64>, text: String)])] {
-        var harms = options.nemeses.map { nemesis in
+    var faultPeriods: [(name: String, times: [(range: Range<UInt64>, text: String)])] {
+        var faultPeriods = options.nemeses.map { nemesis in
             let times = faults.filter { $0.nemesis == nemesis }.map { fault in
                 let members = fault.members.map { "m\($0)" }.joined(separator: " ")
                 return (fault.start..<max(fault.start, fault.end), "\(nemesis.rawValue) \(members)")
@@ -47,11 +49,12 @@ extension History {
         if options.workload == .lock {
             let course = LockPeriod.read(holds)
             let stops = course.stops.sorted { $0.key < $1.key }
-            harms.append(("client paused", stops.flatMap { client, times in times.map { ($0, "client \(client)") } }))
-            harms.append(
+            faultPeriods.append(
+                ("client paused", stops.flatMap { client, times in times.map { ($0, "client \(client)") } }))
+            faultPeriods.append(
                 ("client killed", course.holds.filter(\.wasKilled).map { ($0.end..<$0.end + 1, "client \($0.client)") })
             )
         }
-        return harms
+        return faultPeriods
     }
 }

@@ -7,27 +7,28 @@ public struct Availability: Hashable, Sendable {
 
     public init(_ operations: [Operation]) {
         self.init(
-            answers: operations.filter(\.outcome.isAnswered).map(\.end), from: operations.map(\.start).min() ?? 0,
+            results: operations.filter(\.outcome.gotResponse).map(\.end), from: operations.map(\.start).min() ?? 0,
             through: operations.map(\.end).max() ?? 0)
     }
 
     /// The longest time in which no client incremented a counter.
     init(_ events: [LockEvent]) {
         let times = events.map(\.time)
-        let answers = events.filter { if case .counted = $0.kind { true } else { false } }
-        self.init(answers: answers.map(\.time), from: times.min() ?? 0, through: times.max() ?? 0)
+        let responses = events.filter { if case .counted = $0.kind { true } else { false } }
+        self.init(results: responses.map(\.time), from: times.min() ?? 0, through: times.max() ?? 0)
     }
 
-    init(_ deeds: [WorkloadEvent]) {
+    init(_ workloadEvents: [WorkloadEvent]) {
         self.init(
-            answers: deeds.filter { $0.ending == .answered }.map(\.end), from: deeds.map(\.start).min() ?? 0,
-            through: deeds.map(\.end).max() ?? 0)
+            results: workloadEvents.filter { $0.ending == .responded }.map(\.end),
+            from: workloadEvents.map(\.start).min() ?? 0,
+            through: workloadEvents.map(\.end).max() ?? 0)
     }
 
-    /// - Parameter answers: the times of all responses, in any order.
-    init(answers: [UInt64], from start: UInt64, through end: UInt64) {
+    /// - Parameter results: the times of all responses, in any order.
+    init(results: [UInt64], from start: UInt64, through end: UInt64) {
         var earlier = start
-        for end in answers.sorted() + [end] {
+        for end in results.sorted() + [end] {
             if end > earlier, end - earlier > longestGap {
                 longestGap = end - earlier
                 gapStart = earlier

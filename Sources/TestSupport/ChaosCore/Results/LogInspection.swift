@@ -18,7 +18,7 @@ public enum LogInspection {
     private static let wait = "cannot recover a lost log entry"
 
     /// Returns messages that a nemesis is expected to cause.
-    private static func complaints(of nemesis: Nemesis) -> [String] {
+    private static func problems(of nemesis: Nemesis) -> [String] {
         switch nemesis {
         case .members: ["was removed from the cluster", "cannot join"]
         case .disk: ["disk full:", "No space left on device", "Input/output error"]
@@ -39,7 +39,7 @@ public enum LogInspection {
         in log: String, isDamaged: Bool = false, under nemeses: [Nemesis] = [], rejections: [String] = [],
         linesMax: Int = 20
     ) -> [String] {
-        let excused = nemeses.flatMap { complaints(of: $0) }
+        let excused = nemeses.flatMap { problems(of: $0) }
         return log.split(separator: "\n").lazy.filter { line in
             guard isUnclean(line) else { return false }
             if isDamaged, line.contains(wait) { return false }

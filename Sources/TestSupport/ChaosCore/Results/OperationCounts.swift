@@ -1,6 +1,6 @@
 /// The number of operations by outcome.
 public struct OperationCounts: Hashable, Sendable {
-    public var answered = 0
+    public var responded = 0
     /// The successful operations that wrote something.
     public var written = 0
     public var unknown = 0
@@ -17,7 +17,7 @@ public struct OperationCounts: Hashable, Sendable {
         for event in events {
             switch event.kind {
             case .counted(let counter, _):
-                answered += 1
+                responded += 1
                 if counter == .store { written += 1 }
             case .rejected: failed += 1
             case .unknown: unknown += 1
@@ -26,21 +26,21 @@ public struct OperationCounts: Hashable, Sendable {
         }
     }
 
-    init(_ deeds: [WorkloadEvent]) {
-        answered = deeds.count { $0.ending == .answered }
-        written = deeds.count(where: \.wasWritten)
-        failed = deeds.count { $0.ending == .failed }
-        unknown = deeds.count { $0.ending == .unknown }
+    init(_ workloadEvents: [WorkloadEvent]) {
+        responded = workloadEvents.count { $0.ending == .responded }
+        written = workloadEvents.count(where: \.wasWritten)
+        failed = workloadEvents.count { $0.ending == .failed }
+        unknown = workloadEvents.count { $0.ending == .unknown }
     }
 
-    public var total: Int { answered + unknown + failed }
+    public var total: Int { responded + unknown + failed }
 
     public mutating func add(_ outcome: Outcome) {
         switch outcome {
         case .written:
-            answered += 1
+            responded += 1
             written += 1
-        case .rejected, .read: answered += 1
+        case .rejected, .read: responded += 1
         case .failed: failed += 1
         case .unknown: unknown += 1
         }

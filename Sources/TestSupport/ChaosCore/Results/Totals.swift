@@ -15,11 +15,11 @@ public struct Totals: Hashable, Sendable {
 
     public init() {}
 
-    init(_ history: History, _ tally: OperationCounts, _ anomalies: [Anomaly]) {
-        operations = tally.total
+    init(_ history: History, _ counts: OperationCounts, _ anomalies: [Anomaly]) {
+        operations = counts.total
         faults = history.faults.count
         kills = history.kills
-        writes = history.evidence.isEmpty ? 0 : tally.written
+        writes = history.evidence.isEmpty ? 0 : counts.written
         lost = anomalies.count { $0.kind == .lostWrite }
         doubled = anomalies.count { $0.kind == .duplicatedWrite }
         self.anomalies = anomalies.count

@@ -13,7 +13,7 @@ public struct LeaseGenerator: Sendable {
     /// If no client receives a response for this many nanoseconds, the members count as unavailable.
     static let silence: UInt64 = 500_000_000
 
-    public struct Life: Hashable, Sendable {
+    public struct Lifetime: Hashable, Sendable {
         public var seconds: Int
         /// Milliseconds before each renewal. Some are close to the TTL.
         public var waits: [Int]
@@ -28,9 +28,10 @@ public struct LeaseGenerator: Sendable {
         chance = SplitMix64(seed: seeds.next())
     }
 
-    public mutating func next() -> Life {
+    public mutating func next() -> Lifetime {
         let seconds = Int.random(in: 1...3, using: &chance)
         let count = Int.random(in: 0...3, using: &chance)
-        return Life(seconds: seconds, waits: (0..<count).map { _ in Int.random(in: 0..<seconds * 950, using: &chance) })
+        return Lifetime(
+            seconds: seconds, waits: (0..<count).map { _ in Int.random(in: 0..<seconds * 950, using: &chance) })
     }
 }

@@ -21,11 +21,12 @@ public struct OwnershipGenerator: Sendable {
     private let thingCount: Int
     private var chance: SplitMix64
 
-    /// - Parameter life: how many times the client has restarted.
-    public init(_ workload: Workload, seed: UInt64, client: Int, life: Int = 0) {
+    /// - Parameter lifetime: how many times the client has restarted.
+    public init(_ workload: Workload, seed: UInt64, client: Int, lifetime: Int = 0) {
         // Few resources, so that clients wait for each of them.
         thingCount = workload == .partition ? Self.partitionCount : 4
-        var seeds = SplitMix64(seed: seed &+ UInt64(truncatingIfNeeded: life << 8 + client) &* 0xD6E8_FEB8_6659_FD93)
+        var seeds = SplitMix64(
+            seed: seed &+ UInt64(truncatingIfNeeded: lifetime << 8 + client) &* 0xD6E8_FEB8_6659_FD93)
         chance = SplitMix64(seed: seeds.next())
     }
 

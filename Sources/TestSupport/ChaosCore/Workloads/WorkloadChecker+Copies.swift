@@ -8,7 +8,7 @@ extension WorkloadChecker {
         /// The version does not exist at this revision and above.
         var gone: Int64
         /// The copy that determined one of these limits last.
-        var witness: WorkloadEvent?
+        var evidence: WorkloadEvent?
     }
 
     /// Checks that each copy matches the store at its revision, and that no copy goes back in time.
@@ -17,32 +17,33 @@ extension WorkloadChecker {
         var rest = stays()[...]
         var stays: [String: Stay] = [:]
         var last: [Int: WorkloadEvent] = [:]
-        for deed in history.deeds {
-            guard let copy = deed.copy else { continue }
-            if let before = last[deed.client], let earlier = before.copy, copy.revision < earlier.revision {
-                report(.timeTravel, "client \(deed.client) had a copy of a later revision before", [before, deed])
+        for event in history.workloadEvents {
+            guard let copy = event.copy else { continue }
+            if let before = last[event.client], let earlier = before.copy, copy.revision < earlier.revision {
+                report(.timeTravel, "client \(event.client) had a copy of a later revision before", [before, event])
             }
-            last[deed.client] = deed
+            last[event.client] = event
         }
         // After the first error, a copy stays wrong until the client reads everything again.
         var reported: Set<Int> = []
-        for deed in history.deeds.filter({ $0.copy != nil }).sorted(by: { $0.copyRevision < $1.copyRevision }) {
-            guard let (objects, revision) = deed.copy else { continue }
+        for event in history.workloadEvents.filter({ $0.copy != nil }).sorted(by: { $0.copyRevision < $1.copyRevision })
+        {
+            guard let (objects, revision) = event.copy else { continue }
             while let next = rest.first, next.version.revision <= revision {
                 rest.removeFirst()
                 stays[next.version.key] = next
             }
-            guard !reported.contains(deed.client) else { continue }
-            if let (text, witness) = compare(objects, of: deed, at: revision, with: &stays) {
-                reported.insert(deed.client)
-                report(.wrongCopy, text, [witness, deed].compactMap { $0 })
+            guard !reported.contains(event.client) else { continue }
+            if let (text, evidence) = compare(objects, of: event, at: revision, with: &stays) {
+                reported.insert(event.client)
+                report(.wrongCopy, text, [evidence, event].compactMap { $0 })
             }
         }
     }
 
     /// Returns the first difference. Narrows down ends that are known only approximately, so that two copies cannot contradict each other.
     private func compare(
-        _ objects: [StoredVersion], of deed: WorkloadEvent, at revision: Int64, with stays: inout [String: Stay]
+        _ objects: [StoredVersion], of event: WorkloadEvent, at revision: Int64, with stays: inout [String: Stay]
     ) -> (String, WorkloadEvent?)? {
         var found: Set<String> = []
         for object in objects {
@@ -52,16 +53,16 @@ extension WorkloadChecker {
                 return ("the copy has \(text), but the store had \(due)", nil)
             }
             guard revision < stay.gone else {
-                return ("the copy has \(text), which was deleted by revision \(stay.gone)", stay.witness)
+                return ("the copy has \(text), which was deleted by revision \(stay.gone)", stay.evidence)
             }
             found.insert(object.key)
         }
         for (key, stay) in stays.sorted(by: { $0.key < $1.key }) where !found.contains(key) && revision < stay.present {
-            return ("the copy lacks \(RegisterChecker.text(stay.version))", stay.witness)
+            return ("the copy lacks \(RegisterChecker.text(stay.version))", stay.evidence)
         }
         for (key, stay) in stays where stay.present <= revision && revision < stay.gone {
             if found.contains(key) { stays[key]?.present = revision + 1 } else { stays[key]?.gone = revision }
-            stays[key]?.witness = deed
+            stays[key]?.evidence = event
         }
         return nil
     }
@@ -70,16 +71,18 @@ extension WorkloadChecker {
 
     /// Returns all versions in order, each with its end.
     private mutating func stays() -> [Stay] {
-        var deletions: [Int64: (deed: WorkloadEvent, revision: Int64)] = [:]
+        var deletions: [Int64: (event: WorkloadEvent, revision: Int64)] = [:]
         var doubts: Set<Int64> = []
-        for deed in history.deeds {
-            guard case .deleted(_, let since, let revision) = deed.kind else { continue }
+        for event in history.workloadEvents {
+            guard case .deleted(_, let since, let revision) = event.kind else { continue }
             guard let revision else {
                 doubts.insert(since)
                 continue
             }
-            if let before = deletions[since] { report(.duplicatedWrite, "it was deleted twice", [before.deed, deed]) }
-            deletions[since] = (deed, revision)
+            if let before = deletions[since] {
+                report(.duplicatedWrite, "it was deleted twice", [before.event, event])
+            }
+            deletions[since] = (event, revision)
         }
         let last = Set(history.evidence[0].state)
         let finalRevision = history.evidence[0].finalRevision
@@ -96,9 +99,9 @@ extension WorkloadChecker {
                 if isReplaced || deletion.revision <= version.revision || deletion.revision > end {
                     report(
                         .lostWrite, "\(RegisterChecker.text(version)) was still there after its deletion",
-                        [deletion.deed])
+                        [deletion.event])
                 }
-                (stay.present, stay.gone, stay.witness) = (deletion.revision, deletion.revision, deletion.deed)
+                (stay.present, stay.gone, stay.evidence) = (deletion.revision, deletion.revision, deletion.event)
             } else if !isReplaced, !doubts.contains(version.revision), !MirrorGenerator.isLeased(version.value) {
                 report(
                     .vanished, "no client deleted \(RegisterChecker.text(version)), but it is gone",
@@ -110,7 +113,9 @@ extension WorkloadChecker {
     }
 
     private func writers(of version: StoredVersion) -> [WorkloadEvent] {
-        history.deeds.filter { $0.kind == .wrote(key: version.key, value: version.value, revision: version.revision) }
+        history.workloadEvents.filter {
+            $0.kind == .wrote(key: version.key, value: version.value, revision: version.revision)
+        }
     }
 
     /// Deletions leave no version in the history. If members differ in a deletion, their final objects differ.

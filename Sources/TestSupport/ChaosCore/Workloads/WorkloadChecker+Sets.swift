@@ -5,8 +5,8 @@ extension WorkloadChecker {
         var sets: [String: [String]] = [:]
         var rest = versions[...]
         // In order of revisions, so that each addition is processed once.
-        for deed in history.deeds.filter(\.isLook).sorted(by: { ($0.revision ?? 0) < ($1.revision ?? 0) }) {
-            guard case .listed(let set, let found, let revision) = deed.kind else { continue }
+        for event in history.workloadEvents.filter(\.isLook).sorted(by: { ($0.revision ?? 0) < ($1.revision ?? 0) }) {
+            guard case .listed(let set, let found, let revision) = event.kind else { continue }
             while let version = rest.first, version.revision <= revision {
                 rest.removeFirst()
                 let name = String(version.key.prefix { $0 != "/" })
@@ -24,7 +24,7 @@ extension WorkloadChecker {
                 } else {
                     "\(set) had \(expected.count) elements then; the response has some twice, or in another order"
                 }
-            report(.wrongRead, text, [deed])
+            report(.wrongRead, text, [event])
         }
     }
 }

@@ -11,9 +11,9 @@ extension WorkloadChecker {
     private mutating func checkPublishers(_ places: [String: [Int]]) {
         // The first offset can be any number. Each following one is higher by 1.
         var first: Int64?
-        for deed in history.deeds {
+        for event in history.workloadEvents {
             let value: String
-            switch deed.kind {
+            switch event.kind {
             case .published(let published, _): value = published
             case .rejected(_, let rejected, _): value = rejected
             case .writeUnknown(_, let lost, _): value = lost
@@ -21,22 +21,22 @@ extension WorkloadChecker {
             }
             let found = places[value] ?? []
             guard found.count <= 1 else {
-                report(.duplicatedWrite, "\(value) is in the topic \(found.count) times", [deed])
+                report(.duplicatedWrite, "\(value) is in the topic \(found.count) times", [event])
                 continue
             }
-            switch deed.kind {
+            switch event.kind {
             case .published(_, let offset):
                 guard let place = found.first else {
-                    report(.lostWrite, "\(value) is not in the topic", [deed])
+                    report(.lostWrite, "\(value) is not in the topic", [event])
                     continue
                 }
                 guard let offset else { continue }
                 let begin = first ?? offset - Int64(place)
                 first = begin
                 if offset != begin + Int64(place) {
-                    report(.lostWrite, "\(value) has offset \(begin + Int64(place)) in the topic", [deed])
+                    report(.lostWrite, "\(value) has offset \(begin + Int64(place)) in the topic", [event])
                 }
-            case .rejected where !found.isEmpty: report(.appliedFailure, "\(value) is in the topic", [deed])
+            case .rejected where !found.isEmpty: report(.appliedFailure, "\(value) is in the topic", [event])
             default: break
             }
         }
@@ -44,17 +44,19 @@ extension WorkloadChecker {
 
     /// Checks that each subscriber received every message in order, with consecutive offsets.
     private mutating func checkSubscriber(_ client: Int, _ messages: [(revision: Int64, value: String)]) {
-        let tales = history.deeds.filter { if case .told = $0.kind { $0.client == client } else { false } }
+        let deliveries = history.workloadEvents.filter {
+            if case .reported = $0.kind { $0.client == client } else { false }
+        }
         var earlier: Int64?
-        for place in 0..<max(tales.count, messages.count) {
-            guard place < tales.count, place < messages.count,
-                case .told(let key, let value, let revision) = tales[place].kind, let offset = Int64(key),
+        for place in 0..<max(deliveries.count, messages.count) {
+            guard place < deliveries.count, place < messages.count,
+                case .reported(let key, let value, let revision) = deliveries[place].kind, let offset = Int64(key),
                 offset == (earlier ?? offset - 1) + 1, (revision, value) == messages[place]
             else {
                 let due = place < messages.count ? messages[place].value : "nothing more"
                 report(
                     .skippedChange, "client \(client) should have received \(due) next",
-                    Array(tales[min(max(0, place - 1), tales.count)..<min(tales.count, place + 1)]))
+                    Array(deliveries[min(max(0, place - 1), deliveries.count)..<min(deliveries.count, place + 1)]))
                 return
             }
             earlier = offset

@@ -29,16 +29,18 @@ public struct WorkloadChecker {
         case .set: checker.checkSets()
         case .lease: checker.checkLeases()
         case .topic: checker.checkTopic()
-        case .unique, .partition, .election: checker.checkTenures()
+        case .unique, .partition, .election: checker.checkOwnerships()
         case .mirror: checker.checkCopies()
         case .register, .lock: break
         }
-        return checker.anomalies.sorted { ($0.deeds.first?.start ?? 0) < ($1.deeds.first?.start ?? 0) }
+        return checker.anomalies.sorted {
+            ($0.workloadEvents.first?.start ?? 0) < ($1.workloadEvents.first?.start ?? 0)
+        }
     }
 
-    mutating func report(_ kind: Anomaly.Kind, _ explanation: String, _ deeds: [WorkloadEvent] = []) {
+    mutating func report(_ kind: Anomaly.Kind, _ explanation: String, _ workloadEvents: [WorkloadEvent] = []) {
         guard anomalies.count < RegisterChecker.anomaliesMax else { return }
-        anomalies.append(Anomaly(kind, explanation, deeds: deeds))
+        anomalies.append(Anomaly(kind, explanation, workloadEvents: workloadEvents))
     }
 
     private mutating func checkMembers() {
@@ -53,44 +55,46 @@ public struct WorkloadChecker {
     /// twice.
     private mutating func checkWrites() {
         let homes = Dictionary(grouping: versions) { Place(key: $0.key, value: $0.value) }
-        for deed in history.deeds {
-            switch deed.kind {
+        for event in history.workloadEvents {
+            switch event.kind {
             case .wrote(let key, let value, let revision):
                 let found = homes[Place(key: key, value: value)] ?? []
                 if !found.contains(where: { $0.revision == revision }) {
-                    report(.lostWrite, "no member has \(key) = \(value) at revision \(revision)", [deed])
+                    report(.lostWrite, "no member has \(key) = \(value) at revision \(revision)", [event])
                 }
-                if found.count > 1 { reportTwice(found, deed) }
+                if found.count > 1 { reportTwice(found, event) }
             case .rejected(let key, let value, _):
                 if let version = homes[Place(key: key, value: value)]?.first {
-                    report(.appliedFailure, "it took effect at revision \(version.revision)", [deed])
+                    report(.appliedFailure, "it took effect at revision \(version.revision)", [event])
                 }
             case .writeUnknown(let key, let value, _):
                 let found = homes[Place(key: key, value: value)] ?? []
-                if found.count > 1 { reportTwice(found, deed) }
-            case .told, .summed, .transacted, .listed, .held, .found, .renewed, .published, .deleted, .copied: break
+                if found.count > 1 { reportTwice(found, event) }
+            case .reported, .summed, .transacted, .listed, .held, .found, .renewed, .published, .deleted, .copied: break
             }
         }
     }
 
-    private mutating func reportTwice(_ found: [StoredVersion], _ deed: WorkloadEvent) {
+    private mutating func reportTwice(_ found: [StoredVersion], _ event: WorkloadEvent) {
         let revisions = found.map { "\($0.revision)" }.joined(separator: " and ")
-        report(.duplicatedWrite, "it took effect at revisions \(revisions)", [deed])
+        report(.duplicatedWrite, "it took effect at revisions \(revisions)", [event])
     }
 
     // MARK: Watchers
 
     /// Checks that each watcher received every version from the first to the last, in the order of the store.
     private mutating func checkWatchers() {
-        let expected = versions.map { WorkloadEvent.Kind.told(key: $0.key, value: $0.value, revision: $0.revision) }
+        let expected = versions.map { WorkloadEvent.Kind.reported(key: $0.key, value: $0.value, revision: $0.revision) }
         for client in WatchGenerator.watchers(among: history.options.clients) {
-            let tales = history.deeds.filter { if case .told = $0.kind { $0.client == client } else { false } }
-            guard !tales.lazy.map(\.kind).elementsEqual(expected) else { continue }
-            let position = zip(tales, expected).prefix { $0.kind == $1 }.count
+            let deliveries = history.workloadEvents.filter {
+                if case .reported = $0.kind { $0.client == client } else { false }
+            }
+            guard !deliveries.lazy.map(\.kind).elementsEqual(expected) else { continue }
+            let position = zip(deliveries, expected).prefix { $0.kind == $1 }.count
             let due = position < versions.count ? RegisterChecker.text(versions[position]) : "nothing more"
             report(
                 .skippedChange, "client \(client) should have received \(due) next",
-                Array(tales[max(0, position - 1)..<min(tales.count, position + 1)]))
+                Array(deliveries[max(0, position - 1)..<min(deliveries.count, position + 1)]))
         }
     }
 
@@ -112,9 +116,9 @@ public struct WorkloadChecker {
                 report(.wrongSum, "the total is \(sum) at revision \(version.revision), not \(BankGenerator.total)")
             }
         }
-        for deed in history.deeds {
-            if case .summed(let sum, _) = deed.kind, sum != BankGenerator.total {
-                report(.wrongSum, "the total must be \(BankGenerator.total)", [deed])
+        for event in history.workloadEvents {
+            if case .summed(let sum, _) = event.kind, sum != BankGenerator.total {
+                report(.wrongSum, "the total must be \(BankGenerator.total)", [event])
             }
         }
     }
@@ -124,15 +128,15 @@ public struct WorkloadChecker {
 extension WorkloadChecker {
     /// Checks that no response has a lower revision than one that was received before its request was sent. The revision of a write must be higher.
     mutating func checkRealTime() {
-        let deeds = history.deeds
-        let floor = RevisionFloor(deeds.lazy.map { ($0.end, $0.revision) })
-        for deed in deeds {
-            guard let revision = deed.revision, let mark = floor.before(deed.start) else { continue }
-            guard deed.isWrite ? revision <= mark.revision : revision < mark.revision else { continue }
+        let workloadEvents = history.workloadEvents
+        let floor = RevisionFloor(workloadEvents.lazy.map { ($0.end, $0.revision) })
+        for event in workloadEvents {
+            guard let revision = event.revision, let mark = floor.before(event.start) else { continue }
+            guard event.isWrite ? revision <= mark.revision : revision < mark.revision else { continue }
             report(
                 .timeTravel,
                 "a response has revision \(revision), but a client knew revision \(mark.revision) before the request began",
-                [deeds[mark.operation], deed])
+                [workloadEvents[mark.operation], event])
         }
     }
 }
@@ -141,34 +145,34 @@ extension WorkloadChecker {
 extension WorkloadChecker {
     /// Checks that no lease expires within its TTL after the start of the last successful renewal, and that none exists for long after that.
     mutating func checkLeases() {
-        var tales: [String: [WorkloadEvent]] = [:]
-        for deed in history.deeds {
-            switch deed.kind {
-            case .renewed(let lease, _), .found(let lease, _): tales[lease, default: []].append(deed)
+        var deliveries: [String: [WorkloadEvent]] = [:]
+        for event in history.workloadEvents {
+            switch event.kind {
+            case .renewed(let lease, _), .found(let lease, _): deliveries[lease, default: []].append(event)
             default: break
             }
         }
         let disturbances = disturbances
-        for (_, tale) in tales.sorted(by: { $0.key < $1.key }) { check(tale, disturbances) }
+        for (_, logSummary) in deliveries.sorted(by: { $0.key < $1.key }) { check(logSummary, disturbances) }
     }
 
-    /// - Parameter tale: all events of one lease, in order.
-    private mutating func check(_ tale: [WorkloadEvent], _ disturbances: [Range<UInt64>]) {
-        var last: (deed: WorkloadEvent, life: UInt64)?
-        for deed in tale {
-            if case .renewed(_, let milliseconds) = deed.kind { last = (deed, UInt64(milliseconds) * 1_000_000) }
-            guard case .found(let lease, let token) = deed.kind, let (renewal, life) = last else { continue }
+    /// - Parameter logSummary: all events of one lease, in order.
+    private mutating func check(_ logSummary: [WorkloadEvent], _ disturbances: [Range<UInt64>]) {
+        var last: (event: WorkloadEvent, lifetime: UInt64)?
+        for event in logSummary {
+            if case .renewed(_, let milliseconds) = event.kind { last = (event, UInt64(milliseconds) * 1_000_000) }
+            guard case .found(let lease, let token) = event.kind, let (renewal, lifetime) = last else { continue }
             if token == 0 {
-                let due = renewal.start + life
-                guard deed.end < due else { continue }
+                let due = renewal.start + lifetime
+                guard event.end < due else { continue }
                 report(
-                    .earlyEnd, "\(lease) expired \(Seconds.text(due - deed.end, digits: 3)) before the end of its TTL",
-                    [renewal, deed])
+                    .earlyEnd, "\(lease) expired \(Seconds.text(due - event.end, digits: 3)) before the end of its TTL",
+                    [renewal, event])
             } else {
-                let count = disturbances.partitioningIndex { $0.lowerBound >= deed.start }
+                let count = disturbances.partitioningIndex { $0.lowerBound >= event.start }
                 let calm = max(renewal.end, disturbances[..<count].last?.upperBound ?? 0)
-                guard deed.start > calm + life + LeaseGenerator.latenessMax else { continue }
-                report(.lateEnd, "\(lease) still exists long after its TTL", [renewal, deed])
+                guard event.start > calm + lifetime + LeaseGenerator.latenessMax else { continue }
+                report(.lateEnd, "\(lease) still exists long after its TTL", [renewal, event])
             }
             return
         }
@@ -178,8 +182,8 @@ extension WorkloadChecker {
     /// received a response for a while. A new leader may extend all leases by their full TTL, like etcd.
     private var disturbances: [Range<UInt64>] {
         let faults = history.faults.map { $0.start..<max($0.start, $0.end) + FaultWindows.recovery }
-        let answers = history.deeds.filter { $0.ending == .answered }.map(\.end).sorted()
-        let silences = zip(answers, answers.dropFirst()).filter { $1 - $0 > LeaseGenerator.silence }.map { $0..<$1 }
+        let responses = history.workloadEvents.filter { $0.ending == .responded }.map(\.end).sorted()
+        let silences = zip(responses, responses.dropFirst()).filter { $1 - $0 > LeaseGenerator.silence }.map { $0..<$1 }
         var end: UInt64 = 0
         return (faults + silences).sorted { $0.lowerBound < $1.lowerBound }.map { disturbance in
             end = max(end, disturbance.upperBound)

@@ -10,7 +10,7 @@ extension WorkloadEvent {
         case .wrote(let key, let value, let revision): "wrote \(revision) \(text(key, value))"
         case .rejected(let key, let value, let reason): "refused \(text(key, value, reason))"
         case .writeUnknown(let key, let value, let reason): "lost \(text(key, value, reason))"
-        case .told(let key, let value, let revision): "told \(revision) \(text(key, value))"
+        case .reported(let key, let value, let revision): "told \(revision) \(text(key, value))"
         case .summed(let sum, let revision): "summed \(revision) \(sum)"
         case .transacted(let transaction): "transacted \(transaction.words)"
         case .listed(let set, let elements, let revision):
@@ -39,7 +39,8 @@ extension WorkloadEvent {
             let (key, value) = (try reader.text("key"), try reader.text("value"))
             kind =
                 word == "wrote"
-                ? .wrote(key: key, value: value, revision: revision) : .told(key: key, value: value, revision: revision)
+                ? .wrote(key: key, value: value, revision: revision)
+                : .reported(key: key, value: value, revision: revision)
         case "refused", "lost":
             let (key, value) = (try reader.text("key"), try reader.text("value"))
             let reason = try reader.text("reason")

@@ -7,7 +7,7 @@ public struct WorkloadEvent: Hashable, Sendable {
         /// It is unknown whether this value was written.
         case writeUnknown(key: String, value: String, reason: String)
         /// A watch delivered this event.
-        case told(key: String, value: String, revision: Int64)
+        case reported(key: String, value: String, revision: Int64)
         /// The sum of all accounts.
         case summed(Int, revision: Int64)
         /// See ``ListTransaction``.
@@ -42,18 +42,18 @@ public struct WorkloadEvent: Hashable, Sendable {
     /// How the operation ended; nil for observations that are not operations.
     var ending: Span.Ending? {
         switch kind {
-        case .wrote, .summed, .listed, .found, .renewed, .published: .answered
+        case .wrote, .summed, .listed, .found, .renewed, .published: .responded
         case .transacted(let transaction):
             switch transaction.ending {
-            case .committed, .conflicted: .answered
+            case .committed, .conflicted: .responded
             case .failed: .failed
             case .unknown: .unknown
             }
-        case .deleted(_, _, let revision): revision == nil ? .unknown : .answered
-        case .copied(_, _, let isRead): isRead ? .answered : nil
+        case .deleted(_, _, let revision): revision == nil ? .unknown : .responded
+        case .copied(_, _, let isRead): isRead ? .responded : nil
         case .rejected: .failed
         case .writeUnknown: .unknown
-        case .told, .held: nil
+        case .reported, .held: nil
         }
     }
 
@@ -62,7 +62,7 @@ public struct WorkloadEvent: Hashable, Sendable {
         switch kind {
         case .wrote, .rejected, .writeUnknown, .deleted: true
         case .transacted(let transaction): !transaction.appendings.isEmpty
-        case .told, .summed, .listed, .held, .found, .renewed, .published, .copied: false
+        case .reported, .summed, .listed, .held, .found, .renewed, .published, .copied: false
         }
     }
 
@@ -71,7 +71,7 @@ public struct WorkloadEvent: Hashable, Sendable {
         switch kind {
         case .wrote, .published: true
         case .transacted(let transaction): transaction.revision != nil && !transaction.appendings.isEmpty
-        case .rejected, .writeUnknown, .told, .summed, .listed, .held, .found, .renewed, .deleted, .copied: false
+        case .rejected, .writeUnknown, .reported, .summed, .listed, .held, .found, .renewed, .deleted, .copied: false
         }
     }
 
@@ -83,7 +83,7 @@ public struct WorkloadEvent: Hashable, Sendable {
         case .deleted(_, _, let revision): revision
         // A copy that a watch updates may be behind.
         case .copied(_, let revision, let isRead): isRead ? revision : nil
-        case .rejected, .writeUnknown, .told, .held, .found, .renewed, .published: nil
+        case .rejected, .writeUnknown, .reported, .held, .found, .renewed, .published: nil
         }
     }
 }
@@ -98,7 +98,7 @@ extension WorkloadEvent: CustomStringConvertible {
         case .wrote(let key, let value, let revision): "wrote \(key) = \(value) at revision \(revision)"
         case .rejected(let key, let value, let reason): "did not write \(key) = \(value): \(reason)"
         case .writeUnknown(let key, let value, let reason): "may have written \(key) = \(value): \(reason)"
-        case .told(let key, let value, let revision): "received \(key) = \(value) at revision \(revision)"
+        case .reported(let key, let value, let revision): "received \(key) = \(value) at revision \(revision)"
         case .summed(let sum, let revision): "read the total \(sum) at revision \(revision)"
         case .transacted(let transaction): "\(transaction)"
         case .listed(let set, let elements, let revision):

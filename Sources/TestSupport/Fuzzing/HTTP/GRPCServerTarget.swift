@@ -73,12 +73,12 @@ private struct GRPCMember: ~Copyable {
     private(set) var notes: [Note] = []
     private var connection: ServerConnection
     private var now: UInt64 = 1_000_000_000_000
-    private let answersLate: Bool
+    private let respondsLate: Bool
 
     init(_ input: StreamInput) {
         connection = ServerConnection(
             methods: Self.methods, decompression: .system, servesPlainHTTP: input.mode & 2 != 0, now: now)
-        answersLate = input.mode & 1 != 0
+        respondsLate = input.mode & 1 != 0
         HTTP2Seeds.greeting.withUnsafeBytes { bytes in
             var input = bytes
             while connection.poll(&input, now: now) != nil {}
@@ -123,7 +123,7 @@ private struct GRPCMember: ~Copyable {
             connection.sendMessage(call, [1, 2, 3])
         case .halfClosed(let call):
             notes.append(.halfClosed(call.number))
-            if !answersLate { connection.finish(call, .ok) }
+            if !respondsLate { connection.finish(call, .ok) }
         case .plainRequest(let call, let endStream):
             notes.append(.plain(call.number, connection.fields(of: call), endStream: endStream))
             if endStream { connection.sendPlainHead(call, HTTP2Seeds.responses[2], endStream: true) }
@@ -145,7 +145,7 @@ private struct GRPCMember: ~Copyable {
         switch call.number / 2 % 4 {
         case 0: connection.respond(call, Array("response".utf8))
         case 1: connection.finish(call, Status(.notFound, "not found: ä"))
-        case 2 where answersLate: connection.sendInitialMetadata(call)
+        case 2 where respondsLate: connection.sendInitialMetadata(call)
         default: connection.respond(call, [UInt8](repeating: 7, count: 20_000))
         }
     }
@@ -161,7 +161,7 @@ private struct GRPCMember: ~Copyable {
         connection.socketClosed()
         try receive([])
         try require(connection.isOver, "a connection without a socket is over")
-        guard !answersLate else { return }
+        guard !respondsLate else { return }
         try require(connection.callCount == 0, "no call outlives its connection and its response")
     }
 }

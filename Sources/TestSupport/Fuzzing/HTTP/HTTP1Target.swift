@@ -43,7 +43,7 @@ enum HTTP1Target {
         try require(step.request == plain, "a request that was read and written is the same")
         _ = request.queryValues("revision")
         let values = { (name: String) in request.values(of: name) }
-        if WebSocketHandshake.isAsked(values) {
+        if WebSocketHandshake.isRequested(values) {
             _ = try? WebSocketHandshake(method: request.method, minorVersion: request.minorVersion, values)
         }
     }
@@ -77,7 +77,7 @@ private struct HTTP1Exchange: ~Copyable {
 
     consuming func receiving(_ pieces: [[UInt8]]) throws -> HTTP1Exchange {
         for piece in pieces {
-            _ = ProtocolSniffer.verdict(on: piece)
+            _ = ProtocolSniffer.decision(on: piece)
             guard connection.wantsBytes else { break }
             take(connection.receive(piece, now: 0))
         }

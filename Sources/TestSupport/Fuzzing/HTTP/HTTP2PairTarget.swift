@@ -20,7 +20,7 @@ enum HTTP2PairTarget {
             case 0, 1: client.open(endStream: step & 16 != 0 && argument & 1 == 1)
             case 2, 3: client.send(argument, endStream: step & 64 != 0)
             case 4, 5: server.send(argument, endStream: step & 64 != 0)
-            case 6: server.answer(argument)
+            case 6: server.respond(argument)
             case 7: server.finish(argument)
             case 8, 9: try client.hand(1 + argument * 40, to: &server)
             case 10, 11: try server.hand(1 + argument * 40, to: &client)
@@ -101,7 +101,7 @@ private struct HTTP2End: ~Copyable {
         order.append(stream.number)
     }
 
-    mutating func answer(_ argument: Int) {
+    mutating func respond(_ argument: Int) {
         guard let stream = stream(argument), streams[stream]?.hasBegun == false else { return }
         streams[stream]?.hasBegun = true
         connection.sendHeaders(StreamID(number: stream), HTTP2Seeds.responses[0], endStream: false)

@@ -102,14 +102,14 @@ struct HTTP2Owner: ~Copyable {
         switch event {
         case .headers(let stream, let endStream):
             notes.append(.headers(stream.number, connection.fields, endStream: endStream))
-            if endStream || stream.number % 3 == 0 { answer(stream) }
+            if endStream || stream.number % 3 == 0 { respond(stream) }
         case .data(let stream, let bytes, let endStream):
             note(stream.number, Array(bytes), endStream: endStream)
             connection.consumed(stream, bytes: bytes.count)
-            if endStream { answer(stream) }
+            if endStream { respond(stream) }
         case .trailers(let stream):
             notes.append(.trailers(stream.number, connection.fields))
-            answer(stream)
+            respond(stream)
         case .reset(let stream, let code):
             notes.append(.reset(stream.number, code))
             connection.release(stream)
@@ -129,7 +129,7 @@ struct HTTP2Owner: ~Copyable {
         }
     }
 
-    private mutating func answer(_ stream: StreamID) {
+    private mutating func respond(_ stream: StreamID) {
         guard role == .server else { return }
         switch stream.number / 2 % 4 {
         case 0:

@@ -24,7 +24,7 @@ enum ProtobufTargets {
         let method = methods[Int(first) % methods.count]
         let written = try check(method.messageTypes[place], Array(input.dropFirst()), limits)
         if place == 1, let written { try checkJSON(of: written, method) }
-        if place == 0, method == .reflection { answerReflection(input.dropFirst()) }
+        if place == 0, method == .reflection { serveReflection(input.dropFirst()) }
     }
 
     /// Decodes and encodes a message. Decoding and encoding the result again must give the same bytes.
@@ -64,9 +64,9 @@ enum ProtobufTargets {
 
     private static let reflection = Reflection(served: EtcdMethod.allCases)
 
-    private static func answerReflection(_ bytes: ArraySlice<UInt8>) {
+    private static func serveReflection(_ bytes: ArraySlice<UInt8>) {
         guard let request = try? ReflectionRequest(decoding: Array(bytes)) else { return }
-        _ = reflection.answer(request).encoded()
+        _ = reflection.respond(request).encoded()
     }
 
     /// For each method an empty message, one with a few fields, and a transaction. Decoders skip unknown fields, so any message suits any method.

@@ -69,7 +69,7 @@ enum PeerMessageTarget {
             .operationRejection(
                 OperationError(term: Term(7), incarnationID: 3, sequence: 9, reason: .peerURLTaken(by: MemberID(4)))),
             .registration(MemberRegistration(attributes, isFresh: true, restoredState: 8)),
-            .registrationReply(RegistrationReply(storeID: 9, verdict: .recorded(Term(4)))),
+            .registrationReply(RegistrationReply(storeID: 9, decision: .recorded(Term(4)))),
             .repairRequest(RepairRequest(wanted: LogEnd(Term(2), LogIndex(7)))), .repairReply(.entries(run)),
         ]
         return (messages + raftMessages().map { .raft($0) }).map { encoded($0) }

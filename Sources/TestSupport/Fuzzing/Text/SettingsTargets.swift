@@ -81,26 +81,26 @@ enum SettingsTargets {
     private static func checkLine(_ input: [UInt8]) throws {
         guard let first = input.first else { return }
         let arguments = input.dropFirst().lines
-        let complaint: String?
+        let problem: String?
         switch first % 6 {
         case 0:
             if case .rejected(let error) = ServerSettings.parse(arguments: arguments) {
-                complaint = "\(error)"
+                problem = "\(error)"
             } else {
-                complaint = nil
+                problem = nil
             }
-        case 1: complaint = SettingsParsers.complaint(onGateway: arguments)
-        case 2: complaint = SettingsParsers.complaint(onSnapshot: arguments)
+        case 1: problem = SettingsParsers.problem(onGateway: arguments)
+        case 2: problem = SettingsParsers.problem(onSnapshot: arguments)
         case 3:
             do {
                 _ = try ClusterCommand(arguments)
-                complaint = nil
+                problem = nil
             } catch {
-                complaint = error.description
+                problem = error.description
             }
-        default: complaint = CommandParsers.complaint(on: arguments, isEtcdctl: first % 6 == 5)
+        default: problem = CommandParsers.problem(on: arguments, isEtcdctl: first % 6 == 5)
         }
-        if let complaint { try requirePlainText(complaint) }
+        if let problem { try requirePlainText(problem) }
     }
 
     @Sendable

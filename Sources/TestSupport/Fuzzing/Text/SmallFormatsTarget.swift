@@ -54,9 +54,9 @@ enum SmallFormatsTarget {
     @Sendable
     private static func seeds() -> [[UInt8]] {
         let name: [UInt8] = [1, 0x61, 3, 0x6F, 0x72, 0x67, 0]
-        let question = name + [0, 33, 0, 1]
+        let query = name + [0, 33, 0, 1]
         let record: [UInt8] = [0xC0, 12, 0, 33, 0, 1, 0, 0, 0, 9, 0, 10, 0, 1, 0, 2, 9, 0x4B, 1, 0x62, 0xC0, 14]
-        let dns: [UInt8] = [0, 1, 0x81, 0x80, 0, 1, 0, 2, 0, 0, 0, 0] + question + record + record
+        let dns: [UInt8] = [0, 1, 0x81, 0x80, 0, 1, 0, 2, 0, 0, 0, 0] + query + record + record
         let configuration = Configuration(
             voters: [MemberID(1), MemberID(2)], addresses: [.init(member: MemberID(1), peerURLs: ["http://a:1"])]
         ).encoded

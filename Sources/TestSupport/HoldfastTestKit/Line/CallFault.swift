@@ -3,7 +3,7 @@ package enum CallFault: Sendable {
     /// The connection closes before the server receives the call.
     case loseCall
     /// The server executes the call, but the connection closes before the client receives the response.
-    case loseAnswer
+    case loseResponse
     /// Runs the closure before the server receives the call.
     case precede(@Sendable () -> Void)
 }

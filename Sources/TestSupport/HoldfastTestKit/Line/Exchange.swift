@@ -7,7 +7,7 @@ final class Exchange {
     let loop: EventLoop
     private let server: SocketAddress
     private var listener: Listener?
-    private var passages: [ObjectIdentifier: Passage] = [:]
+    private var proxiedConnections: [ObjectIdentifier: ProxiedConnection] = [:]
     private(set) var address: SocketAddress
 
     var delay = Duration.zero
@@ -34,20 +34,20 @@ final class Exchange {
 
     func stop() { loop.stop() }
 
-    func resetStreams(_ code: UInt32) { for passage in Array(passages.values) { passage.resetStreams(code) } }
+    func resetStreams(_ code: UInt32) { for proxied in Array(proxiedConnections.values) { proxied.resetStreams(code) } }
 
-    func cut() { for passage in Array(passages.values) { passage.cut() } }
+    func cut() { for proxied in Array(proxiedConnections.values) { proxied.cut() } }
 
     private func accept(_ client: Connection) {
-        let passage = Passage(from: client, in: self)
-        passages[ObjectIdentifier(passage)] = passage
+        let proxied = ProxiedConnection(from: client, in: self)
+        proxiedConnections[ObjectIdentifier(proxied)] = proxied
         loop.connect(to: server, within: .seconds(5)) { outcome in
-            guard case .connected(let server) = outcome else { return passage.cut() }
-            passage.reach(server)
+            guard case .connected(let server) = outcome else { return proxied.cut() }
+            proxied.reach(server)
         }
     }
 
-    func ended(_ passage: Passage) { passages[ObjectIdentifier(passage)] = nil }
+    func ended(_ proxied: ProxiedConnection) { proxiedConnections[ObjectIdentifier(proxied)] = nil }
 
     /// Returns the fault that is planned for the call that starts now.
     func nextFault() -> CallFault? {

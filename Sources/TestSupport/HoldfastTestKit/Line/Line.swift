@@ -39,12 +39,12 @@ package final class Line: Sendable {
 
     /// Returns the number of pings that clients sent while no call was open.
     package func countIdlePings() async -> Int {
-        await withCheckedContinuation { answer in post { answer.resume(returning: $0.idlePings) } }
+        await withCheckedContinuation { response in post { response.resume(returning: $0.idlePings) } }
     }
 
     /// Returns the number of calls so far.
     package func countCalls() async -> Int {
-        await withCheckedContinuation { answer in post { answer.resume(returning: $0.calls) } }
+        await withCheckedContinuation { response in post { response.resume(returning: $0.calls) } }
     }
 
     /// Closes all connections and waits until the thread has ended.

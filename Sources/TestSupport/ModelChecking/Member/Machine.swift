@@ -11,7 +11,7 @@ struct Machine: Hashable, Sendable {
 
     var node: RaftNode
     /// Nil if the scope does not compare steps with the specification.
-    var naive: ReferenceMember?
+    var reference: ReferenceMember?
     var disk = Disk()
     /// Oldest first. The core numbers them from 1.
     var pending: [Pending] = []
@@ -20,7 +20,7 @@ struct Machine: Hashable, Sendable {
     init(id: MemberID, options: Options, base: SnapshotMetadata, isRefined: Bool) throws(Violation) {
         let disk = Disk()
         node = try Self.recover(id, options, base, disk)
-        naive = isRefined ? ReferenceMember(id: id, facts: MemberFacts(node)) : nil
+        reference = isRefined ? ReferenceMember(id: id, facts: MemberFacts(node)) : nil
         self.disk = disk
     }
 
@@ -38,7 +38,7 @@ struct Machine: Hashable, Sendable {
     /// Stops the member and restarts it from its durable state.
     mutating func crash(base: SnapshotMetadata) throws(Violation) {
         node = try Self.recover(node.id, node.options, base, disk)
-        if naive != nil { naive = ReferenceMember(id: node.id, facts: MemberFacts(node)) }
+        if reference != nil { reference = ReferenceMember(id: node.id, facts: MemberFacts(node)) }
         pending = []
     }
 

@@ -13,8 +13,8 @@ struct MachineStep {
         self.scope = scope
     }
 
-    mutating func perform(_ stimulus: MemberInput, base: SnapshotMetadata) throws(Violation) {
-        switch stimulus {
+    mutating func perform(_ memberInput: MemberInput, base: SnapshotMetadata) throws(Violation) {
+        switch memberInput {
         case .timeOut:
             machine.node.expire(.election)
             try step(.tick)
@@ -55,7 +55,7 @@ struct MachineStep {
         _ input: Input, from before: MemberFacts, to after: MemberFacts, _ effects: Effects
     ) throws(Violation) {
         do throws(SpecificationViolation) {
-            try machine.naive?.follow(input, from: before, to: after, sent: effects.send + effects.sendAfterPersist)
+            try machine.reference?.follow(input, from: before, to: after, sent: effects.send + effects.sendAfterPersist)
         } catch {
             throw Violation(.s18, "member \(machine.node.id): \(error.reason)")
         }

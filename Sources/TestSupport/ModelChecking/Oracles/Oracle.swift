@@ -16,28 +16,29 @@ struct Oracle {
 
     private func facts(_ slot: Int) -> MachineFacts { facts[Int(machines[slot])] }
 
-    func judge(_ slot: Int, from before: UInt32, _ ledger: inout Ledger) throws(Violation) {
+    func evaluate(_ slot: Int, from before: UInt32, _ safetyHistory: inout SafetyHistory) throws(Violation) {
         let old = facts[Int(before)]
         let new = facts(slot)
         if new.role == .leader, old.role != .leader || old.term != new.term {
-            try checkElection(slot, new, &ledger)
+            try checkElection(slot, new, &safetyHistory)
         }
-        if new.log != old.log { try checkLog(slot, new, ledger) }
-        if new.commit > old.commit { try checkCommit(slot, from: old, to: new, &ledger) }
-        if new.log != old.log { try checkConfigurations(slot, new, ledger) }
-        if new.stored != old.stored { try checkLosses(slot, from: old, to: new, ledger) }
-        guard new.storedCommit <= ledger.committed.count else {
+        if new.log != old.log { try checkLog(slot, new, safetyHistory) }
+        if new.commit > old.commit { try checkCommit(slot, from: old, to: new, &safetyHistory) }
+        if new.log != old.log { try checkConfigurations(slot, new, safetyHistory) }
+        if new.stored != old.stored { try checkLosses(slot, from: old, to: new, safetyHistory) }
+        guard new.storedCommit <= safetyHistory.committed.count else {
             throw Violation(.s6, "\(members[slot]) stores a commit index that nobody reached")
         }
-        try checkOrder(slot, new, ledger)
+        try checkOrder(slot, new, safetyHistory)
     }
 
-    private func checkElection(_ slot: Int, _ new: MachineFacts, _ ledger: inout Ledger) throws(Violation) {
+    private func checkElection(_ slot: Int, _ new: MachineFacts, _ safetyHistory: inout SafetyHistory) throws(Violation)
+    {
         let member = members[slot]
-        if let other = ledger.note(leader: member, of: new.term) {
+        if let other = safetyHistory.note(leader: member, of: new.term) {
             throw Violation(.s1, "\(other) and \(member) both lead term \(new.term.number)")
         }
-        for (offset, item) in ledger.committed.enumerated() where item.term < new.term {
+        for (offset, item) in safetyHistory.committed.enumerated() where item.term < new.term {
             guard node(offset + 1, of: new.log) == item.node else {
                 throw Violation(
                     .s4, "\(member) leads term \(new.term.number) without entry \(offset + 1), which is committed")
@@ -45,7 +46,7 @@ struct Oracle {
         }
     }
 
-    private func checkLog(_ slot: Int, _ new: MachineFacts, _ ledger: Ledger) throws(Violation) {
+    private func checkLog(_ slot: Int, _ new: MachineFacts, _ safetyHistory: SafetyHistory) throws(Violation) {
         for other in members.indices where other != slot {
             guard tree.matches(new.log, facts(other).log) else {
                 throw Violation(.s3, "\(members[slot]) and \(members[other]) have different logs below an equal entry")
@@ -54,12 +55,12 @@ struct Oracle {
     }
 
     private func checkCommit(
-        _ slot: Int, from old: MachineFacts, to new: MachineFacts, _ ledger: inout Ledger
+        _ slot: Int, from old: MachineFacts, to new: MachineFacts, _ safetyHistory: inout SafetyHistory
     ) throws(Violation) {
         for index in old.commit + 1...new.commit {
             guard let node = node(index, of: new.log) else { continue }
-            guard index > ledger.committed.count else {
-                if ledger.committed[index - 1].node == node { continue }
+            guard index > safetyHistory.committed.count else {
+                if safetyHistory.committed[index - 1].node == node { continue }
                 throw Violation(.s5, "\(members[slot]) commits another entry at \(index) than was committed there")
             }
             // A leader that is no longer a voter steps down when it commits its removal.
@@ -71,15 +72,15 @@ struct Oracle {
             guard let governing else {
                 throw Violation(.s9, "entry \(index) is committed without being durable on a majority")
             }
-            ledger.commit(Ledger.Item(node: node, term: new.term, configuration: governing))
+            safetyHistory.commit(SafetyHistory.Item(node: node, term: new.term, configuration: governing))
         }
     }
 
     /// A committed entry stays durable on a majority, whatever a member deletes.
     private func checkLosses(
-        _ slot: Int, from old: MachineFacts, to new: MachineFacts, _ ledger: Ledger
+        _ slot: Int, from old: MachineFacts, to new: MachineFacts, _ safetyHistory: SafetyHistory
     ) throws(Violation) {
-        for (offset, item) in ledger.committed.enumerated() {
+        for (offset, item) in safetyHistory.committed.enumerated() {
             let index = offset + 1
             guard node(index, of: old.stored) == item.node, node(index, of: new.stored) != item.node else { continue }
             guard isDurable(item.node, index, in: item.configuration) else {
@@ -91,8 +92,8 @@ struct Oracle {
     /// S10, in a stricter form: a log whose last entry has some term is a copy of the log of that term's leader, which had everything that
     /// earlier leaders committed. (With five members, an up-to-date log need not have everything that a shorter log *knows* to be committed:
     /// a slow member may learn of a later leader's commits before it has that leader's entries.)
-    private func checkOrder(_ slot: Int, _ new: MachineFacts, _ ledger: Ledger) throws(Violation) {
-        for (offset, item) in ledger.committed.enumerated() where item.term < new.lastTerm {
+    private func checkOrder(_ slot: Int, _ new: MachineFacts, _ safetyHistory: SafetyHistory) throws(Violation) {
+        for (offset, item) in safetyHistory.committed.enumerated() where item.term < new.lastTerm {
             guard node(offset + 1, of: new.log) == item.node else {
                 throw Violation(
                     .s10,
@@ -102,10 +103,11 @@ struct Oracle {
         }
     }
 
-    private func checkConfigurations(_ slot: Int, _ new: MachineFacts, _ ledger: Ledger) throws(Violation) {
+    private func checkConfigurations(_ slot: Int, _ new: MachineFacts, _ safetyHistory: SafetyHistory) throws(Violation)
+    {
         let open = new.changes.filter { change in
             let index = Int(tree[change].depth)
-            return index > ledger.committed.count || ledger.committed[index - 1].node != change
+            return index > safetyHistory.committed.count || safetyHistory.committed[index - 1].node != change
         }
         guard open.count <= 1 else {
             throw Violation(.s11, "the log of \(members[slot]) has \(open.count) configurations that are not committed")

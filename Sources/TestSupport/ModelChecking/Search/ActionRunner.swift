@@ -88,25 +88,25 @@ struct ActionRunner {
     ) throws(Violation) -> [UInt32] {
         let step = table.step(Action(.timeOut, slot), on: position.machines[slot])
         var held = try position.apply(step, to: slot, &table, holding: isHeld)
-        let questions = held
+        let queries = held
         held = []
         var grants: [UInt32] = []
         var rejections: [UInt32] = []
-        for question in questions {
-            guard case .preVote = table.packets[question].message.body else {
-                held.append(question)
+        for query in queries {
+            guard case .preVote = table.packets[query].message.body else {
+                held.append(query)
                 continue
             }
-            for answer in try deliver(question, &table, holding: isHeld) {
-                if case .preVoteReply(granted: true, _) = table.packets[answer].message.body {
-                    grants.append(answer)
+            for response in try deliver(query, &table, holding: isHeld) {
+                if case .preVoteReply(granted: true, _) = table.packets[response].message.body {
+                    grants.append(response)
                 } else {
-                    rejections.append(answer)
+                    rejections.append(response)
                 }
             }
         }
-        for answer in grants + rejections where role(of: slot, table) == .preCandidate {
-            held += try deliver(answer, &table, holding: isHeld)
+        for response in grants + rejections where role(of: slot, table) == .preCandidate {
+            held += try deliver(response, &table, holding: isHeld)
         }
         return held
     }
@@ -127,8 +127,8 @@ struct ActionRunner {
             guard role(of: slot, table) == .candidate,
                 let request = requests.first(where: { table.packets[$0].to == table.members[voter] })
             else { return false }
-            for answer in try deliver(request, &table, holding: Self.isElection) {
-                _ = try deliver(answer, &table, holding: Self.isElection)
+            for response in try deliver(request, &table, holding: Self.isElection) {
+                _ = try deliver(response, &table, holding: Self.isElection)
             }
         }
         return role(of: slot, table) == .leader

@@ -5,8 +5,8 @@ struct Position {
     private var seats = SIMD8<UInt32>(repeating: 0)
     private(set) var machines = SIMD8<UInt32>(repeating: 0)
     private(set) var inboxes = SIMD8<UInt32>(repeating: 0)
-    private(set) var ledger: Ledger
-    private var ledgerNumber: UInt32
+    private(set) var safetyHistory: SafetyHistory
+    private var historyNumber: UInt32
     var budget: Budget
 
     init(_ world: World, _ table: borrowing StateTable) {
@@ -16,8 +16,8 @@ struct Position {
             machines[slot] = seat.machine
             inboxes[slot] = seat.inbox
         }
-        ledgerNumber = world.ledger
-        ledger = table.ledgers[world.ledger]
+        historyNumber = world.safetyHistory
+        safetyHistory = table.safetyHistories[world.safetyHistory]
         budget = world.budget
     }
 
@@ -33,7 +33,7 @@ struct Position {
     func world(_ table: inout StateTable) -> World {
         var world = World()
         for slot in table.members.indices { world[seat: slot] = table.seat(machines[slot], inboxes[slot]) }
-        world.ledger = ledgerNumber
+        world.safetyHistory = historyNumber
         world.budget = budget
         return world
     }
@@ -47,12 +47,12 @@ struct Position {
         let before = machines[slot]
         machines[slot] = step.machine
         if !step.isPlain || !step.votes.isEmpty {
-            let old = ledger
-            if !step.isPlain { try Oracle(table, machines).judge(slot, from: before, &ledger) }
+            let old = safetyHistory
+            if !step.isPlain { try Oracle(table, machines).evaluate(slot, from: before, &safetyHistory) }
             for packet in step.votes { try note(table.packets[packet]) }
             let terms = table.members.indices.map { table.facts[Int(machines[$0])].storedTerm }
-            ledger.forget(before: terms.min() ?? .zero)
-            if ledger != old { ledgerNumber = table.ledger(ledger) }
+            safetyHistory.forget(before: terms.min() ?? .zero)
+            if safetyHistory != old { historyNumber = table.safetyHistory(safetyHistory) }
         }
         var held: [UInt32] = []
         for packet in step.sent {
@@ -69,7 +69,7 @@ struct Position {
 
     private mutating func note(_ packet: Packet) throws(Violation) {
         guard let candidate = packet.vote else { return }
-        if let earlier = ledger.note(vote: candidate, of: packet.from, in: packet.message.term) {
+        if let earlier = safetyHistory.note(vote: candidate, of: packet.from, in: packet.message.term) {
             throw Violation(
                 .s7, "\(packet.from) votes for \(earlier) and for \(candidate) in term \(packet.message.term.number)")
         }

@@ -28,10 +28,10 @@ final class Search {
 
     init(_ scope: Scope) { table = StateTable(scope) }
 
-    /// Calls `tell` with the path before the core runs a new step. If that step ends the process, the path leads to it.
-    func announce(_ tell: @escaping (_ path: [Action], StateTable) -> Void) {
+    /// Calls `report` with the path before the core runs a new step. If that step ends the process, the path leads to it.
+    func announce(_ report: @escaping (_ path: [Action], StateTable) -> Void) {
         table.willRun = { [unowned self] action, table in
-            tell(path(to: state) + [self.action ?? action], table)
+            report(path(to: state) + [self.action ?? action], table)
         }
     }
 
@@ -101,10 +101,10 @@ final class Search {
     private func take(_ action: Action, from world: World, step: UInt32? = nil) -> End? {
         self.action = action
         do throws(Violation) {
-            var conduct = ActionRunner(world, table)
-            guard try conduct.perform(action, step: step, &table) else { return nil }
+            var runner = ActionRunner(world, table)
+            guard try runner.perform(action, step: step, &table) else { return nil }
             transitions += 1
-            let (_, isNew) = worlds.intern(conduct.position.world(&table))
+            let (_, isNew) = worlds.intern(runner.position.world(&table))
             if isNew { origins.append(Origin(parent: state, action: action)) }
             return nil
         } catch {

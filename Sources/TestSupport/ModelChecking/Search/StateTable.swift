@@ -38,7 +38,7 @@ struct StateTable {
     private(set) var packets = Interner<Packet>()
     private(set) var inboxes = Interner<[UInt32]>()
     private(set) var seats = Interner<Seat>()
-    private(set) var ledgers = Interner<Ledger>()
+    private(set) var safetyHistories = Interner<SafetyHistory>()
     private(set) var tree = LogTree()
     private(set) var steps: [Step] = []
     private var known: [UInt64: UInt32] = [:]
@@ -54,7 +54,7 @@ struct StateTable {
         bases = scope.members.map(scope.base)
         options = scope.options
         _ = inboxes.intern([])
-        _ = ledgers.intern(Ledger())
+        _ = safetyHistories.intern(SafetyHistory())
     }
 
     /// The initial machine of a member.
@@ -91,7 +91,7 @@ struct StateTable {
     private mutating func perform(_ action: Action, on machine: UInt32) -> Step {
         var step = MachineStep(machines[machine], scope)
         do throws(Violation) {
-            try step.perform(stimulus(action), base: bases[action.member])
+            try step.perform(memberInput(action), base: bases[action.member])
             let next = try number(step.machine, of: action.member)
             let sent = step.sent.map { envelope in
                 packets.intern(Packet(from: members[action.member], to: envelope.to, message: envelope.message)).number
@@ -112,7 +112,7 @@ struct StateTable {
             && (b.role != .leader || (a.role == .leader && a.term == b.term))
     }
 
-    private func stimulus(_ action: Action) -> MemberInput {
+    private func memberInput(_ action: Action) -> MemberInput {
         switch action.kind {
         case .deliver: .receive(packets[action.argument].message, from: packets[action.argument].from)
         case .persist: .persist
@@ -153,7 +153,9 @@ struct StateTable {
         return number
     }
 
-    mutating func ledger(_ ledger: Ledger) -> UInt32 { ledgers.intern(ledger).number }
+    mutating func safetyHistory(_ safetyHistory: SafetyHistory) -> UInt32 {
+        safetyHistories.intern(safetyHistory).number
+    }
 
     /// The actions that the search tries on a seat.
     private func actions(of seat: UInt32, _ member: Int) -> [Action] {

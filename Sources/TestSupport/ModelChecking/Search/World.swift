@@ -8,7 +8,7 @@ struct World: Hashable {
         set { lanes[member] = newValue }
     }
 
-    var ledger: UInt32 {
+    var safetyHistory: UInt32 {
         get { lanes[5] }
         set { lanes[5] = newValue }
     }

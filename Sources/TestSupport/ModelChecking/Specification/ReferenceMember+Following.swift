@@ -11,7 +11,7 @@ extension ReferenceMember {
     ) throws(SpecificationViolation) {
         let hadLed = part == .leader ? term : nil
         let hadPromised = promised != nil
-        if case .received(let message, let sender) = input { try hear(message, from: sender, after) }
+        if case .received(let message, let sender) = input { try recordContact(message, from: sender, after) }
         if case .abstain(let past) = input { try abstain(through: past) }
         if case .snapshotReceived(let metadata) = input { try install(metadata, after) }
         if case .recoveredEntries(let run) = input, after.log != log { try recall(run) }
@@ -36,12 +36,12 @@ extension ReferenceMember {
         guard part == .leader else { return }
         let isDecided = after.commit <= commit
         if !isDecided, log.lastIndex >= after.commit {
-            let trial = Result { () throws(SpecificationViolation) in
-                var trial = self
-                try trial.advanceCommit(to: after.commit, in: before.configuration, ownDurable: after.durable)
-                return trial
+            let attempt = Result { () throws(SpecificationViolation) in
+                var attempt = self
+                try attempt.advanceCommit(to: after.commit, in: before.configuration, ownDurable: after.durable)
+                return attempt
             }
-            if case .success(let decided) = trial { self = decided }
+            if case .success(let decided) = attempt { self = decided }
         }
         while log.lastIndex < after.log.lastIndex { try append() }
         if commit < after.commit {
@@ -61,7 +61,7 @@ extension ReferenceMember {
         }
     }
 
-    private mutating func hear(_ message: Message, from sender: MemberID, _ after: MemberFacts)
+    private mutating func recordContact(_ message: Message, from sender: MemberID, _ after: MemberFacts)
         throws(SpecificationViolation)
     {
         if case .preVote = message.body { return }
@@ -144,8 +144,8 @@ extension ReferenceMember {
                 throw SpecificationViolation("an append that is not of the sender's log")
             }
             guard append.commit <= commit else { throw SpecificationViolation("a commit index is told that is not so") }
-        case .heartbeat(let told, _, _):
-            guard leads, told <= min(commit, matches[envelope.to] ?? .zero) else {
+        case .heartbeat(let reported, _, _):
+            guard leads, reported <= min(commit, matches[envelope.to] ?? .zero) else {
                 throw SpecificationViolation("a heartbeat names more than its receiver shares with the leader")
             }
         case .appendAccepted(let match):

@@ -21,9 +21,9 @@ public struct Refinement: Sendable {
     ) -> SpecificationViolation? {
         guard let known = members[member] else { return nil }
         do throws(SpecificationViolation) {
-            var naive = known
-            try naive.follow(input, from: before, to: after, sent: sent)
-            members[member] = naive
+            var reference = known
+            try reference.follow(input, from: before, to: after, sent: sent)
+            members[member] = reference
             return nil
         } catch {
             members[member] = ReferenceMember(id: member, facts: after)

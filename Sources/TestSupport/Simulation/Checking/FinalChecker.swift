@@ -16,7 +16,7 @@ struct FinalChecker: WorldPart {
 
     /// Applies all committed entries to an empty state.
     private func replayLog() -> ReferenceState? {
-        var reference = ReferenceState(answersKept: world.options.replica.answersKept)
+        var reference = ReferenceState(resultsKept: world.options.replica.resultsKept)
         for index in 1...max(1, world.consensus.commits.lastIndex) where index <= world.consensus.commits.lastIndex {
             guard let term = world.consensus.commits.term(at: index),
                 let entry = world.consensus.disks.entries.entry(index: index, term: term)

@@ -12,7 +12,7 @@ struct ReferenceState {
     /// Number of state comparisons between members.
     private(set) var comparisons = 0
 
-    init(answersKept: Int) { state.answersKept = answersKept }
+    init(resultsKept: Int) { state.resultsKept = resultsKept }
 
     /// Length of the request header, which precedes the command in an entry's payload.
     fileprivate static let headerBytes = 24
@@ -42,7 +42,7 @@ struct ReferenceState {
     }
 
     private mutating func record(_ outcome: Outcome) {
-        if case .success(.compareStates) = outcome.answer { comparisons += 1 }
+        if case .success(.compareStates) = outcome.result { comparisons += 1 }
         guard !outcome.changes.isEmpty else { return }
         let revision = outcome.revision.number
         changes[revision] = outcome.changes

@@ -45,8 +45,8 @@ final class DirectoryCopyFault: WorldPart {
         _ disk: inout SimulatedDisk, of member: SimulatedMember, _ chance: inout SplitMix64
     ) -> ReplicaNode? {
         var replicaOptions = member.options
-        replicaOptions.vocabulary = world.vocabulary(of: member)
-        replicaOptions.tellsConsensusSteps = false
+        replicaOptions.commandSet = world.commandSet(of: member)
+        replicaOptions.reportsConsensusSteps = false
         var recovery = ReplicaRecovery(
             member: member.id, options: replicaOptions,
             storage: DurableLog(
@@ -79,12 +79,13 @@ final class DirectoryCopyFault: WorldPart {
         var inputs: [Replica.Input] = []
         for peer in members where peer.index != copy.member && peer.isUp && configuration.contains(peer.id) {
             let isLetIn = copy.letIn.contains(peer.index)
-            if let objection = objection(of: peer, to: copy) {
+            if let rejectionReason = rejectionReason(of: peer, to: copy) {
                 copy.letIn.remove(peer.index)
                 if isLetIn { inputs.append(.disconnected(peer.id)) }
                 // Members dial again after a second at most.
                 if isLetIn || copy.turns % 50 == 0 {
-                    inputs.append(.turnedAway(PeerRejection(copy.replica.sender, because: objection), by: peer.id))
+                    inputs.append(
+                        .rejectedByPeer(PeerRejection(copy.replica.sender, because: rejectionReason), by: peer.id))
                 }
             } else if !isLetIn {
                 copy.letIn.insert(peer.index)
@@ -110,9 +111,9 @@ final class DirectoryCopyFault: WorldPart {
     }
 
     /// Why the peer's transport or replica rejects the copy; nil if it accepts the copy.
-    private func objection(of peer: SimulatedMember, to copy: StartedCopy) -> PeerRejectionReason? {
+    private func rejectionReason(of peer: SimulatedMember, to copy: StartedCopy) -> PeerRejectionReason? {
         if world.isLinked(peer.index, copy.member) { return .memberInUse }
-        return peer.process?.replica.objection(to: copy.replica.sender)
+        return peer.process?.replica.rejectionReason(to: copy.replica.sender)
     }
 
     private func copyStopped(_ copy: StartedCopy, _ failure: ReplicaError) {

@@ -165,7 +165,7 @@ public struct LeaseBenchmark {
                 for index in pending.holders where isWaiting(index, since: pending.sent) { switchMember(index) }
                 continue
             }
-            switch outcome.answer {
+            switch outcome.result {
             case .success(.renewLeases(let results)):
                 for (index, result) in zip(pending.holders, results) where isWaiting(index, since: pending.sent) {
                     renewed(index, result, pending.sent)

@@ -13,7 +13,7 @@ struct RecordedMessages: Sendable {
         var sent: Instant
     }
 
-    private struct Shelf {
+    private struct Bucket {
         var seen = 0
         var old: [Record] = []
         var new: [Record] = []
@@ -22,7 +22,7 @@ struct RecordedMessages: Sendable {
     static let oldMax = 6
     static let newMax = 3
 
-    private var shelves = [Shelf](repeating: Shelf(), count: MessageKind.allCases.count)
+    private var buckets = [Bucket](repeating: Bucket(), count: MessageKind.allCases.count)
     /// The kinds with recorded messages, in the order in which they first occurred.
     private var kinds: [Int] = []
 
@@ -33,18 +33,18 @@ struct RecordedMessages: Sendable {
     ) {
         let record = Record(message: message, from: sender, to: receiver, sent: now)
         let kind = Int(MessageKind(message).rawValue)
-        if shelves[kind].seen == 0 { kinds.append(kind) }
-        shelves[kind].seen += 1
-        if shelves[kind].new.count == Self.newMax { shelves[kind].new.removeFirst() }
-        shelves[kind].new.append(record)
-        guard shelves[kind].old.count == Self.oldMax else { return shelves[kind].old.append(record) }
-        let position = random.draw(below: shelves[kind].seen)
-        if position < Self.oldMax { shelves[kind].old[position] = record }
+        if buckets[kind].seen == 0 { kinds.append(kind) }
+        buckets[kind].seen += 1
+        if buckets[kind].new.count == Self.newMax { buckets[kind].new.removeFirst() }
+        buckets[kind].new.append(record)
+        guard buckets[kind].old.count == Self.oldMax else { return buckets[kind].old.append(record) }
+        let position = random.draw(below: buckets[kind].seen)
+        if position < Self.oldMax { buckets[kind].old[position] = record }
     }
 
     func draw(_ random: inout SplitMix64) -> Record? {
         guard !kinds.isEmpty else { return nil }
-        let shelf = shelves[random.pick(kinds)]
-        return random.pick(random.draw(below: 2) == 0 ? shelf.old : shelf.new)
+        let bucket = buckets[random.pick(kinds)]
+        return random.pick(random.draw(below: 2) == 0 ? bucket.old : bucket.new)
     }
 }

@@ -50,17 +50,17 @@ public struct SimulatedNetwork: Sendable {
         _ kind: MessageKind, bytes: Int, from sender: NetworkNode, to receiver: NetworkNode, at now: Instant
     ) -> Routing {
         statistics.count(kind)
-        var passage = Passage(options, now)
+        var transit = Transit(options, now)
         for slot in layers.indices where layers[slot].layer.links.contains(from: sender, to: receiver) {
-            if let loss = passage.meet(layers[slot].layer, kind, &random) { return lose(loss) }
+            if let loss = transit.meet(layers[slot].layer, kind, &random) { return lose(loss) }
         }
         if random.happens(options.loss) { return lose(.dropped) }
-        if random.happens(passage.breaks) {
+        if random.happens(transit.breaks) {
             statistics.broken += 1
             reset(from: sender, to: receiver)
             return .breaks
         }
-        return send(passage, bytes, on: sender.position * nodes + receiver.position)
+        return send(transit, bytes, on: sender.position * nodes + receiver.position)
     }
 
     /// Whether a due message is delivered: its connection must still exist, and no layer may stop the message now.
@@ -93,35 +93,35 @@ public struct SimulatedNetwork: Sendable {
         return .lost(loss)
     }
 
-    private mutating func send(_ passage: Passage, _ bytes: Int, on link: Int) -> Routing {
-        var departure = passage.now
-        if passage.bytesPerSecond > 0 {
+    private mutating func send(_ transit: Transit, _ bytes: Int, on link: Int) -> Routing {
+        var departure = transit.now
+        if transit.bytesPerSecond > 0 {
             departure = max(departure, links[link].busyUntil)
-            let queueMax = UInt64(options.queueBytesMax) * 1_000_000_000 / UInt64(passage.bytesPerSecond)
-            guard departure - passage.now <= queueMax else { return lose(.queueFull) }
-            departure += UInt64(bytes) * 1_000_000_000 / UInt64(passage.bytesPerSecond)
+            let queueMax = UInt64(options.queueBytesMax) * 1_000_000_000 / UInt64(transit.bytesPerSecond)
+            guard departure - transit.now <= queueMax else { return lose(.queueFull) }
+            departure += UInt64(bytes) * 1_000_000_000 / UInt64(transit.bytesPerSecond)
             links[link].busyUntil = departure
         }
-        let travel = passage.delay + options.delay.draw(&random)
-        var due = max(departure, passage.cloggedUntil) + UInt64(travel)
+        let travel = transit.delay + options.delay.draw(&random)
+        var due = max(departure, transit.cloggedUntil) + UInt64(travel)
         if options.isOrdered {
             due = max(due, links[link].lastDue)
             links[link].lastDue = due
         }
         let arrival = Arrival(
-            due: Instant(nanoseconds: due), connection: links[link].connection, isCorrupted: corrupts(passage))
-        return .arrives(arrival, again: duplicate(due, passage))
+            due: Instant(nanoseconds: due), connection: links[link].connection, isCorrupted: corrupts(transit))
+        return .arrives(arrival, again: duplicate(due, transit))
     }
 
-    private mutating func duplicate(_ due: UInt64, _ passage: Passage) -> Arrival? {
-        guard random.happens(passage.duplication) else { return nil }
+    private mutating func duplicate(_ due: UInt64, _ transit: Transit) -> Arrival? {
+        guard random.happens(transit.duplication) else { return nil }
         statistics.duplicated += 1
         let later = due + UInt64(options.duplicateDelay.draw(&random))
-        return Arrival(due: Instant(nanoseconds: later), connection: nil, isCorrupted: corrupts(passage))
+        return Arrival(due: Instant(nanoseconds: later), connection: nil, isCorrupted: corrupts(transit))
     }
 
-    private mutating func corrupts(_ passage: Passage) -> Bool {
-        let isCorrupted = random.happens(passage.corruption)
+    private mutating func corrupts(_ transit: Transit) -> Bool {
+        let isCorrupted = random.happens(transit.corruption)
         if isCorrupted { statistics.corrupted += 1 }
         return isCorrupted
     }
@@ -202,7 +202,7 @@ public struct NetworkStatistics: Hashable, Sendable {
 }
 
 /// The combined effects of all layers on a message.
-struct Passage {
+struct Transit {
     let now: UInt64
     private let moment: Instant
     /// Delay in nanoseconds, in addition to that of the link itself.

@@ -59,7 +59,7 @@ public struct RunOptions: Sendable {
             profile: profile, seed: seed, permissions: permissions, electionNanoseconds: electionNanoseconds)
         var retries = SplitMix64.stream(.retryOptions, of: seed)
         retriesWrites = profile != .light && retries.draw(below: 5) == 0
-        replica.answersKept = retries.pick([2, 2, 8, ClientRequestLimits.sequencesMax])
+        replica.resultsKept = retries.pick([2, 2, 8, ClientRequestLimits.sequencesMax])
         var sessions = SplitMix64.stream(.sessions, of: seed)
         carriesRevisions = sessions.draw(below: profile == .light ? 16 : 4) == 0
         baseline = profile == .light ? .fair : BaselineConditions(drawnFrom: &random)
@@ -68,7 +68,7 @@ public struct RunOptions: Sendable {
         var bounds = SplitMix64.stream(.bounds, of: seed)
         Self.drawBounds(of: &replica, &bounds)
         Self.drawChecks(of: &replica, profile, seed)
-        replica.tellsConsensusSteps = isRefined
+        replica.reportsConsensusSteps = isRefined
         var leaderLeases = SplitMix64.stream(.leaderLeases, of: seed)
         replica.pledgesVote = leaderLeases.draw(below: profile == .light ? 16 : 4) == 0
         plan = []
@@ -152,8 +152,8 @@ public struct RunOptions: Sendable {
         options.checkpointBytes = replica.checkpointBytes
         options.checkpointEntries = replica.checkpointEntries
         options.verificationTicks = replica.verificationTicks
-        options.answersKept = replica.answersKept
-        options.tellsConsensusSteps = isRefined
+        options.resultsKept = replica.resultsKept
+        options.reportsConsensusSteps = isRefined
         // In runs with leader leases, a member may withdraw its pledge, or make it again.
         options.pledgesVote = replica.pledgesVote && random.draw(below: 2) == 0
         return options

@@ -77,14 +77,14 @@ extension World {
     }
 
     /// A member rejects a peer and closes the connection.
-    func reject(_ turned: PeerRejection, by member: SimulatedMember) {
-        let index = Int(turned.sender.member.rawValue) - 1
+    func reject(_ peerRejection: PeerRejection, by member: SimulatedMember) {
+        let index = Int(peerRejection.sender.member.rawValue) - 1
         guard index >= 0, index < members.count, index != member.index else { return }
         loseConnection(from: members[index], to: member, isRefused: false, after: 1_000_000)
         guard network.connects(from: node(member.index), to: node(index), at: later(0)) == .established else { return }
-        rejections.append((turned, member.id))
+        rejections.append((peerRejection, member.id))
         events.insert(
-            .turnedAway(rejection: rejections.count - 1, member: index, incarnation: members[index].incarnation),
+            .rejectedByPeer(rejection: rejections.count - 1, member: index, incarnation: members[index].incarnation),
             due: later(500_000 + random.links.draw(below: 1_000_000 as UInt64)))
     }
 

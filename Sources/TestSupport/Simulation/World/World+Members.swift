@@ -24,7 +24,7 @@ extension World {
         let identity = Identity(
             clusterID: Self.clusterID, memberID: member.id, storeID: random.members.next() | 1)
         var replicaOptions = member.options
-        replicaOptions.vocabulary = vocabulary(of: member)
+        replicaOptions.commandSet = commandSet(of: member)
         replicaOptions.clockStepNanoseconds = UInt64(member.clock.granularity)
         var recovery = ReplicaRecovery(
             member: member.id, options: replicaOptions,
@@ -39,7 +39,7 @@ extension World {
     static let clusterID: UInt64 = 0xC0
 
     /// The commands that the member's release knows. Joining members run the newer one.
-    func vocabulary(of member: SimulatedMember) -> CommandSet {
+    func commandSet(of member: SimulatedMember) -> CommandSet {
         guard options.upgrade != nil else { return .current }
         return member.isOlderRelease ? .olderInRehearsal : .newerInRehearsal
     }
@@ -122,8 +122,10 @@ extension World {
         let incarnation = member.incarnation
         for operation in effects.disk where goesOn(member, incarnation) { submit(operation, of: member) }
         for envelope in effects.send where goesOn(member, incarnation) { send(envelope, from: member) }
-        for turned in effects.turnedAway where goesOn(member, incarnation) { reject(turned, by: member) }
-        for response in effects.answers where goesOn(member, incarnation) { deliver(response, from: member) }
+        for peerRejection in effects.rejectedPeers where goesOn(member, incarnation) {
+            reject(peerRejection, by: member)
+        }
+        for response in effects.results where goesOn(member, incarnation) { deliver(response, from: member) }
         for event in effects.events where member.incarnation == incarnation { happened(event, at: member) }
         guard effects.hasMoreWork, !member.isProceeding, member.incarnation == incarnation else { return }
         member.isProceeding = true

@@ -92,11 +92,11 @@ final class World {
         responseHandlers.sort { $0.first < $1.first }
     }
 
-    func deliver(_ response: RequestAnswer, from member: SimulatedMember) {
+    func deliver(_ response: RequestResult, from member: SimulatedMember) {
         guard let handler = responseHandlers.last(where: { $0.first <= response.id.number }) else {
             unreachable("the key-value workload owns the request IDs from 0")
         }
-        handler.handle(response.id.number - handler.first, response.answer, member)
+        handler.handle(response.id.number - handler.first, response.result, member)
     }
 
     // MARK: Machines
@@ -195,9 +195,9 @@ final class World {
         case .disconnect(let from, let to, let incarnation, let isRefused):
             guard isDue(event, at: from, incarnation) else { return }
             disconnect(members[from], members[to], isRefused: isRefused)
-        case .turnedAway(let rejection, let index, let incarnation):
+        case .rejectedByPeer(let rejection, let index, let incarnation):
             guard isDue(event, at: index, incarnation) else { return }
-            step(members[index], .turnedAway(rejections[rejection].0, by: rejections[rejection].1))
+            step(members[index], .rejectedByPeer(rejections[rejection].0, by: rejections[rejection].1))
         case .start(let index): start(members[index])
         case .losePower(let index): losePower(members[index])
         case .action(let slot):

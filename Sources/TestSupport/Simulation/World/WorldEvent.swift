@@ -15,7 +15,7 @@ enum WorldEvent {
     /// A member detects that its connection is closed. `isRefused`: an immediate reconnect was refused.
     case disconnect(from: Int, to: Int, incarnation: UInt32, isRefused: Bool)
     /// A member learns that a peer rejects it.
-    case turnedAway(rejection: Int, member: Int, incarnation: UInt32)
+    case rejectedByPeer(rejection: Int, member: Int, incarnation: UInt32)
     case start(member: Int)
     case losePower(member: Int)
 

@@ -5,7 +5,7 @@
 struct DiagramLayout {
     enum Event {
         case call(Int)
-        case answer(Int)
+        case response(Int)
         /// A position in the order.
         case placement(Int)
     }
@@ -18,7 +18,7 @@ struct DiagramLayout {
     /// The clients of these operations, ascending.
     let clients: [UInt64]
     private(set) var callX: [Int: Int] = [:]
-    private(set) var answerX: [Int: Int] = [:]
+    private(set) var responseX: [Int: Int] = [:]
     private(set) var placementX: [Int: Int] = [:]
     private(set) var right = Self.left
 
@@ -36,22 +36,22 @@ struct DiagramLayout {
 
     /// Returns calls and responses sorted by time, and each placement as early as calls and order allow.
     private func events() -> [Event] {
-        var moments: [(moment: UInt64, isAnswer: Bool, operation: Int)] = []
+        var moments: [(moment: UInt64, isResponse: Bool, operation: Int)] = []
         for operation in shown {
             let entry = explanation.operations[operation]
             moments.append((entry.call, false, operation))
-            if let moment = entry.answeredAt { moments.append((moment, true, operation)) }
+            if let moment = entry.completedAt { moments.append((moment, true, operation)) }
         }
         moments.sort { a, b in
             if a.moment != b.moment { return a.moment < b.moment }
-            return a.isAnswer != b.isAnswer ? b.isAnswer : a.operation < b.operation
+            return a.isResponse != b.isResponse ? b.isResponse : a.operation < b.operation
         }
         var events: [Event] = []
         var called: Set<Int> = []
         var place = firstPlace
-        for (_, isAnswer, operation) in moments {
-            events.append(isAnswer ? .answer(operation) : .call(operation))
-            guard !isAnswer else { continue }
+        for (_, isResponse, operation) in moments {
+            events.append(isResponse ? .response(operation) : .call(operation))
+            guard !isResponse else { continue }
             called.insert(operation)
             while place < explanation.order.count, called.contains(explanation.order[place].operation) {
                 events.append(.placement(place))
@@ -74,9 +74,9 @@ struct DiagramLayout {
                 x = max(x, (laneEnd[entry.client] ?? 0) + Self.gap)
                 callX[operation] = x
                 laneEnd[entry.client] = x + SVGDocument.width(of: entry.text)
-            case .answer(let operation):
+            case .response(let operation):
                 x = max(x, (callX[operation] ?? x) + 2 * Self.gap)
-                answerX[operation] = x
+                responseX[operation] = x
             case .placement(let place):
                 x = max(x, statesEnd + Self.gap)
                 placementX[place] = x

@@ -15,7 +15,7 @@ extension Explanation {
 
         let hidden = picture.firstPlace > 0 ? " (\(picture.firstPlace) placed before these are not shown)" : ""
         let headline =
-            "\(part): not linearizable, \(answersExplained) of \(answers) answers can be explained\(hidden)"
+            "\(part): not linearizable, \(responsesExplained) of \(results) answers can be explained\(hidden)"
         let sentence = "In state \(finalState) this cannot have been answered: \(operations[blocked].text)"
         document.text(headline, x: 12, y: 24, style: "headline")
         document.text(sentence, x: 12, y: 44, style: "reason")
@@ -34,13 +34,13 @@ extension Explanation {
         }
         for operation in picture.shown {
             let start = picture.callX[operation] ?? DiagramLayout.left
-            let end = picture.answerX[operation] ?? picture.right
-            let isOpen = operations[operation].answeredAt == nil
+            let end = picture.responseX[operation] ?? picture.right
+            let isOpen = operations[operation].completedAt == nil
             document.rectangle(
                 x: start, y: barTop(operation), width: end - start, height: 16,
                 style: isOpen ? "\(kind(operation)) open" : kind(operation), tip: tip(operation))
         }
-        if let deadline = picture.answerX[blocked] {
+        if let deadline = picture.responseX[blocked] {
             document.line(x1: deadline, y1: 84, x2: deadline, y2: bottom, style: "deadline")
         }
 
@@ -67,7 +67,7 @@ extension Explanation {
 
     private func tip(_ operation: Int) -> String {
         let entry = operations[operation]
-        let end = entry.answeredAt.map { "answered at \($0)" } ?? "outcome unknown"
+        let end = entry.completedAt.map { "answered at \($0)" } ?? "outcome unknown"
         return "#\(entry.id) client \(entry.client): \(entry.text), called at \(entry.call), \(end)"
     }
 

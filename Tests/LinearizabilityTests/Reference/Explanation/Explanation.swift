@@ -6,7 +6,7 @@ struct Explanation: Hashable, Sendable {
         var client: UInt64
         var call: UInt64
         /// `nil` if the outcome is unknown.
-        var answeredAt: UInt64?
+        var completedAt: UInt64?
         var text: String
     }
 
@@ -27,10 +27,10 @@ struct Explanation: Hashable, Sendable {
     var blocked: Int
 
     /// The number of operations with a response. A valid order must contain all of them.
-    var answers: Int { operations.count { $0.answeredAt != nil } }
+    var results: Int { operations.count { $0.completedAt != nil } }
 
     /// How many of those the order contains.
-    var answersExplained: Int { order.count { operations[$0.operation].answeredAt != nil } }
+    var responsesExplained: Int { order.count { operations[$0.operation].completedAt != nil } }
 
     /// The last state of the order. In this state, no possible next operation gives the response that its client received.
     var finalState: String { order.last?.stateAfter ?? initialState }
@@ -38,7 +38,7 @@ struct Explanation: Hashable, Sendable {
     /// Other operations that were called before the blocking one's response and are not in the order.
     var alternatives: [Int] {
         let placed = Set(order.map(\.operation))
-        let deadline = operations[blocked].answeredAt ?? .max
+        let deadline = operations[blocked].completedAt ?? .max
         return operations.indices.filter { $0 != blocked && operations[$0].call <= deadline && !placed.contains($0) }
     }
     init<M: SequentialModel>(_ search: Search<M>) {
@@ -50,7 +50,7 @@ struct Explanation: Hashable, Sendable {
         operations = byCall.map { position in
             let operation = all[position]
             return Entry(
-                id: operation.id, client: operation.client, call: operation.call, answeredAt: operation.answeredAt,
+                id: operation.id, client: operation.client, call: operation.call, completedAt: operation.completedAt,
                 text: model.describe(operation.input, operation.output))
         }
         initialState = model.describe(model.initialState, after: [])
@@ -69,7 +69,7 @@ extension Explanation {
     /// Describes the explanation as text. If the order is long, only its last `placementsMax` operations are shown.
     func text(placementsMax: Int = 40) -> String {
         var lines = [
-            "\(part): not linearizable. \(answersExplained) of \(answers) answers can be explained, by this order:"
+            "\(part): not linearizable. \(responsesExplained) of \(results) answers can be explained, by this order:"
         ]
         let hidden = max(0, order.count - placementsMax)
         if hidden > 0 { lines.append("    … \(hidden) before these") }
@@ -91,7 +91,7 @@ extension Explanation {
 
     private func line(_ operation: Int) -> String {
         let entry = operations[operation]
-        let end = entry.answeredAt.map { "\($0)]" } ?? "?)"
+        let end = entry.completedAt.map { "\($0)]" } ?? "?)"
         return "#\(entry.id) client \(entry.client) [\(entry.call), \(end) \(entry.text)"
     }
 

@@ -2,7 +2,7 @@
 struct ClientOperation<Input: Sendable, Output: Sendable>: Sendable {
     enum Ending: Sendable {
         /// The response, and the time at which the client received it.
-        case answered(Output, at: UInt64)
+        case completed(Output, at: UInt64)
         /// The outcome is unknown: the operation may take effect at any time after its call, or never.
         case open
     }
@@ -26,15 +26,15 @@ struct ClientOperation<Input: Sendable, Output: Sendable>: Sendable {
     /// The response; `nil` if the outcome is unknown.
     var output: Output? {
         switch ending {
-        case .answered(let output, _): output
+        case .completed(let output, _): output
         case .open: nil
         }
     }
 
     /// When the client received the response. If the history contains a time before the call, this is the time of the call.
-    var answeredAt: UInt64? {
+    var completedAt: UInt64? {
         switch ending {
-        case .answered(_, let moment): max(call, moment)
+        case .completed(_, let moment): max(call, moment)
         case .open: nil
         }
     }

@@ -16,7 +16,7 @@ struct EventList {
         events.reserveCapacity(2 * operations.count)
         for (position, operation) in operations.enumerated() {
             events.append((operation.call, false, Int32(position)))
-            if let moment = operation.answeredAt { events.append((moment, true, Int32(position))) }
+            if let moment = operation.completedAt { events.append((moment, true, Int32(position))) }
         }
         events.sort { a, b in
             if a.moment != b.moment { return a.moment < b.moment }

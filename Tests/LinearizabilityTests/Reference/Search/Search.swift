@@ -37,7 +37,7 @@ struct Search<M: SequentialModel> {
     var set: [UInt64]
     var setHash: UInt64 = 0
     /// The number of operations with a response that are not placed yet.
-    var answersLeft: Int
+    var responsesLeft: Int
     /// The number of model steps.
     var steps = 0
     var best: LongestPrefix
@@ -52,21 +52,21 @@ struct Search<M: SequentialModel> {
         let words = (operations.count + 63) / 64
         set = Array(repeating: 0, count: words)
         cache = ConfigurationCache(wordsPerSet: words)
-        answersLeft = operations.count { $0.answeredAt != nil }
-        best = LongestPrefix(answersLeft: answersLeft)
+        responsesLeft = operations.count { $0.completedAt != nil }
+        best = LongestPrefix(responsesLeft: responsesLeft)
         placed.reserveCapacity(operations.count)
     }
     mutating func run(stepsMax: Int) -> Result {
         settle()
         var node = events.first
-        while answersLeft > 0 {
+        while responsesLeft > 0 {
             // Since an operation with a response is not placed yet, the list contains a return after this node.
             let operation = events.operation[Int(node)]
             if events.isCall(node) {
                 if steps >= stepsMax { return .overBudget }
                 node = place(operation) ? events.first : events.next[Int(node)]
             } else {
-                best.consider(answersLeft: answersLeft, placed, blocked: operation)
+                best.consider(responsesLeft: responsesLeft, placed, blocked: operation)
                 guard let removed = takeBack() else { return .exhausted }
                 node = events.next[Int(events.callNode[Int(removed)])]
             }
@@ -90,7 +90,7 @@ struct Search<M: SequentialModel> {
     /// Places all observations that can come next.
     mutating func settle() {
         var before: Int32 = 0
-        while answersLeft > 0, events.isCall(events.next[Int(before)]) {
+        while responsesLeft > 0, events.isCall(events.next[Int(before)]) {
             let node = events.next[Int(before)]
             let operation = events.operation[Int(node)]
             if isObservation[Int(operation)], step(operation) != nil {
@@ -109,7 +109,7 @@ struct Search<M: SequentialModel> {
         state = after
         flip(operation)
         events.lift(operation)
-        if !events.isOpen(operation) { answersLeft -= 1 }
+        if !events.isOpen(operation) { responsesLeft -= 1 }
     }
 
     /// Undoes the last operation that is not an observation, and all operations placed after it.
@@ -118,7 +118,7 @@ struct Search<M: SequentialModel> {
             state = frame.stateBefore
             flip(frame.operation)
             events.putBack(frame.operation)
-            if !events.isOpen(frame.operation) { answersLeft += 1 }
+            if !events.isOpen(frame.operation) { responsesLeft += 1 }
             if !frame.isObservation { return frame.operation }
         }
         return nil
@@ -134,20 +134,20 @@ struct Search<M: SequentialModel> {
 
 /// The longest order that a failed search has found, and the operation that blocks it.
 struct LongestPrefix {
-    var answersLeft: Int
+    var responsesLeft: Int
     var order: [Int32] = []
     /// Negative until the first order is found.
     var blocked: Int32 = -1
-    init(answersLeft: Int) { self.answersLeft = answersLeft }
+    init(responsesLeft: Int) { self.responsesLeft = responsesLeft }
 
     /// The longest order is the one with the most operations that have a response; if two are equal, the one with fewer open operations.
     mutating func consider<M: SequentialModel>(
-        answersLeft left: Int, _ placed: [Search<M>.Frame], blocked operation: Int32
+        responsesLeft left: Int, _ placed: [Search<M>.Frame], blocked operation: Int32
     ) {
         if blocked >= 0 {
-            guard left < answersLeft || (left == answersLeft && placed.count < order.count) else { return }
+            guard left < responsesLeft || (left == responsesLeft && placed.count < order.count) else { return }
         }
-        answersLeft = left
+        responsesLeft = left
         blocked = operation
         order.removeAll(keepingCapacity: true)
         for frame in placed { order.append(frame.operation) }

@@ -2,7 +2,7 @@
 struct RevisionPlan {
     enum Look {
         /// The index in the history of a response that wrote nothing.
-        case answer(Int)
+        case response(Int)
         /// An index into the final states.
         case finalState(Int)
     }
@@ -27,12 +27,12 @@ struct RevisionPlan {
         }
         self.log = log
         for (position, operation) in history.operations.enumerated() {
-            guard case .answered(let answer, let revision, _) = operation.outcome else { continue }
+            guard case .completed(let result, let revision, _) = operation.outcome else { continue }
             switch operation.request {
-            case .command where answer.isOfWrite: claims.append((revision, position))
-            case .command, .read(_, nil, _): looks.append((revision, .answer(position)))
+            case .command where result.isOfWrite: claims.append((revision, position))
+            case .command, .read(_, nil, _): looks.append((revision, .response(position)))
             case .read(_, let wanted?, _):
-                looks.append((wanted, .answer(position)))
+                looks.append((wanted, .response(position)))
                 revisions.append(revision)
             case .compact: revisions.append(revision)
             }
@@ -67,7 +67,7 @@ struct RevisionPlan {
             if shown[revision]?.contains(keyValue) != true { shown[revision, default: []].append(keyValue) }
         }
         for operation in history.operations {
-            if case .answered(let answer, _, _) = operation.outcome { answer.forEachShown(collect) }
+            if case .completed(let result, _, _) = operation.outcome { result.forEachShown(collect) }
         }
         for state in history.finalStates { for keyValue in state.keyValues { collect(keyValue) } }
     }

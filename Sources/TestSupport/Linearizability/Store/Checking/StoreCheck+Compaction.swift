@@ -7,7 +7,7 @@ extension StoreCheck {
             guard case .compact(let revision) = operation.request else { continue }
             if case .rejected = operation.outcome { continue }
             called.append(MomentMarks.Mark(moment: operation.call, number: revision, operation: position))
-            if case .answered(_, _, let moment) = operation.outcome {
+            if case .completed(_, _, let moment) = operation.outcome {
                 done.append(MomentMarks.Mark(moment: moment, number: revision, operation: position))
             }
         }
@@ -15,7 +15,7 @@ extension StoreCheck {
         for (position, operation) in history.operations.enumerated() where !isOver {
             switch operation.outcome {
             case .unknown, .rejected(.notApplied, _): continue
-            case .answered(_, let revision, _): checkAnswered(position, revision, floor)
+            case .completed(_, let revision, _): checkCompleted(position, revision, floor)
             case .rejected(.compacted, let moment): checkRejected(position, calledFloor.highest(through: moment))
             case .rejected(.futureRevision, _): checkFuture(position)
             }
@@ -23,7 +23,7 @@ extension StoreCheck {
     }
 
     /// A successful read must use a revision that was not compacted before its call and is not in the future.
-    private mutating func checkAnswered(_ position: Int, _ revision: Int64, _ floor: MomentMarks) {
+    private mutating func checkCompleted(_ position: Int, _ revision: Int64, _ floor: MomentMarks) {
         let operation = history.operations[position]
         switch operation.request {
         case .command, .read(_, nil, _): return
@@ -70,7 +70,7 @@ extension StoreCheck {
     /// A revision that was rejected as a future one must not appear in any earlier response.
     private mutating func checkFuture(_ position: Int) {
         let operation = history.operations[position]
-        let mark = told.highest(before: operation.call)
+        let mark = reported.highest(before: operation.call)
         switch operation.request {
         case .read(_, let revision?, .linearizable), .compact(let revision):
             guard let mark, revision <= mark.number else { return }

@@ -7,7 +7,7 @@ extension StoreCheck {
             report(
                 .revisions,
                 "nobody can have made revisions \(first) through \(end - 1): there are more than writes of unknown outcome",
-                witness(of: end - 1))
+                operationsShowing(of: end - 1))
             return
         }
         for revision in first..<end where !isOver { makeUnclaimed(revision, .partial([])) }
@@ -15,7 +15,7 @@ extension StoreCheck {
 
     mutating func makeUnclaimed(_ revision: Int64, _ evidence: GapEvidence) {
         if case .partial = evidence, history.log?.revisions.contains(revision) == true {
-            report(.revisions, "the log has nothing of revision \(revision)", witness(of: revision))
+            report(.revisions, "the log has nothing of revision \(revision)", operationsShowing(of: revision))
             return
         }
         var matching: [Int] = []
@@ -60,7 +60,7 @@ extension StoreCheck {
     private mutating func effectsOf(_ position: Int, at revision: Int64) -> [ReplayedStore.Effect] {
         let operation = history.operations[position]
         guard let command = operation.openCommand,
-            told.highest(before: operation.call).map({ $0.number < revision }) ?? true
+            reported.highest(before: operation.call).map({ $0.number < revision }) ?? true
         else { return [] }
         _ = store.make(command, revision: revision)
         defer { store.undo() }
@@ -120,7 +120,7 @@ extension StoreCheck {
         case .partial(let shown): change = shown.first.map { .put(key: $0.key, value: $0.value) }
         }
         guard let change else {
-            report(.revisions, "nobody can have made revision \(revision)", witness(of: revision))
+            report(.revisions, "nobody can have made revision \(revision)", operationsShowing(of: revision))
             return
         }
         let text = StoreText.change(change)
@@ -132,7 +132,7 @@ extension StoreCheck {
         } else {
             report(
                 .revisions, "nobody can have made revision \(revision), which has \(text)",
-                witness(of: revision) + makers.prefix(1))
+                operationsShowing(of: revision) + makers.prefix(1))
         }
     }
 
@@ -154,14 +154,14 @@ extension StoreCheck {
     }
 
     private func isAcknowledged(_ position: Int) -> Bool {
-        if case .answered(let answer, _, _) = history.operations[position].outcome { return answer.isOfWrite }
+        if case .completed(let result, _, _) = history.operations[position].outcome { return result.isOfWrite }
         return false
     }
 
     /// Returns the first operation whose response contains this revision or a later one.
-    private func witness(of revision: Int64) -> [Int] {
+    private func operationsShowing(of revision: Int64) -> [Int] {
         let position = history.operations.firstIndex { operation in
-            if case .answered(_, let told, _) = operation.outcome { return told >= revision }
+            if case .completed(_, let reported, _) = operation.outcome { return reported >= revision }
             return false
         }
         return position.map { [$0] } ?? []

@@ -39,10 +39,10 @@ extension StoreCheck {
             report(.revisions, "\(makers.count) writes were acknowledged with revision \(revision)", makers)
         }
         guard case .command(let command) = history.operations[maker].request,
-            case .answered(let answer, _, _) = history.operations[maker].outcome
+            case .completed(let result, _, _) = history.operations[maker].outcome
         else { return }
         let expected = store.make(command, revision: revision)
-        if expected != answer { reportWrong(maker, answer, expected, at: revision, .linearizable) }
+        if expected != result { reportWrong(maker, result, expected, at: revision, .linearizable) }
         if let changes = plan.logged(revision) {
             if !agrees(store.effects, .complete(changes)) {
                 report(
@@ -60,25 +60,25 @@ extension StoreCheck {
 
     private mutating func check(_ look: RevisionPlan.Look, at revision: Int64) {
         switch look {
-        case .answer(let position):
+        case .response(let position):
             let operation = history.operations[position]
-            guard case .answered(let answer, _, _) = operation.outcome else { return }
+            guard case .completed(let result, _, _) = operation.outcome else { return }
             switch operation.request {
             case .command(let command):
                 let expected = store.make(command, revision: revision)
                 store.undo()
-                if expected != answer { reportWrong(position, answer, expected, at: revision, .linearizable) }
+                if expected != result { reportWrong(position, result, expected, at: revision, .linearizable) }
             case .read(let range, let wanted, let mode):
-                let expected = store.answer(range)
-                guard expected != answer else { return }
+                let expected = store.response(range)
+                guard expected != result else { return }
                 let isLate = wanted != nil || mode != .linearizable
-                reportWrong(position, answer, expected, at: revision, isLate ? .staleReads : .linearizable)
+                reportWrong(position, result, expected, at: revision, isLate ? .staleReads : .linearizable)
             case .compact: return
             }
         case .finalState(let number):
             let state = history.finalStates[number]
-            let found = StoreAnswer.range(state.keyValues, count: state.keyValues.count)
-            let expected = store.answer(StoreRange(.all))
+            let found = StoreResponse.range(state.keyValues, count: state.keyValues.count)
+            let expected = store.response(StoreRange(.all))
             guard found != expected else { return }
             let difference = firstDifference(state.keyValues)
             report(
@@ -88,11 +88,11 @@ extension StoreCheck {
     }
 
     private mutating func reportWrong(
-        _ position: Int, _ answer: StoreAnswer, _ expected: StoreAnswer, at revision: Int64, _ rule: StoreRule
+        _ position: Int, _ result: StoreResponse, _ expected: StoreResponse, at revision: Int64, _ rule: StoreRule
     ) {
         report(
             rule,
-            "the answer was: \(StoreText.answer(answer)); at revision \(revision) it is: \(StoreText.answer(expected))",
+            "the answer was: \(StoreText.response(result)); at revision \(revision) it is: \(StoreText.response(expected))",
             [position])
     }
 

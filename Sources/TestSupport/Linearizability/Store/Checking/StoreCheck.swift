@@ -5,7 +5,7 @@ struct StoreCheck {
     var violations: [StoreViolation] = []
     var undecided: (revision: Int64, operations: [UInt64])?
     /// The highest revision in any response up to a time.
-    let told: MomentMarks
+    let reported: MomentMarks
     /// The writes with an unknown outcome, and the revisions they made.
     let open: OpenWrites
     var owners = RevisionOwners()
@@ -17,10 +17,10 @@ struct StoreCheck {
         self.violationsMax = max(1, violationsMax)
         var marks: [MomentMarks.Mark] = []
         for (position, operation) in history.operations.enumerated() {
-            guard case .answered(_, let revision, let moment) = operation.outcome else { continue }
+            guard case .completed(_, let revision, let moment) = operation.outcome else { continue }
             marks.append(MomentMarks.Mark(moment: max(moment, operation.call), number: revision, operation: position))
         }
-        told = MomentMarks(marks)
+        reported = MomentMarks(marks)
         open = OpenWrites(history)
         plan = RevisionPlan(history, open)
         store = ReplayedStore(KeyTable(history))
@@ -87,10 +87,10 @@ extension StoreCheck {
     /// An operation that starts after a response was received must not return a lower revision. If it is a write, its revision must be higher.
     mutating func checkRealTime() {
         for (position, operation) in history.operations.enumerated() where !isOver {
-            guard case .answered(let answer, let revision, _) = operation.outcome else { continue }
+            guard case .completed(let result, let revision, _) = operation.outcome else { continue }
             if case .read(_, _, .serializable) = operation.request { continue }
-            guard let mark = told.highest(before: operation.call) else { continue }
-            if answer.isOfWrite, revision <= mark.number {
+            guard let mark = reported.highest(before: operation.call) else { continue }
+            if result.isOfWrite, revision <= mark.number {
                 report(
                     .linearizable,
                     "a write was given revision \(revision), but revision \(mark.number) had been told before it was called",
@@ -109,7 +109,7 @@ extension StoreCheck {
         var reads: [UInt64: [Int]] = [:]
         var sessions: [UInt64] = []
         for (position, operation) in history.operations.enumerated() {
-            guard case .read(_, _, .serializable(let session)) = operation.request, case .answered = operation.outcome
+            guard case .read(_, _, .serializable(let session)) = operation.request, case .completed = operation.outcome
             else { continue }
             if reads[session] == nil { sessions.append(session) }
             reads[session, default: []].append(position)
@@ -118,19 +118,21 @@ extension StoreCheck {
     }
 
     private mutating func checkSession(_ reads: [Int], _ session: UInt64) {
-        let answers = reads.compactMap { position -> MomentMarks.Mark? in
-            guard case .answered(_, let revision, let moment) = history.operations[position].outcome else { return nil }
+        let results = reads.compactMap { position -> MomentMarks.Mark? in
+            guard case .completed(_, let revision, let moment) = history.operations[position].outcome else {
+                return nil
+            }
             return MomentMarks.Mark(moment: moment, number: revision, operation: position)
         }
-        let seen = MomentMarks(answers)
-        for answer in answers where !isOver {
-            guard let mark = seen.highest(before: history.operations[answer.operation].call),
-                answer.number < mark.number
+        let seen = MomentMarks(results)
+        for result in results where !isOver {
+            guard let mark = seen.highest(before: history.operations[result.operation].call),
+                result.number < mark.number
             else { continue }
             report(
                 .staleReads,
-                "session \(session) went back from revision \(mark.number) to revision \(answer.number)",
-                [mark.operation, answer.operation])
+                "session \(session) went back from revision \(mark.number) to revision \(result.number)",
+                [mark.operation, result.operation])
         }
     }
 }

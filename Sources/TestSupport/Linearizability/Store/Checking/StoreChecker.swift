@@ -14,7 +14,7 @@ public struct StoreChecker: Sendable {
 
     public init(violationsMax: Int = 16) { self.violationsMax = violationsMax }
 
-    public func check(_ history: StoreHistory) -> StoreVerdict {
+    public func check(_ history: StoreHistory) -> StoreCheckResult {
         var check = StoreCheck(history, violationsMax: violationsMax)
         check.checkRealTime()
         check.checkSessions()
@@ -27,7 +27,7 @@ public struct StoreChecker: Sendable {
 }
 
 /// The result of a ``StoreChecker``.
-public enum StoreVerdict: Hashable, Sendable {
+public enum StoreCheckResult: Hashable, Sendable {
     case consistent
     /// In the order of detection. Later violations may be consequences of the first.
     case violated([StoreViolation])

@@ -22,13 +22,13 @@ enum StoreText {
             + " \(keyValue.createRevision), version \(keyValue.version)"
     }
 
-    static func answer(_ answer: StoreAnswer) -> String {
-        switch answer {
+    static func response(_ result: StoreResponse) -> String {
+        switch result {
         case .range(let shown, let count): "\(count) keys\(list(shown))"
         case .put(let previous): "put\(list(previous.map { [$0] } ?? []))"
         case .delete(let count, let previous): "\(count) deleted\(list(previous))"
-        case .transaction(let held, let answers):
-            "\(held ? "held" : "did not hold") (\(answers.map(Self.answer).joined(separator: "; ")))"
+        case .transaction(let held, let results):
+            "\(held ? "held" : "did not hold") (\(results.map(Self.response).joined(separator: "; ")))"
         case .compacted: "compacted"
         }
     }

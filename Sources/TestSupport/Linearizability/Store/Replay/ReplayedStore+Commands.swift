@@ -1,13 +1,13 @@
 extension ReplayedStore {
     /// Executes the command at `revision` and returns its response. `undo` can revert the changes until `commit` is called.
-    mutating func make(_ command: StoreCommand, revision: Int64) -> StoreAnswer {
+    mutating func make(_ command: StoreCommand, revision: Int64) -> StoreResponse {
         var decisions: [Bool] = []
         decide(command, &decisions)
         var taken = decisions[...]
         return make(command, revision: revision, &taken)
     }
 
-    func answer(_ range: StoreRange) -> StoreAnswer {
+    func response(_ range: StoreRange) -> StoreResponse {
         let ranks = keys.ranks(of: range.keys)
         let count = count(ranks)
         if range.isCountOnly { return .range([], count: count) }
@@ -24,9 +24,9 @@ extension ReplayedStore {
 
     private mutating func make(
         _ command: StoreCommand, revision: Int64, _ decisions: inout ArraySlice<Bool>
-    ) -> StoreAnswer {
+    ) -> StoreResponse {
         switch command {
-        case .range(let range): return answer(range)
+        case .range(let range): return response(range)
         case .put(let key, let value, let wantsPrevious):
             guard let rank = keys.rank(of: key) else { return .put() }
             let previous = wantsPrevious ? keyValue(rank) : nil
@@ -39,11 +39,11 @@ extension ReplayedStore {
             return .delete(count: ranks.count, previous: previous)
         case .transaction(let transaction):
             let held = decisions.popFirst() ?? false
-            var answers: [StoreAnswer] = []
+            var results: [StoreResponse] = []
             for command in held ? transaction.success : transaction.failure {
-                answers.append(make(command, revision: revision, &decisions))
+                results.append(make(command, revision: revision, &decisions))
             }
-            return .transaction(held: held, answers)
+            return .transaction(held: held, results)
         }
     }
 

@@ -22,7 +22,7 @@ struct ClientResponse: Hashable {
     /// The response to a write.
     init(_ outcome: Outcome) {
         revision = outcome.revision.number
-        switch outcome.answer {
+        switch outcome.result {
         case .success(.put(let result)): previous = result.previous
         case .success(.deleteRange(let result)):
             count = result.deleted

@@ -77,7 +77,7 @@ extension KeyValueWorkload {
                 world.workloads.all.contains(where: { $0.reserves(key) })
             else { continue }
             var commands: [StoreCommand] = []
-            var responses: [StoreAnswer] = []
+            var responses: [StoreResponse] = []
             for change in changes {
                 switch change.kind {
                 case .put:
@@ -92,7 +92,7 @@ extension KeyValueWorkload {
             operations.append(
                 StoreOperation(
                     id: id, client: id, call: 0, request: .command(.transaction(StoreTransaction([], then: commands))),
-                    outcome: .answered(.transaction(held: true, responses), revision: revision, at: .max)))
+                    outcome: .completed(.transaction(held: true, responses), revision: revision, at: .max)))
         }
         return operations
     }
@@ -165,13 +165,13 @@ extension ClientCall {
             case .compacted: .rejected(.compacted, at: ended)
             case .futureRevision: .rejected(.futureRevision, at: ended)
             case .some: .rejected(.notApplied, at: ended)
-            case nil: .answered(storeResult(response), revision: response.revision, at: ended)
+            case nil: .completed(storeResult(response), revision: response.revision, at: ended)
             }
         }
     }
 
-    private func storeResult(_ response: ClientResponse) -> StoreAnswer {
-        let range = StoreAnswer.range(response.keyValues.map(StoreKeyValue.init), count: Int(response.count))
+    private func storeResult(_ response: ClientResponse) -> StoreResponse {
+        let range = StoreResponse.range(response.keyValues.map(StoreKeyValue.init), count: Int(response.count))
         switch request {
         case .put: return .put(previous: response.previous.map(StoreKeyValue.init))
         case .delete:
@@ -180,7 +180,7 @@ extension ClientCall {
         case .swap: return .transaction(held: response.succeeded, response.succeeded ? [.put()] : [range])
         case .putBoth:
             let responses = response.readings.flatMap { reading in
-                [.put(), StoreAnswer.range(reading.map(StoreKeyValue.init), count: reading.count)]
+                [.put(), StoreResponse.range(reading.map(StoreKeyValue.init), count: reading.count)]
             }
             return .transaction(held: response.succeeded, responses)
         case .get, .list, .localGet, .localList, .getAt: return range

@@ -184,7 +184,7 @@ final class KeyValueWorkload: Workload {
         switch response {
         case .applied(let outcome):
             checkRetry(number, outcome)
-            if case .success(.denied(let rejection)) = outcome.answer {
+            if case .success(.denied(let rejection)) = outcome.result {
                 permissions?.recordRejection(rejection)
                 respond(number, .rejected)
             } else {
@@ -302,7 +302,7 @@ final class KeyValueWorkload: Workload {
             return nil
         }
         // Half of the writes use a name chosen by the client, which is valid for longer than the run.
-        guard number % 2 == 0, let next = clients[client].sequences.next(kept: world.options.replica.answersKept) else {
+        guard number % 2 == 0, let next = clients[client].sequences.next(kept: world.options.replica.resultsKept) else {
             let text = (0..<8).map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }
             return RetriedWrite(.named(text, expires: now + 3_600_000_000_000), acknowledged: 0)
         }
@@ -341,7 +341,7 @@ final class KeyValueWorkload: Workload {
     /// K6: all results of an operation equal the first one.
     private func checkRetry(_ number: Int, _ outcome: Outcome) {
         guard let retry = operations[number].retry else { return }
-        switch outcome.answer {
+        switch outcome.result {
         case .success(.denied), .failure(.noSpace), .failure(.corrupt): return
         case .success(.rejected(let rejection)):
             // A late attempt may find that the client has released the result.
@@ -356,11 +356,11 @@ final class KeyValueWorkload: Workload {
         }
         if outcome.replay != .none { world.marks.hit(.answeredAgain) }
         let isSame =
-            first.revision == outcome.revision && (outcome.replay == .shortened || first.answer == outcome.answer)
+            first.revision == outcome.revision && (outcome.replay == .shortened || first.result == outcome.result)
         if !isSame, first.replay != .shortened {
             violate(
                 .k6,
-                "request \(number + 1) was answered \(first.answer) at \(first.revision.number) and again \(outcome.answer) at \(outcome.revision.number)"
+                "request \(number + 1) was answered \(first.result) at \(first.revision.number) and again \(outcome.result) at \(outcome.revision.number)"
             )
         }
     }

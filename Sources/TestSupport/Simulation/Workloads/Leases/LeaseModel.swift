@@ -84,14 +84,14 @@ struct LeaseModel {
 
     private mutating func granted(_ id: LeaseID, _ timeToLive: TimeToLive, at index: UInt64, _ outcome: Outcome) {
         guard held[id] == nil else {
-            if outcome.answer != .failure(.leaseExists) {
+            if outcome.result != .failure(.leaseExists) {
                 find(.l3, "entry \(index) grants lease \(id.rawValue), which lives")
             }
             return
         }
-        guard case .success(.grantLease) = outcome.answer else {
+        guard case .success(.grantLease) = outcome.result else {
             return find(
-                .l2, "entry \(index) does not grant lease \(id.rawValue), which does not live: \(outcome.answer)")
+                .l2, "entry \(index) does not grant lease \(id.rawValue), which does not live: \(outcome.result)")
         }
         grants += 1
         held[id] = Held(
@@ -100,8 +100,8 @@ struct LeaseModel {
     }
 
     private mutating func renewed(_ ids: [LeaseID], at index: UInt64, _ term: UInt64, _ outcome: Outcome) {
-        guard case .success(.renewLeases(let results)) = outcome.answer, results.count == ids.count else {
-            return find(.l1, "entry \(index) renews nothing: \(outcome.answer)")
+        guard case .success(.renewLeases(let results)) = outcome.result, results.count == ids.count else {
+            return find(.l1, "entry \(index) renews nothing: \(outcome.result)")
         }
         let batch = ids.last.flatMap(LeaseWorkload.batch)
         if let batch { batches.insert(batch) }
@@ -149,22 +149,22 @@ struct LeaseModel {
 
     private mutating func revoked(_ id: LeaseID, at index: UInt64, _ outcome: Outcome) {
         guard let lease = held.removeValue(forKey: id) else {
-            if case .success = outcome.answer {
+            if case .success = outcome.result {
                 find(.l3, "entry \(index) revokes lease \(id.rawValue), which does not live")
             }
             return
         }
         revocations += 1
-        guard case .success = outcome.answer else {
-            return find(.l3, "entry \(index) does not revoke lease \(id.rawValue): \(outcome.answer)")
+        guard case .success = outcome.result else {
+            return find(.l3, "entry \(index) does not revoke lease \(id.rawValue): \(outcome.result)")
         }
         lastEnd[id] = nil
         checkDeletions(of: lease.keys, at: index, outcome)
     }
 
     private mutating func expired(_ expiry: LeaseExpiry, at index: UInt64, _ term: UInt64, _ outcome: Outcome) {
-        guard case .success(.expireLeases(let ended)) = outcome.answer else {
-            return find(.l3, "entry \(index) ends no leases: \(outcome.answer)")
+        guard case .success(.expireLeases(let ended)) = outcome.result else {
+            return find(.l3, "entry \(index) ends no leases: \(outcome.result)")
         }
         var keys: Set<[UInt8]> = []
         var due: Set<LeaseID> = []

@@ -269,7 +269,7 @@ final class LeaseWorkload: Workload {
         guard case .batch(let batched) = calls[number].kind else {
             return respond(to: number, Self.status(of: response))
         }
-        guard case .applied(let outcome) = response, case .success(.renewLeases(let results)) = outcome.answer else {
+        guard case .applied(let outcome) = response, case .success(.renewLeases(let results)) = outcome.result else {
             for call in batched { respond(to: call, .failed) }
             return
         }
@@ -278,7 +278,7 @@ final class LeaseWorkload: Workload {
 
     private static func status(of response: Reply) -> LeaseCall.Status {
         guard case .applied(let outcome) = response else { return .failed }
-        return switch outcome.answer {
+        return switch outcome.result {
         case .success: .done
         case .failure(.leaseExists), .failure(.leaseNotFound): .denied
         case .failure: .failed

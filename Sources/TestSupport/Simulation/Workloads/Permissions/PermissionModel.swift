@@ -29,7 +29,7 @@ struct PermissionModel {
     mutating func record(_ command: Command, index: UInt64, _ outcome: Outcome) {
         switch command {
         case .authorised(let principal, .auth(let change)):
-            if isEnabled, !isRoot(principal.user), case .success(.auth) = outcome.answer {
+            if isEnabled, !isRoot(principal.user), case .success(.auth) = outcome.result {
                 find("entry \(index) lets \(principal.user.text) change users or roles")
             }
             follow(change, outcome)
@@ -42,7 +42,7 @@ struct PermissionModel {
     }
 
     private mutating func follow(_ change: AuthCommand, _ outcome: Outcome) {
-        guard case .success(.auth) = outcome.answer else { return }
+        guard case .success(.auth) = outcome.result else { return }
         if isNews(change) { revision += 1 }
         switch change {
         case .enable: isEnabled = true
@@ -80,11 +80,11 @@ struct PermissionModel {
     private mutating func check(_ command: Command, of principal: Principal, _ index: UInt64, _ outcome: Outcome) {
         let user = principal.user
         if isEnabled, Self.requirements(of: command) != nil, principal.revision.number < revision {
-            if case .success(.denied(.oldRevision)) = outcome.answer { return }
+            if case .success(.denied(.oldRevision)) = outcome.result { return }
             return find("entry \(index) is judged by what \(user.text) might do before users or roles changed")
         }
         let isPermitted = !isEnabled || isRoot(user) || Self.requirements(of: command).map { may(user, $0) } ?? false
-        switch outcome.answer {
+        switch outcome.result {
         case .success(.denied(.permissionDenied)):
             if isPermitted { find("entry \(index) refuses \(user.text) what it may do") }
         case .success(.denied): if !isEnabled { find("entry \(index) refuses \(user.text) although nobody is judged") }

@@ -60,7 +60,7 @@ extension RegistryWorkload {
 extension Outcome {
     /// Whether the result is final. A request that an alarm blocked may be retried.
     var isFinal: Bool {
-        switch answer {
+        switch result {
         case .failure(.noSpace), .failure(.corrupt), .success(.denied): false
         case .success, .failure: true
         }

@@ -51,9 +51,9 @@ struct RegistryModel {
         case .registry(.unique(let command), _): return claims.record(command, outcome, leases: leases, at: time, view)
         case .registry(.partitions(let command), _): return partitions.look(command.action, view)
         case .grantLease(let lease, _):
-            if case .success(.grantLease) = outcome.answer { leases.insert(lease) }
-        case .revokeLease(let lease): if case .success(.revokeLease) = outcome.answer { return end([lease], view) }
-        case .expireLeases: if case .success(.expireLeases(let ended)) = outcome.answer { return end(ended, view) }
+            if case .success(.grantLease) = outcome.result { leases.insert(lease) }
+        case .revokeLease(let lease): if case .success(.revokeLease) = outcome.result { return end([lease], view) }
+        case .expireLeases: if case .success(.expireLeases(let ended)) = outcome.result { return end(ended, view) }
         default: break
         }
         return nil
@@ -69,7 +69,7 @@ struct RegistryModel {
     private mutating func check(_ fences: [Fence], _ outcome: Outcome) -> Finding? {
         guard outcome.isFinal else { return nil }
         let isRejected =
-            if case .success(.rejected(let rejection)) = outcome.answer { rejection.code == .staleToken } else { false }
+            if case .success(.rejected(let rejection)) = outcome.result { rejection.code == .staleToken } else { false }
         for fence in fences {
             writes[isRejected ? .fencedOff : .writtenUnderFences] += 1
             guard isGranted(fence) == isRejected else { continue }

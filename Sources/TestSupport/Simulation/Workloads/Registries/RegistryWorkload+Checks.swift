@@ -48,10 +48,10 @@ extension RegistryWorkload {
             guard let done = model.outcomes[number] else {
                 return violate(.k4, "registry request \(number) was answered and is not in the log")
             }
-            guard done.answer != outcome.answer || done.revision != outcome.revision else { continue }
+            guard done.result != outcome.result || done.revision != outcome.revision else { continue }
             return violate(
                 .k4,
-                "registry request \(number) was answered \(outcome.answer) at \(outcome.revision.number), and the log did \(done.answer) at \(done.revision.number)"
+                "registry request \(number) was answered \(outcome.result) at \(outcome.revision.number), and the log did \(done.result) at \(done.revision.number)"
             )
         }
     }

@@ -172,7 +172,7 @@ final class RegistryWorkload: Workload {
 
     private func updateLease(_ call: RegistryCall, _ outcome: Outcome) {
         let client = clients[call.client]
-        switch (call.command, outcome.answer) {
+        switch (call.command, outcome.result) {
         // If the lease exists, an earlier attempt has granted it, but not before the first one was sent.
         case (.grantLease(let id, let ttl), .success(.grantLease)),
             (.grantLease(let id, let ttl), .failure(.leaseExists)):
@@ -249,10 +249,10 @@ final class RegistryWorkload: Workload {
             calls[number].first = outcome
             return
         }
-        guard first.revision != outcome.revision || first.answer != outcome.answer else { return }
+        guard first.revision != outcome.revision || first.result != outcome.result else { return }
         violate(
             .k6,
-            "registry request \(number) was answered \(first.answer) at \(first.revision.number) and again \(outcome.answer) at \(outcome.revision.number)"
+            "registry request \(number) was answered \(first.result) at \(first.revision.number) and again \(outcome.result) at \(outcome.revision.number)"
         )
     }
 

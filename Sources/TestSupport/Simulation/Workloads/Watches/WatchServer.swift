@@ -190,7 +190,7 @@ final class WatchServer: EventHandler, MemberObserver {
             .progress(member: member.index, incarnation: member.incarnation),
             due: later(options.progressNanoseconds))
         serving.sink.begin(process.replica.state.view)
-        serving.streams.tellProgressOfIdle(to: serving.sink)
+        serving.streams.reportProgressOfIdle(to: serving.sink)
         workload.deliver(serving.sink.takeOutbox())
     }
 

@@ -47,12 +47,12 @@ struct ClaimModel {
         for step in steps {
             obstacle = obstacle ?? Self.take(step, leases, at: view.revision.number, time, &next)
         }
-        let isDone = if case .success(.registry) = outcome.answer { true } else { false }
+        let isDone = if case .success(.registry) = outcome.result { true } else { false }
         if isDone, let obstacle {
             return (obstacle.invariant, "does what is not allowed, \(obstacle): \(steps.map(\.action))")
         }
         if !isDone, obstacle == nil {
-            return (.u4, "refuses what nothing is in the way of: \(outcome.answer)")
+            return (.u4, "refuses what nothing is in the way of: \(outcome.result)")
         }
         if isDone {
             grants += next.count { titles[$0.key]?.token != $0.value.token }

@@ -127,10 +127,10 @@ struct ClaimUser: RegistryUser {
 
     mutating func learn(_ outcome: Outcome?) {
         defer { hopes = [:] }
-        switch outcome?.answer {
+        switch outcome?.result {
         case .success(.registry(let result)):
-            if case .unique(.namespace)? = result.answer { isDefined = true }
-            if case .unique(.claims(let claims))? = result.answer, let claim = claims.last { latest = claim }
+            if case .unique(.namespace)? = result.result { isDefined = true }
+            if case .unique(.claims(let claims))? = result.result, let claim = claims.last { latest = claim }
             titles.merge(hopes) { $1 }
         case .success(.rejected(let rejection)): if rejection.code == .exists { isDefined = true }
         default: break

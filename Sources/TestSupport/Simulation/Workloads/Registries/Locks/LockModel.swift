@@ -45,13 +45,13 @@ struct LockModel {
         _ request: FencedLockRequest, _ outcome: Outcome, isAlive: Bool, at time: UInt64
     ) -> RegistryModel.Finding? {
         var queue = queues[request.queue] ?? Queue()
-        guard case .success(.registry(let result)) = outcome.answer,
-            case .hold(.placed(let token, let holds, _))? = result.answer
+        guard case .success(.registry(let result)) = outcome.result,
+            case .hold(.placed(let token, let holds, _))? = result.result
         else {
             let isHeld = !request.mayWait && !queue.places.isEmpty || queue.delayedUntil > time
             let hasAnother = queue.places.contains { $0.lease == request.lease && $0.mode != request.mode }
             guard isAlive, !isHeld, !hasAnother else { return nil }
-            return (.l6, "refuses a place that is free: \(outcome.answer)")
+            return (.l6, "refuses a place that is free: \(outcome.result)")
         }
         guard isAlive else { return (.l6, "gives a place to a lease that is over") }
         if !queue.places.contains(where: { $0.lease == request.lease && $0.token == token }) {
@@ -69,7 +69,7 @@ struct LockModel {
         _ token: Int64, of queue: FencedLockQueue, _ outcome: Outcome
     ) -> RegistryModel.Finding? {
         let place = queues[queue]?.places.firstIndex { $0.token == token }
-        if case .success(.registry) = outcome.answer {
+        if case .success(.registry) = outcome.result {
             guard let place else { return (.l6, "releases token \(token), which has no place") }
             queues[queue]?.places.remove(at: place)
             return nil
@@ -94,7 +94,7 @@ struct LockModel {
     // MARK: L5
 
     mutating func record(_ advance: FenceAdvance, _ outcome: Outcome) -> RegistryModel.Finding? {
-        let isTaken = if case .success(.registry) = outcome.answer { true } else { false }
+        let isTaken = if case .success(.registry) = outcome.result { true } else { false }
         defer { seen = max(seen, advance.token) }
         guard isTaken != (advance.token >= seen) else { return nil }
         return (.l5, "\(isTaken ? "takes" : "refuses") token \(advance.token) after \(seen)")

@@ -133,8 +133,8 @@ struct LockUser: RegistryUser {
 
     mutating func learn(_ outcome: Outcome?) {
         guard case .place(let lock, let mode) = pending,
-            case .success(.registry(let result))? = outcome?.answer,
-            case .hold(.placed(let token, let holds, _))? = result.answer
+            case .success(.registry(let result))? = outcome?.result,
+            case .hold(.placed(let token, let holds, _))? = result.result
         else { return }
         place = Place(lock: lock, mode: mode, token: token, holds: holds)
     }

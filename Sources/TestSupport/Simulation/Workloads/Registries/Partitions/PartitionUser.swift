@@ -97,10 +97,10 @@ struct PartitionUser: RegistryUser {
         defer { pending = .nothing }
         guard let outcome else { return }
         seen = max(seen, outcome.revision.number)
-        switch (pending, outcome.answer) {
+        switch (pending, outcome.result) {
         case (.configure, _): isConfigured = true
         case (.join, .success(.registry(let result))):
-            if case .partitions(let joined)? = result.answer { number = joined }
+            if case .partitions(let joined)? = result.result { number = joined }
         case (.leave, _), (.release, .success(.rejected)): leave()
         default: break
         }

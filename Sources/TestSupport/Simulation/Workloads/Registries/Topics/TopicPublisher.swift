@@ -34,7 +34,7 @@ struct TopicPublisher: RegistryUser {
     }
 
     mutating func learn(_ outcome: Outcome?) {
-        guard case .success(.registry(let result))? = outcome?.answer, case .topic(.configured)? = result.answer else {
+        guard case .success(.registry(let result))? = outcome?.result, case .topic(.configured)? = result.result else {
             return
         }
         configured += 1

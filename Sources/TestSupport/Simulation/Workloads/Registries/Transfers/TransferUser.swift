@@ -34,7 +34,7 @@ struct TransferUser: RegistryUser {
 
     /// If a step fails, the offset of the splitter is unchanged, so some client splits the request again.
     mutating func learn(_ outcome: Outcome?) {
-        let isDone = if case .success(.registry)? = outcome?.answer { true } else { false }
+        let isDone = if case .success(.registry)? = outcome?.result { true } else { false }
         if !isDone { steps = [] }
         if isDone, configured < Self.topics.count { configured += 1 }
     }

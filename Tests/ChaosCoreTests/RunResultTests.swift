@@ -1,11 +1,11 @@
 import Testing
 import ChaosCore
 
-@Suite struct VerdictTests {
+@Suite struct RunResultTests {
     /// A run that passes: enough operations, one fault, no anomaly.
     private func good() -> Story {
         var story = Story()
-        for number in 0..<Verdict.answeredMin { story.put("r\(number % 3)", "v\(number)") }
+        for number in 0..<RunResult.responsesMin { story.put("r\(number % 3)", "v\(number)") }
         story.faults = faults(end: 2)
         return story
     }
@@ -17,10 +17,10 @@ import ChaosCore
 
     @Test("a run in which enough was done and nothing is wrong is good")
     func isGood() {
-        let verdict = Verdict(good().history)
-        #expect(verdict.isGood, "\(verdict.findings)")
-        #expect(verdict.summary.hasPrefix("PASS: 1000 operations (1000 answered, 0 unknown, 0 failed)"))
-        #expect(verdict.summary.contains("3 × kill"))
+        let runResult = RunResult(good().history)
+        #expect(runResult.isGood, "\(runResult.findings)")
+        #expect(runResult.summary.hasPrefix("PASS: 1000 operations (1000 answered, 0 unknown, 0 failed)"))
+        #expect(runResult.summary.contains("3 × kill"))
     }
 
     @Test("acknowledged writes are counted, and those that are gone or there twice; programs are told the same")
@@ -30,15 +30,15 @@ import ChaosCore
         story.add(.get(key: "r0"), .unknown("\"?\""))
         var history = story.history
         history.kills = 7
-        let verdict = Verdict(history)
-        #expect(verdict.summary.contains("7 members killed, 1001 acknowledged writes checked: 1 lost, 0 duplicated"))
-        #expect(verdict.totals.operations == 1_002)
-        let report = Report(history, verdict)
-        #expect(Totals(record: report.json) == verdict.totals)
-        #expect(Totals(record: Array(report.json.dropLast(3))) == verdict.totals)
+        let runResult = RunResult(history)
+        #expect(runResult.summary.contains("7 members killed, 1001 acknowledged writes checked: 1 lost, 0 duplicated"))
+        #expect(runResult.totals.operations == 1_002)
+        let report = Report(history, runResult)
+        #expect(Totals(record: report.json) == runResult.totals)
+        #expect(Totals(record: Array(report.json.dropLast(3))) == runResult.totals)
         #expect(Totals(record: Array(report.json.prefix(100))) == nil)
         history.evidence = []
-        #expect(Verdict(history).totals.writes == 0)
+        #expect(RunResult(history).totals.writes == 0)
     }
 
     @Test("a run with too few operations is not good")
@@ -46,7 +46,7 @@ import ChaosCore
         var story = Story()
         story.put("r1", "a")
         story.faults = good().faults
-        #expect(Verdict(story.history).complaints.count == 1)
+        #expect(RunResult(story.history).problems.count == 1)
     }
 
     @Test("a run whose nemesis never struck is not good")
@@ -54,7 +54,7 @@ import ChaosCore
         var story = good()
         story.faults = []
         #expect(
-            Verdict(story.history).complaints == [
+            RunResult(story.history).problems == [
                 "invalid run: the nemesis kill injected no fault. Use a longer --time."
             ])
     }
@@ -67,14 +67,14 @@ import ChaosCore
             let expected =
                 "invalid run: the nemesis kill injected no fault with the target \(target.rawValue), as planned."
                 + " Use a longer --time."
-            #expect(Verdict(story.history).complaints == [expected])
+            #expect(RunResult(story.history).problems == [expected])
         }
     }
 
     @Test("a target whose only blow is planned too late to be certain may be missed")
     func tooLate() {
         let short = FaultSchedule(
-            seed: 1, nemeses: [.kill], milliseconds: 2 * FaultSchedule.patience, electionTimeout: 1_000)
+            seed: 1, nemeses: [.kill], milliseconds: 2 * FaultSchedule.timeLimit, electionTimeout: 1_000)
         #expect(!short.lanes.joined().isEmpty)
         #expect(short.targetsDue(of: .kill) == [])
     }
@@ -83,26 +83,26 @@ import ChaosCore
     func missing() {
         var history = good().history
         history.evidence.removeLast()
-        #expect(Verdict(history).complaints == ["invalid run: the final data of m3 was not read"])
+        #expect(RunResult(history).problems == ["invalid run: the final data of m3 was not read"])
         history = good().history
         history.remarks = ["m2 was ended unexpectedly by signal 6"]
-        #expect(Verdict(history).complaints == history.remarks)
+        #expect(RunResult(history).problems == history.remarks)
     }
 
     @Test("failures without a fault are forgiven up to a share, failures near a fault are forgiven")
-    func unanswered() {
-        func complaints(failures: Int, faultEnd: UInt64) -> [String] {
+    func withoutResponse() {
+        func problems(failures: Int, faultEnd: UInt64) -> [String] {
             var story = Story()
             story.faults = faults(end: faultEnd)
             // Later than the fault at the start by more than the recovery time.
             story.add(.get(key: "r0"), .read(nil, revision: 1), takes: 11_000)
-            for number in 0..<Verdict.answeredMin { story.put("r0", "v\(number)") }
+            for number in 0..<RunResult.responsesMin { story.put("r0", "v\(number)") }
             for number in 0..<failures { story.add(.put(key: "r0", value: "u\(number)"), .unknown("?")) }
-            return Verdict(story.history).complaints
+            return RunResult(story.history).problems
         }
-        #expect(complaints(failures: 50, faultEnd: 2) == [])
-        #expect(complaints(failures: 60, faultEnd: 2).count == 1)
-        #expect(complaints(failures: 60, faultEnd: 60_000_000_000) == [])
+        #expect(problems(failures: 50, faultEnd: 2) == [])
+        #expect(problems(failures: 60, faultEnd: 2).count == 1)
+        #expect(problems(failures: 60, faultEnd: 60_000_000_000) == [])
     }
 
     /// A run with damage in which every member reacted correctly.
@@ -121,27 +121,27 @@ import ChaosCore
 
     private func record(_ kind: DamageKind, member: Int, _ ending: DamageResult.Ending) -> DamageRecord {
         DamageRecord(
-            kind: kind, member: member, harm: "harm", finding: DamageResult(ending, "text"), start: 1, end: 2)
+            kind: kind, member: member, damage: "harm", finding: DamageResult(ending, "text"), start: 1, end: 2)
     }
 
     @Test("a member that refused as it had to is not asked what it keeps")
     func damage() {
-        let verdict = Verdict(damaged())
-        #expect(verdict.isGood, "\(verdict.findings)")
+        let runResult = RunResult(damaged())
+        #expect(runResult.isGood, "\(runResult.findings)")
         var history = damaged()
         history.evidence.removeLast()
-        #expect(Verdict(history).complaints == ["invalid run: the final data of m2 was not read"])
+        #expect(RunResult(history).problems == ["invalid run: the final data of m2 was not read"])
     }
 
     @Test("a wrong answer to damage, and a kind that never came to what it was planned for, make a run not good")
-    func damageComplaints() {
+    func damageProblems() {
         var history = damaged()
         history.damages.append(record(.flip, member: 2, .wrong))
-        #expect(Verdict(history).complaints == ["flip of m2 (harm): text"])
+        #expect(RunResult(history).problems == ["flip of m2 (harm): text"])
         for position in damaged().damages.indices {
             history = damaged()
             history.damages[position].finding.ending = .unaffected
-            #expect(Verdict(history).complaints.count == 1)
+            #expect(RunResult(history).problems.count == 1)
         }
     }
 
@@ -171,7 +171,7 @@ import ChaosCore
 
     @Test("an overload has to be felt, and to be over afterwards")
     func overload() {
-        func complaints(during: UInt64, after: UInt64) -> [String] {
+        func problems(during: UInt64, after: UInt64) -> [String] {
             var story = Story()
             let begins: [UInt64] = [0, 5, 5 + 5 * during, 5 + 5 * during + 5 * after].map { $0 * 1_000_000 }
             for milliseconds in [1, during, after] {
@@ -183,19 +183,19 @@ import ChaosCore
             history.faults = [
                 FaultRecord(nemesis: .overload, target: .all, members: [1], start: begins[1], end: begins[2])
             ]
-            return Verdict(history).complaints.filter { $0.contains("overload") && !$0.contains("injected no fault") }
+            return RunResult(history).problems.filter { $0.contains("overload") && !$0.contains("injected no fault") }
         }
-        #expect(complaints(during: 9, after: 1) == [])
-        #expect(complaints(during: 1, after: 1).count == 1)
-        #expect(complaints(during: 9, after: 50).count == 1)
+        #expect(problems(during: 9, after: 1) == [])
+        #expect(problems(during: 1, after: 1).count == 1)
+        #expect(problems(during: 9, after: 50).count == 1)
     }
 
     @Test("chores are not asked for each of their targets, since nobody knows how long one takes")
-    func chores() {
+    func operatorActions() {
         var history = good().history
         history.options.nemeses = [.members]
         history.faults = [FaultRecord(nemesis: .members, target: .leader, members: [1], start: 1, end: 2)]
-        #expect(Verdict(history).isGood, "\(Verdict(history).findings)")
+        #expect(RunResult(history).isGood, "\(RunResult(history).findings)")
     }
 
     @Test("the longest unavailability is the longest time without an answer, also at the end")

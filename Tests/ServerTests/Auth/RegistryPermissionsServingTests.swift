@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import HoldfastAPI
 @testable import Server
 
-@Suite("Registries and users, over sockets", .ownTime(.seconds(120))) struct RegistryRightsServingTests {
+@Suite("Registries and users, over sockets", .ownTime(.seconds(120))) struct RegistryPermissionsServingTests {
     typealias Client = AuthServingTests.Client
 
     private let denied = "etcdserver: permission denied"
@@ -18,15 +18,15 @@ import TimeTestKit
         let claims = "\0holdfast/unique/c/names"
         let permission = Permission(
             kind: .readWrite, key: Array("\(claims)/".utf8), rangeEnd: Array("\(claims)0".utf8))
-        #expect(try root.told(.uniqueDefine, definition("names", version: 0)) == "ok")
-        #expect(try root.told(.userAdd, AuthUserAddRequest(name: "root", password: "p")) == "ok")
-        #expect(try root.told(.userGrantRole, AuthUserGrantRoleRequest(user: "root", role: "root")) == "ok")
-        #expect(try root.told(.roleAdd, AuthRoleAddRequest(name: "r")) == "ok")
+        #expect(try root.reported(.uniqueDefine, definition("names", version: 0)) == "ok")
+        #expect(try root.reported(.userAdd, AuthUserAddRequest(name: "root", password: "p")) == "ok")
+        #expect(try root.reported(.userGrantRole, AuthUserGrantRoleRequest(user: "root", role: "root")) == "ok")
+        #expect(try root.reported(.roleAdd, AuthRoleAddRequest(name: "r")) == "ok")
         let grant = AuthRoleGrantPermissionRequest(name: "r", permission: permission)
-        #expect(try root.told(.roleGrantPermission, grant) == "ok")
-        #expect(try root.told(.userAdd, AuthUserAddRequest(name: "u", password: "p")) == "ok")
-        #expect(try root.told(.userGrantRole, AuthUserGrantRoleRequest(user: "u", role: "r")) == "ok")
-        #expect(try root.told(.authEnable, AuthEnableRequest()) == "ok")
+        #expect(try root.reported(.roleGrantPermission, grant) == "ok")
+        #expect(try root.reported(.userAdd, AuthUserAddRequest(name: "u", password: "p")) == "ok")
+        #expect(try root.reported(.userGrantRole, AuthUserGrantRoleRequest(user: "u", role: "r")) == "ok")
+        #expect(try root.reported(.authEnable, AuthEnableRequest()) == "ok")
         try root.login("root", "p")
         return root
     }
@@ -53,19 +53,19 @@ import TimeTestKit
             let (user, nobody) = (try Client(member), try Client(member))
             try user.login("u", "p")
             for request in [claim("ann"), claim("1"), claim("ann", "none")] {
-                #expect(try nobody.told(.uniqueChange, request) == "etcdserver: user name is empty")
+                #expect(try nobody.reported(.uniqueChange, request) == "etcdserver: user name is empty")
             }
             for dryRun in [true, false] {
                 for (name, version) in [("names", 1), ("names", 7), ("none", 0)] as [(String, UInt64)] {
                     let request = definition(name, version: version, dryRun: dryRun)
-                    #expect(try nobody.told(.uniqueDefine, request) == "etcdserver: user name is empty")
-                    #expect(try user.told(.uniqueDefine, request) == denied)
+                    #expect(try nobody.reported(.uniqueDefine, request) == "etcdserver: user name is empty")
+                    #expect(try user.reported(.uniqueDefine, request) == denied)
                 }
             }
-            #expect(try user.told(.uniqueChange, claim("ann", "none")) == denied)
-            #expect(try user.told(.uniqueChange, claim("Ann")) == "ok")
-            #expect(try user.told(.uniqueChange, claim("1")).contains("POLICY_REJECTED"))
-            #expect(try root.told(.uniqueChange, claim("ann", "none")).contains("NOT_FOUND"))
+            #expect(try user.reported(.uniqueChange, claim("ann", "none")) == denied)
+            #expect(try user.reported(.uniqueChange, claim("Ann")) == "ok")
+            #expect(try user.reported(.uniqueChange, claim("1")).contains("POLICY_REJECTED"))
+            #expect(try root.reported(.uniqueChange, claim("ann", "none")).contains("NOT_FOUND"))
         }
     }
 
@@ -75,13 +75,13 @@ import TimeTestKit
             let root = try prepare(member)
             let key = Array("\0holdfast/unique/n/names".utf8)
             let grant = AuthRoleGrantPermissionRequest(name: "r", permission: Permission(kind: .read, key: key))
-            #expect(try root.told(.roleGrantPermission, grant) == "ok")
+            #expect(try root.reported(.roleGrantPermission, grant) == "ok")
             let user = try Client(member)
             try user.login("u", "p")
             var request = NamespacesRequest()
-            #expect(try user.told(.uniqueNamespaces, request) == denied)
+            #expect(try user.reported(.uniqueNamespaces, request) == denied)
             request.name = "names"
-            #expect(try user.told(.uniqueNamespaces, request) == "ok")
+            #expect(try user.reported(.uniqueNamespaces, request) == "ok")
         }
     }
 }

@@ -1,7 +1,7 @@
 public import MVCC
 
 /// The result of a ``Command``, if the store returned no error.
-public enum Answer: Hashable, Sendable {
+public enum CommandResult: Hashable, Sendable {
     case put(PutResult)
     case deleteRange(DeleteResult)
     case transaction(TransactionResult)
@@ -29,8 +29,8 @@ public enum Answer: Hashable, Sendable {
     /// Users and roles do not allow the command: nothing was changed.
     case denied(AuthError)
 
-    init(_ answer: WriteAnswer) {
-        switch answer {
+    init(_ response: WriteResult) {
+        switch response {
         case .put(let result): self = .put(result)
         case .deleteRange(let result): self = .deleteRange(result)
         case .transaction(let result): self = .transaction(result)

@@ -1,11 +1,11 @@
 /// The overall result of the corruption matrix: whether every case ended as expected, and whether clients found an anomaly.
-public struct CorruptionVerdict: Sendable {
+public struct CorruptionReport: Sendable {
     /// The longest allowed time without any response, in nanoseconds: the leader may be one of the corrupted members.
     static let gapMax = FaultWindows.recovery
 
     public let results: [CorruptionResult]
     /// The result of the workload's checker.
-    public let verdict: Verdict
+    public let runResult: RunResult
     /// For each result, the longest time without any response.
     let gaps: [UInt64]
 
@@ -13,23 +13,23 @@ public struct CorruptionVerdict: Sendable {
     public init(_ history: History, _ cases: [CorruptionCase], _ results: [CorruptionResult]) {
         let known = Dictionary(results.map { ($0.item, $0) }) { first, _ in first }
         self.results = cases.map { known[$0] ?? CorruptionResult($0, [], start: 0, end: 0) }
-        verdict = Verdict(history)
-        let answers = history.operations.filter(\.outcome.isAnswered).map(\.end)
+        runResult = RunResult(history)
+        let responses = history.operations.filter(\.outcome.gotResponse).map(\.end)
         gaps = self.results.map { result in
-            let during = answers.filter { $0 > result.start && $0 < result.end }
-            return Availability(answers: during, from: result.start, through: result.end).longestGap
+            let during = responses.filter { $0 > result.start && $0 < result.end }
+            return Availability(results: during, from: result.start, through: result.end).longestGap
         }
     }
 
-    public var isGood: Bool { complaints.isEmpty && verdict.isGood }
+    public var isGood: Bool { problems.isEmpty && runResult.isGood }
 
     /// One sentence for each case with an unexpected result.
-    var complaints: [String] {
+    var problems: [String] {
         zip(results, gaps).flatMap { result, gap in
-            let wrong = result.answers.filter { $0.finding.ending == .wrong }.map {
-                "\(result.item): m\($0.member) (\($0.harm)): \($0.finding.text)"
+            let wrong = result.results.filter { $0.finding.ending == .wrong }.map {
+                "\(result.item): m\($0.member) (\($0.damage)): \($0.finding.text)"
             }
-            let untried = result.answers.isEmpty ? ["\(result.item): not tested"] : []
+            let untried = result.results.isEmpty ? ["\(result.item): not tested"] : []
             let silent = gap > Self.gapMax ? ["\(result.item): no client got a response for \(Seconds.text(gap))"] : []
             return wrong + untried + silent
         }
@@ -38,20 +38,20 @@ public struct CorruptionVerdict: Sendable {
     /// One line.
     public var summary: String {
         let counts = DamageResult.Ending.allCases.map { ending in
-            "\(results.count { $0.answers.contains { $0.finding.ending == ending } }) \(ending.name)"
+            "\(results.count { $0.results.contains { $0.finding.ending == ending } }) \(ending.name)"
         }
         return "\(isGood ? "PASS" : "FAIL"): \(results.count) cases (\(counts.joined(separator: ", "))),"
-            + " longest unavailability \(Seconds.text(gaps.max() ?? 0)), \(verdict.totals.operations) operations,"
-            + " \(verdict.totals.promise), \(verdict.totals.anomalies) anomalies"
+            + " longest unavailability \(Seconds.text(gaps.max() ?? 0)), \(runResult.totals.operations) operations,"
+            + " \(runResult.totals.promise), \(runResult.totals.anomalies) anomalies"
     }
 }
 
-extension CorruptionVerdict {
+extension CorruptionReport {
     /// The table, then the errors, then the summary.
     public var lines: [String] {
         let header = row("", FileCorruption.allCases.map(\.rawValue))
         let rows = StoredFile.allCases.map { file in row(file.rawValue, cells(of: file).map(\.endings)) }
-        return [header] + rows + rejections + complaints + verdict.findings + [summary]
+        return [header] + rows + rejections + problems + runResult.findings + [summary]
     }
 
     /// Returns the results for a kind of file, in the order of ``FileCorruption``.
@@ -60,7 +60,7 @@ extension CorruptionVerdict {
     /// The error messages of members that refused to start, without duplicates and directory names.
     private var rejections: [String] {
         results.compactMap { result in
-            let rejection = result.answers.first { $0.finding.ending == .rejected }
+            let rejection = result.results.first { $0.finding.ending == .rejected }
             return rejection.map { "\(result.item): m\($0.member) refused to start, \($0.finding.text)" }
         }
     }
@@ -74,37 +74,37 @@ extension CorruptionVerdict {
 /// The result of one case of the corruption matrix.
 public struct CorruptionResult: Hashable, Sendable {
     /// The reaction of one corrupted member.
-    public struct Answer: Hashable, Sendable {
+    public struct Response: Hashable, Sendable {
         /// The member's number, from 1.
         public var member: Int
         /// A description of the corruption.
-        public var harm: String
+        public var damage: String
         public var finding: DamageResult
 
-        public init(member: Int, harm: String, finding: DamageResult) {
-            (self.member, self.harm, self.finding) = (member, harm, finding)
+        public init(member: Int, damage: String, finding: DamageResult) {
+            (self.member, self.damage, self.finding) = (member, damage, finding)
         }
     }
 
     public var item: CorruptionCase
     /// One for each corrupted member; empty if the case did not run.
-    public var answers: [Answer]
+    public var results: [Response]
     /// When the members were killed, and when all had recovered, in nanoseconds since the start of the run.
     public var start: UInt64
     public var end: UInt64
 
-    public init(_ item: CorruptionCase, _ answers: [Answer], start: UInt64, end: UInt64) {
+    public init(_ item: CorruptionCase, _ responses: [Response], start: UInt64, end: UInt64) {
         self.item = item
-        self.answers = answers
+        self.results = responses
         self.start = start
         self.end = end
     }
 
     /// One word, or one per member if they differ.
     public var endings: String {
-        let endings = Set(answers.map(\.finding.ending.name)).sorted()
+        let endings = Set(results.map(\.finding.ending.name)).sorted()
         return endings.isEmpty ? "not tested" : endings.joined(separator: ", ")
     }
 
-    public var isGood: Bool { !answers.isEmpty && answers.allSatisfy { $0.finding.ending != .wrong } }
+    public var isGood: Bool { !results.isEmpty && results.allSatisfy { $0.finding.ending != .wrong } }
 }

@@ -1,7 +1,7 @@
 internal import Raft
 
 /// What the cluster as a whole has decided: leaders, votes and committed entries. It is stored outside the members, as part of the state.
-struct Ledger: Hashable, Sendable {
+struct SafetyHistory: Hashable, Sendable {
     struct Item: Hashable, Sendable {
         /// The node in the log tree: identifies the entry and everything before it.
         var node: UInt32

@@ -8,7 +8,7 @@ extension FileDamage {
         let written = item.file == .lastSegment ? Array(bytes.prefix(Self.lastSegmentBytes)) : bytes
         let spared = item.file == .closedSegment ? contents.coveredThousandths : 0
         let place = Self.place(in: written, sparing: spared, choice: item.choice) ?? bytes.count / 2
-        switch item.spoiling {
+        switch item.corruption {
         case .flip: self = .flipped(file: name, offset: place, bit: UInt8(item.choice >> 40 & 7))
         case .zero:
             let start = place / Self.pageBytes * Self.pageBytes

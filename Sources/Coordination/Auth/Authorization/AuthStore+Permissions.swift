@@ -11,11 +11,11 @@ extension AuthStore {
         of command: Command, by principal: Principal?, attachedKeys: (LeaseID) -> [[UInt8]]
     ) -> AuthError? {
         guard isEnabled else { return nil }
-        switch command.demand {
+        switch command.requirement {
         case .membership: return nil
         case .administration: return adminError(principal)
         case .effects:
-            return judge(principal) { user in
+            return evaluate(principal) { user in
                 command.allEffects { permits($0, to: user, attachedKeys) }
             }
         }
@@ -23,22 +23,22 @@ extension AuthStore {
 
     /// The error if the principal may not read the keys of a range, or their changes.
     public func readError(_ range: KeyRange, _ principal: Principal?) -> AuthError? {
-        judge(principal) { permits(.reads(range), to: $0) { _ in [] } }
+        evaluate(principal) { permits(.reads(range), to: $0) { _ in [] } }
     }
 
     /// The error if the principal may not execute a transaction that only reads.
     public func readError(_ transaction: Transaction, _ principal: Principal?) -> AuthError? {
-        judge(principal) { user in transaction.allEffects { permits($0, to: user) { _ in [] } } }
+        evaluate(principal) { user in transaction.allEffects { permits($0, to: user) { _ in [] } } }
     }
 
     /// The error if the principal may not change these keys: all of them must be writable.
     public func writeError(_ keys: [[UInt8]], _ principal: Principal?) -> AuthError? {
-        judge(principal) { user in keys.allSatisfy { permits(.writes(KeyRange(key: $0)), to: user) { _ in [] } } }
+        evaluate(principal) { user in keys.allSatisfy { permits(.writes(KeyRange(key: $0)), to: user) { _ in [] } } }
     }
 
     /// The error if the principal may not see the names of a lease's keys: all of them must be readable.
     public func readError(attachedKeys: [[UInt8]], _ principal: Principal?) -> AuthError? {
-        judge(principal) { user in
+        evaluate(principal) { user in
             attachedKeys.allSatisfy { permits(.reads(KeyRange(key: $0)), to: user) { _ in [] } }
         }
     }
@@ -99,7 +99,7 @@ extension AuthStore {
 
     // MARK: Rules
 
-    private func judge(_ principal: Principal?, _ isPermitted: (AuthUser) -> Bool) -> AuthError? {
+    private func evaluate(_ principal: Principal?, _ isPermitted: (AuthUser) -> Bool) -> AuthError? {
         guard isEnabled else { return nil }
         guard let principal, principal.revision != .none else { return .userEmpty }
         guard isCurrent(principal) else { return .oldRevision }

@@ -3,7 +3,7 @@ import LinuxSystem
 import Synchronization
 
 /// Runs commands with prepared input and records their output.
-final class Desk: Sendable {
+final class TestShell: Sendable {
     struct Result: Equatable {
         var code: Int32
         var output: String

@@ -2,8 +2,8 @@ import Testing
 import ChaosCore
 
 /// Histories of the workloads `unique`, `partition` and `election`.
-@Suite struct TenureCheckerTests {
-    private func anomalies(_ deeds: [WorkloadEvent], _ versions: [(Int64, String)] = []) -> [Anomaly] {
+@Suite struct OwnershipCheckerTests {
+    private func anomalies(_ workloadEvents: [WorkloadEvent], _ versions: [(Int64, String)] = []) -> [Anomaly] {
         var options = RunOptions()
         options.workload = .election
         var history = History(options: options)
@@ -11,7 +11,7 @@ import ChaosCore
             StoredVersion(revision: $0.0, key: "of/x", value: $0.1, version: 1, createRevision: $0.0)
         }
         history.evidence = (1...3).map { MemberEvidence(member: $0, finalRevision: 9, versions: versions) }
-        history.deeds = deeds
+        history.workloadEvents = workloadEvents
         return WorkloadChecker.anomalies(in: history)
     }
 
@@ -25,13 +25,13 @@ import ChaosCore
 
     @Test("who has something after somebody else, under a higher token, is as it should be, and so is who asks")
     func good() {
-        let deeds = [
+        let workloadEvents = [
             held(1, 10..<20, token: 3), held(2, 20..<30, token: 5), held(3, 12..<28, token: 4, "y"),
             // The same lookup again, before the period ended.
             held(2, 31..<35, token: 5), found(11..<19, token: 3), found(15..<25, token: 3), found(15..<25, token: 5),
             found(0..<5, token: 0), found(29..<32, token: 5),
         ]
-        #expect(anomalies(deeds, [(4, "3 c1-1"), (6, "5 c2-1"), (7, "5 c2-2")]) == [])
+        #expect(anomalies(workloadEvents, [(4, "3 c1-1"), (6, "5 c2-1"), (7, "5 c2-2")]) == [])
     }
 
     @Test("two that have something at once are told with the time, also if others came in between")
@@ -39,15 +39,15 @@ import ChaosCore
         let (long, other) = (held(1, 10..<40, token: 3), held(3, 30..<35, token: 5))
         #expect(anomalies([long, other]).map(\.kind) == [.twoHolders])
         let anomaly = try #require(anomalies([held(2, 5..<8, token: 2), other, long]).first)
-        #expect(anomaly.deeds == [long, other])
+        #expect(anomaly.workloadEvents == [long, other])
         #expect(anomalies([long, held(2, 12..<13, token: 4), other]).map(\.kind) == [.twoHolders, .twoHolders])
     }
 
     @Test("a token that falls, or is given to a second owner, is noticed")
     func tokens() {
         for token: Int64 in [2, 3] {
-            let deeds = [held(1, 10..<20, token: 3), held(2, 25..<30, token: token)]
-            #expect(anomalies(deeds).map(\.kind) == [.fallingToken])
+            let workloadEvents = [held(1, 10..<20, token: 3), held(2, 25..<30, token: token)]
+            #expect(anomalies(workloadEvents).map(\.kind) == [.fallingToken])
         }
     }
 
@@ -58,7 +58,7 @@ import ChaosCore
             let look = found(11..<19, token: token)
             #expect(
                 anomalies([holder, look]) == [
-                    Anomaly(.staleRead, "another client held it all that time", deeds: [holder, look])
+                    Anomaly(.staleRead, "another client held it all that time", workloadEvents: [holder, look])
                 ])
         }
     }
@@ -68,13 +68,13 @@ import ChaosCore
         let late = WorkloadEvent(client: 1, start: 50, end: 60, .wrote(key: "of/x", value: "3 c1-50", revision: 7))
         let found = anomalies([late], [(4, "3 c1-1"), (6, "5 c2-1"), (7, "3 c1-50")])
         #expect(found.map(\.kind) == [.staleWrite])
-        #expect(found.first?.deeds == [late])
+        #expect(found.first?.workloadEvents == [late])
     }
 
     @Test("tenures are read as they were written, and a plan asks more often than it takes")
     func textAndPlan() throws {
         var history = History(options: RunOptions())
-        history.deeds = [held(1, 10..<20, token: 3, "a b"), found(11..<19, token: 0)]
+        history.workloadEvents = [held(1, 10..<20, token: 3, "a b"), found(11..<19, token: 0)]
         var text = ""
         history.write { text += $0 }
         #expect(try History(text) == history)

@@ -1,7 +1,7 @@
 internal import Holdfast
 
 /// The results of the operations of a benchmark, or of one of its workers.
-struct BenchTally: Sendable {
+struct BenchCounts: Sendable {
     var latencies = LatencyHistogram()
     /// The number of failures, by kind of error.
     var failures: [String: Int] = [:]
@@ -15,7 +15,7 @@ struct BenchTally: Sendable {
         failures[(error as? HoldfastError).map { "\($0.code): \($0.message)" } ?? "\(error)", default: 0] += 1
     }
 
-    mutating func merge(_ other: BenchTally) {
+    mutating func merge(_ other: BenchCounts) {
         latencies.merge(other.latencies)
         failures.merge(other.failures, uniquingKeysWith: +)
     }

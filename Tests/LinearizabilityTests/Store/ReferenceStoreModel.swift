@@ -1,19 +1,19 @@
 import Linearizability
 
 /// A model of the whole store for the search, including its revision.
-struct NaiveStoreModel: SequentialModel {
+struct ReferenceStoreModel: SequentialModel {
     struct Output: Hashable {
-        var answer: StoreAnswer
+        var result: StoreResponse
         var revision: Int64
     }
 
-    var initialState: NaiveStore { NaiveStore() }
+    var initialState: ReferenceStore { ReferenceStore() }
 
-    func step(_ state: NaiveStore, _ command: StoreCommand, _ output: Output?) -> NaiveStore? {
+    func step(_ state: ReferenceStore, _ command: StoreCommand, _ output: Output?) -> ReferenceStore? {
         var after = state
-        let answer = after.serve(command)
+        let result = after.serve(command)
         guard let output else { return after }
-        return output == Output(answer: answer, revision: after.revision) ? after : nil
+        return output == Output(result: result, revision: after.revision) ? after : nil
     }
 
     func isObservation(_ command: StoreCommand, _ output: Output) -> Bool {
@@ -31,8 +31,8 @@ struct NaiveStoreModel: SequentialModel {
             guard case .command(let command) = operation.request else { return nil }
             let ending: ClientOperation<StoreCommand, Output>.Ending
             switch operation.outcome {
-            case .answered(let answer, let revision, let moment):
-                ending = .answered(Output(answer: answer, revision: revision), at: moment)
+            case .completed(let result, let revision, let moment):
+                ending = .completed(Output(result: result, revision: revision), at: moment)
             case .unknown: ending = .open
             case .rejected: return nil
             }

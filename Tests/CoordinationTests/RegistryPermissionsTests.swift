@@ -4,7 +4,7 @@ import Testing
 @testable import Coordination
 
 /// The permissions for registries while authentication is enabled.
-@Suite struct RegistryRightsTests {
+@Suite struct RegistryPermissionsTests {
     private static let names = Array("names".utf8)
 
     /// A namespace, and a user u with a role for its claims.

@@ -1,5 +1,5 @@
 /// A response of the store, without its revision.
-public enum StoreAnswer: Hashable, Sendable {
+public enum StoreResponse: Hashable, Sendable {
     /// The keys in ascending order, and their number without the limit.
     case range([StoreKeyValue], count: Int)
     /// The previous key-value pair, if it was requested and the key existed.
@@ -7,7 +7,7 @@ public enum StoreAnswer: Hashable, Sendable {
     /// The number of deleted keys, and the previous key-value pairs if they were requested.
     case delete(count: Int, previous: [StoreKeyValue] = [])
     /// Whether the comparisons succeeded, and the responses of the branch that was executed.
-    case transaction(held: Bool, [StoreAnswer])
+    case transaction(held: Bool, [StoreResponse])
     case compacted
 
     /// Whether something was written. If so, the response's revision belongs to this write alone.
@@ -16,7 +16,7 @@ public enum StoreAnswer: Hashable, Sendable {
         case .range, .compacted: false
         case .put: true
         case .delete(let count, _): count > 0
-        case .transaction(_, let answers): answers.contains(where: \.isOfWrite)
+        case .transaction(_, let results): results.contains(where: \.isOfWrite)
         }
     }
 
@@ -25,7 +25,7 @@ public enum StoreAnswer: Hashable, Sendable {
         switch self {
         case .range(let shown, _), .delete(_, let shown): for keyValue in shown { body(keyValue) }
         case .put(let previous): if let previous { body(previous) }
-        case .transaction(_, let answers): for answer in answers { answer.forEachShown(body) }
+        case .transaction(_, let results): for result in results { result.forEachShown(body) }
         case .compacted: break
         }
     }

@@ -2,7 +2,7 @@ import Coordination
 import MVCC
 import Testing
 
-@Suite struct AuthJudgingTests {
+@Suite struct AuthorizationTests {
     private static let user = "u"
 
     /// Whether a user with these permissions may read a range.
@@ -168,7 +168,7 @@ import Testing
     }
 }
 
-@Suite("Leases and the rights to their keys") struct LeaseRightsTests {
+@Suite("Leases and the rights to their keys") struct LeasePermissionsTests {
     private func attaching(_ key: String, to lease: Int64) -> Command {
         .put(PutOperation(key: Array(key.utf8), value: [1], lease: LeaseID(lease)))
     }

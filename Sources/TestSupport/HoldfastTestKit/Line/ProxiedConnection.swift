@@ -2,12 +2,12 @@ internal import Determinism
 internal import Reactor
 
 /// A client's connection and the matching connection to the server.
-final class Passage: ConnectionHandler {
+final class ProxiedConnection: ConnectionHandler {
     private let client: Connection
     private var server: Connection?
     private unowned let exchange: Exchange
-    private var asked = FrameScanner(ofClient: true)
-    private var answered = FrameScanner(ofClient: false)
+    private var requested = FrameScanner(ofClient: true)
+    private var responded = FrameScanner(ofClient: false)
     /// Streams that neither side has closed.
     private var streams: Set<UInt32> = []
     /// If set, all streams are reset with this error code at the next frame boundary.
@@ -16,7 +16,7 @@ final class Passage: ConnectionHandler {
     /// Delayed responses.
     private var late: [[UInt8]] = []
     private var lastDue = Instant(nanoseconds: 0)
-    private var hasLostAnswer = false
+    private var hasLostResponse = false
 
     init(from client: Connection, in exchange: Exchange) {
         self.client = client
@@ -40,21 +40,21 @@ final class Passage: ConnectionHandler {
     /// Resets all open streams, as a proxy does after a timeout.
     func resetStreams(_ code: UInt32) {
         resetCode = code
-        if answered.isBetweenFrames { answer([]) }
+        if responded.isBetweenFrames { respond([]) }
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
-        if connection === client { ask(bytes) } else { answer([UInt8](bytes)) }
+        if connection === client { ask(bytes) } else { respond([UInt8](bytes)) }
     }
 
     private func ask(_ bytes: UnsafeRawBufferPointer) {
         var rest = bytes
-        while let (begin, frame) = asked.next(in: rest) {
+        while let (begin, frame) = requested.next(in: rest) {
             switch note(frame) {
             case nil: break
             case .precede(let action): action()
-            case .loseAnswer:
-                hasLostAnswer = true
+            case .loseResponse:
+                hasLostResponse = true
                 // Gives the server enough time to execute the call.
                 exchange.loop.schedule(after: .milliseconds(50)) { [weak self] in self?.cut() }
             case .loseCall:
@@ -82,9 +82,9 @@ final class Passage: ConnectionHandler {
         return nil
     }
 
-    private func answer(_ answer: [UInt8]) {
-        guard !hasLostAnswer else { return }
-        let bytes = answer + resets(after: answer)
+    private func respond(_ response: [UInt8]) {
+        guard !hasLostResponse else { return }
+        let bytes = response + resets(after: response)
         if late.isEmpty, exchange.delay == .zero {
             client.write(bytes)
         } else {
@@ -103,17 +103,17 @@ final class Passage: ConnectionHandler {
     private func resets(after bytes: [UInt8]) -> [UInt8] {
         bytes.withUnsafeBytes { bytes in
             var rest = bytes
-            while let (end, frame) = answered.next(in: rest) {
+            while let (end, frame) = responded.next(in: rest) {
                 if frame.kind == .reset || frame.isLast && frame.kind != .ping { streams.remove(frame.stream) }
                 rest = UnsafeRawBufferPointer(rebasing: rest[end...])
             }
         }
-        guard let code = resetCode, answered.isBetweenFrames else { return [] }
+        guard let code = resetCode, responded.isBetweenFrames else { return [] }
         resetCode = nil
         let ended = streams.sorted()
         streams = []
         // Resets the streams at the server too, because no client waits for the responses any more.
-        if asked.isBetweenFrames { server?.write(ended.flatMap { FrameScanner.reset($0, Self.cancel) }) }
+        if requested.isBetweenFrames { server?.write(ended.flatMap { FrameScanner.reset($0, Self.cancel) }) }
         return ended.flatMap { FrameScanner.reset($0, code) }
     }
 

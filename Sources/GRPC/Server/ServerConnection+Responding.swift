@@ -12,11 +12,11 @@ extension ServerConnection {
         guard !calls[slot].isCancelled, !calls[slot].headersSent, message.count < Self.sharedBytesMin else {
             return respondInSteps(call, Array(message))
         }
-        let outcome = http.answer(
-            call.stream, headers: &answerHeaders, prefix: (0, UInt32(truncatingIfNeeded: message.count)), message,
+        let outcome = http.respond(
+            call.stream, headers: &responseHeaders, prefix: (0, UInt32(truncatingIfNeeded: message.count)), message,
             trailers: &okTrailers)
         guard outcome != .rejected else {
-            return finish(call, Self.tooManyAnswers)
+            return finish(call, Self.tooManyResponses)
         }
         removeCall(slot)
     }
@@ -36,10 +36,10 @@ extension ServerConnection {
             return finish(call, Status(.resourceExhausted, text))
         }
         let outcome = sendMessage(call, message)
-        finish(call, outcome == .rejected ? Self.tooManyAnswers : .ok)
+        finish(call, outcome == .rejected ? Self.tooManyResponses : .ok)
     }
 
-    private static var tooManyAnswers: Status {
+    private static var tooManyResponses: Status {
         Status(.resourceExhausted, "the client reads its responses too slowly, and too many wait")
     }
 
@@ -48,10 +48,10 @@ extension ServerConnection {
         guard let slot = table.slot(of: call.number), !calls[slot].isCancelled, !calls[slot].headersSent else { return }
         calls[slot].headersSent = true
         guard !metadata.isEmpty else {
-            http.sendHeaders(call.stream, &answerHeaders)
+            http.sendHeaders(call.stream, &responseHeaders)
             return
         }
-        var fields = Self.answerFields
+        var fields = Self.responseFields
         fields.append(metadata)
         http.sendHeaders(call.stream, fields, endStream: false)
     }
@@ -80,7 +80,7 @@ extension ServerConnection {
         let (isCancelled, headersSent) = (calls[slot].isCancelled, calls[slot].headersSent)
         removeCall(slot)
         guard !isCancelled else { return http.release(call.stream) }
-        var fields = headersSent ? HeaderList() : Self.answerFields
+        var fields = headersSent ? HeaderList() : Self.responseFields
         fields.append(status)
         fields.append(trailing)
         if headersSent {
@@ -134,7 +134,7 @@ extension ServerConnection {
 
     /// Ends a call with an error before the owner has received its request.
     mutating func reject(_ stream: StreamID, _ status: Status, _ trailing: HeaderList = HeaderList()) {
-        var fields = Self.answerFields
+        var fields = Self.responseFields
         fields.append(status)
         fields.append(Metadata(unchecked: trailing))
         fields.append(rejectionTrailers)

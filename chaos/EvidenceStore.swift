@@ -3,7 +3,7 @@ internal import Synchronization
 internal import ChaosCore
 
 /// The history that was read from the members before it was compacted.
-final class EvidenceLedger: Sendable {
+final class EvidenceStore: Sendable {
     struct Pages: Sendable {
         /// All revisions up to this one were read from every member. The first revision is that of an empty store.
         var through: Int64 = 1
@@ -16,9 +16,9 @@ final class EvidenceLedger: Sendable {
     var pages: Pages { state.withLock { $0 } }
 
     /// Reads the new revisions from all members and returns the revision up to which the history can be compacted.
-    func read(_ members: [MemberSpec], _ options: RunOptions, _ insistence: RetryLoop) throws -> Int64 {
+    func read(_ members: [MemberSpec], _ options: RunOptions, _ retryLoop: RetryLoop) throws -> Int64 {
         var pages = pages
-        let readers = members.map { (number: $0.number, reader: VersionReader($0, options, insistence)) }
+        let readers = members.map { (number: $0.number, reader: VersionReader($0, options, retryLoop)) }
         let revision = try readers.first?.reader.latestRevision() ?? 0
         guard revision > pages.through else { return pages.through }
         for (number, reader) in readers {

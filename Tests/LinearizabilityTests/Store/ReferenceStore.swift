@@ -1,7 +1,7 @@
 import Linearizability
 
 /// A store with revisions in the simplest Swift. It generates correct histories for the tests.
-struct NaiveStore: Hashable, Sendable {
+struct ReferenceStore: Hashable, Sendable {
     private(set) var revision: Int64 = 1
     private(set) var contents: [[UInt8]: StoreKeyValue] = [:]
 
@@ -10,23 +10,23 @@ struct NaiveStore: Hashable, Sendable {
         contents.values.sorted { $0.key.lexicographicallyPrecedes($1.key) }
     }
 
-    mutating func serve(_ command: StoreCommand) -> StoreAnswer {
+    mutating func serve(_ command: StoreCommand) -> StoreResponse {
         var after = self
         after.revision += 1
-        let answer = after.make(command, comparing: self)
+        let result = after.make(command, comparing: self)
         if after.contents != contents { self = after }
-        return answer
+        return result
     }
 
-    func answer(_ range: StoreRange) -> StoreAnswer {
+    func response(_ range: StoreRange) -> StoreResponse {
         let all = selected(range.keys)
         if range.isCountOnly { return .range([], count: all.count) }
         return .range(range.limit > 0 ? Array(all.prefix(range.limit)) : all, count: all.count)
     }
 
-    private mutating func make(_ command: StoreCommand, comparing before: NaiveStore) -> StoreAnswer {
+    private mutating func make(_ command: StoreCommand, comparing before: ReferenceStore) -> StoreResponse {
         switch command {
-        case .range(let range): return answer(range)
+        case .range(let range): return response(range)
         case .put(let key, let value, let wantsPrevious):
             let old = contents[key]
             contents[key] = StoreKeyValue(

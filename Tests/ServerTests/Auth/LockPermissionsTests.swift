@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 
-@Suite("Locks and users, over sockets", .ownTime(.seconds(120))) struct LockRightsTests {
+@Suite("Locks and users, over sockets", .ownTime(.seconds(120))) struct LockPermissionsTests {
     typealias Client = AuthServingTests.Client
 
     private let denied = "etcdserver: permission denied"
@@ -16,17 +16,17 @@ import TimeTestKit
     private func prepare(_ member: ServedMember) throws -> Client {
         let root = try Client(member)
         let permission = Permission(kind: .readWrite, key: Array("l/".utf8), rangeEnd: Array("l0".utf8))
-        #expect(try root.told(.userAdd, AuthUserAddRequest(name: "root", password: "p")) == "ok")
-        #expect(try root.told(.userGrantRole, AuthUserGrantRoleRequest(user: "root", role: "root")) == "ok")
-        #expect(try root.told(.roleAdd, AuthRoleAddRequest(name: "r")) == "ok")
+        #expect(try root.reported(.userAdd, AuthUserAddRequest(name: "root", password: "p")) == "ok")
+        #expect(try root.reported(.userGrantRole, AuthUserGrantRoleRequest(user: "root", role: "root")) == "ok")
+        #expect(try root.reported(.roleAdd, AuthRoleAddRequest(name: "r")) == "ok")
         #expect(
-            try root.told(.roleGrantPermission, AuthRoleGrantPermissionRequest(name: "r", permission: permission))
+            try root.reported(.roleGrantPermission, AuthRoleGrantPermissionRequest(name: "r", permission: permission))
                 == "ok")
         for user in ["u", "v"] {
-            #expect(try root.told(.userAdd, AuthUserAddRequest(name: user, password: "p")) == "ok")
-            #expect(try root.told(.userGrantRole, AuthUserGrantRoleRequest(user: user, role: "r")) == "ok")
+            #expect(try root.reported(.userAdd, AuthUserAddRequest(name: user, password: "p")) == "ok")
+            #expect(try root.reported(.userGrantRole, AuthUserGrantRoleRequest(user: user, role: "r")) == "ok")
         }
-        #expect(try root.told(.authEnable, AuthEnableRequest()) == "ok")
+        #expect(try root.reported(.authEnable, AuthEnableRequest()) == "ok")
         try root.login("root", "p")
         return root
     }
@@ -52,21 +52,21 @@ import TimeTestKit
     }
 
     @Test("locks, elections and observers need the rights of the entries and reads that they are made of")
-    func rights() throws {
+    func permissions() throws {
         try ServedMember.with { member in
             _ = try prepare(member)
             let (u, nobody) = (try user("u", member), try Client(member))
-            #expect(try u.told(.lock, LockRequest(name: Array("l".utf8))) == "ok")
-            #expect(try u.told(.lock, LockRequest(name: Array("m".utf8))) == denied)
-            #expect(try u.told(.unlock, UnlockRequest(key: Array("m/1".utf8))) == denied)
-            #expect(try u.told(.electionLeader, LeaderRequest(name: Array("l".utf8))) == "ok")
-            #expect(try u.told(.electionLeader, LeaderRequest(name: Array("m".utf8))) == denied)
+            #expect(try u.reported(.lock, LockRequest(name: Array("l".utf8))) == "ok")
+            #expect(try u.reported(.lock, LockRequest(name: Array("m".utf8))) == denied)
+            #expect(try u.reported(.unlock, UnlockRequest(key: Array("m/1".utf8))) == denied)
+            #expect(try u.reported(.electionLeader, LeaderRequest(name: Array("l".utf8))) == "ok")
+            #expect(try u.reported(.electionLeader, LeaderRequest(name: Array("m".utf8))) == denied)
             let leader = LeaderKey(name: Array("m".utf8), key: Array("m/1".utf8), revision: 5)
-            #expect(try u.told(.electionProclaim, ProclaimRequest(leader: leader, value: [])) == denied)
-            #expect(try u.told(.electionResign, ResignRequest(leader: leader)) == denied)
-            #expect(try u.told(.electionObserve, LeaderRequest(name: Array("m".utf8))) == denied)
-            #expect(try nobody.told(.lock, LockRequest(name: Array("l".utf8))) != "ok")
-            #expect(try nobody.told(.electionLeader, LeaderRequest(name: Array("l".utf8))) != "ok")
+            #expect(try u.reported(.electionProclaim, ProclaimRequest(leader: leader, value: [])) == denied)
+            #expect(try u.reported(.electionResign, ResignRequest(leader: leader)) == denied)
+            #expect(try u.reported(.electionObserve, LeaderRequest(name: Array("m".utf8))) == denied)
+            #expect(try nobody.reported(.lock, LockRequest(name: Array("l".utf8))) != "ok")
+            #expect(try nobody.reported(.electionLeader, LeaderRequest(name: Array("l".utf8))) != "ok")
         }
     }
 
@@ -84,8 +84,8 @@ import TimeTestKit
             let waits = try lock("l", v)
             try v.caller.send()
             try awaitCount(2, u)
-            #expect(try root.told(.userRevokeRole, AuthUserRevokeRoleRequest(name: "v", role: "r")) == "ok")
-            #expect(try root.told(.unlock, UnlockRequest(key: holder.key)) == "ok")
+            #expect(try root.reported(.userRevokeRole, AuthUserRevokeRoleRequest(name: "v", role: "r")) == "ok")
+            #expect(try root.reported(.unlock, UnlockRequest(key: holder.key)) == "ok")
             #expect(try v.caller.end(of: waits).status?.message == denied)
         }
     }
@@ -100,8 +100,8 @@ import TimeTestKit
             let call = try u.caller.begin(
                 .electionObserve, LeaderRequest(name: Array("l".utf8)), metadata: u.metadata)
             #expect(try u.caller.messages(of: call, atLeast: 1).count == 1)
-            #expect(try root.told(.userRevokeRole, AuthUserRevokeRoleRequest(name: "u", role: "r")) == "ok")
-            #expect(try root.told(.electionProclaim, ProclaimRequest(leader: leader, value: [2])) == "ok")
+            #expect(try root.reported(.userRevokeRole, AuthUserRevokeRoleRequest(name: "u", role: "r")) == "ok")
+            #expect(try root.reported(.electionProclaim, ProclaimRequest(leader: leader, value: [2])) == "ok")
             let end = try u.caller.end(of: call)
             #expect(end.status?.message == denied && end.messages.isEmpty)
         }

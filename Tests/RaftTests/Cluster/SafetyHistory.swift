@@ -2,7 +2,7 @@ import Bytes
 @testable import Raft
 
 /// Checks invariants across all members and records violations.
-struct Ledger {
+struct SafetyHistory {
     struct Committed: Equatable {
         var term: Term
         var kind: Entry.Kind

@@ -3,14 +3,14 @@ import HoldfastTestKit
 import Testing
 
 /// A client that experiences a fault, and another one that checks the result.
-struct Trial: Sendable {
+struct Fixture: Sendable {
     let client: HoldfastClient
-    let witness: HoldfastClient
+    let observer: HoldfastClient
     /// The name of all resources of this trial.
     let name: String
     let timeToLive = Duration.seconds(1)
     /// How long other clients may have to wait for an abandoned resource: its TTL, plus delays on a busy machine.
-    let patience = Duration.seconds(10)
+    let timeLimit = Duration.seconds(10)
 
     /// Runs the client's part and returns the error. An error that does not state the outcome fails the test.
     func attempt(_ work: @Sendable () async throws -> Void) async -> HoldfastError? {
@@ -28,7 +28,7 @@ struct Trial: Sendable {
     var work: Key { Key("work-\(name)") }
 
     func expectOnce(_ failure: HoldfastError?) async throws {
-        let count = try await witness.get(work).content?.version ?? 0
+        let count = try await observer.get(work).content?.version ?? 0
         #expect(failure == nil ? count == 1 : count <= 1, "\(name)")
     }
 }

@@ -3,7 +3,7 @@ internal import MVCC
 /// The permission that each command requires, and the key accesses of those that are checked by them.
 /// A new command or operation does not compile until it is added here.
 extension Command {
-    var demand: RequiredPermission {
+    var requirement: RequiredPermission {
         switch self {
         // A lease without keys affects no other user, so every user may grant one.
         case .put, .deleteRange, .transaction, .grantLease, .revokeLease: .effects
@@ -13,12 +13,12 @@ extension Command {
         case .alarm(let change): change.isOwn ? .membership : .administration
         case .publish, .raiseFeatureLevel: .membership
         case .registry: .effects
-        case .conditional(_, let command): command.demand
+        case .conditional(_, let command): command.requirement
         // These commands affect only the user's own requests.
         case .operation: .effects
         case .pledgeVote: .membership
-        case .auth(let command): command.demand
-        case .authorised(_, let command): command.demand
+        case .auth(let command): command.requirement
+        case .authorised(_, let command): command.requirement
         }
     }
 
@@ -68,7 +68,7 @@ extension Fence {
 
 extension AuthCommand {
     /// A user who has presented a password or a token needs no other permission to get a token or to extend it.
-    var demand: RequiredPermission {
+    var requirement: RequiredPermission {
         switch self {
         case .authenticate, .extendToken: .membership
         case .enable, .disable, .addUser, .deleteUser, .changePassword, .grantRole, .revokeRole, .addRole, .deleteRole,

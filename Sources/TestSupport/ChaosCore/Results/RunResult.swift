@@ -1,97 +1,97 @@
 /// Whether a run passes, and why not. A run that proves nothing fails.
-public struct Verdict: Hashable, Sendable {
+public struct RunResult: Hashable, Sendable {
     /// With fewer successful operations, a run proves nothing.
-    public static let answeredMin = 1_000
+    public static let responsesMin = 1_000
     /// The maximum percentage of operations without a response, among those far from any fault.
-    public static let unansweredPercentMax = 5
+    public static let withoutResponsePercentMax = 5
 
-    public var tally: OperationCounts
+    public var counts: OperationCounts
     public var availability: Availability
     public var anomalies: [Anomaly]
     public var totals: Totals
     /// Problems besides the data, one sentence each.
-    public var complaints: [String]
+    public var problems: [String]
     /// Only for the workload `lock`.
     public var holds: LockSummary?
     /// The number of injected faults by nemesis, in the order in which they were named.
     public var faultCounts: [(nemesis: Nemesis, count: Int)] {
-        nemeses.map { nemesis in (nemesis, struck.count { $0 == nemesis }) }
+        nemeses.map { nemesis in (nemesis, injected.count { $0 == nemesis }) }
     }
 
     private let nemeses: [Nemesis]
-    private let struck: [Nemesis]
+    private let injected: [Nemesis]
 
     public init(_ history: History) {
         nemeses = history.options.nemeses
-        struck = history.faults.map(\.nemesis)
-        complaints = history.remarks
+        injected = history.faults.map(\.nemesis)
+        problems = history.remarks
         switch history.options.workload {
         case .register:
-            tally = OperationCounts(history.operations)
+            counts = OperationCounts(history.operations)
             availability = Availability(history.operations)
             anomalies = RegisterChecker.anomalies(in: history)
         case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror:
-            tally = OperationCounts(history.deeds)
-            availability = Availability(history.deeds)
+            counts = OperationCounts(history.workloadEvents)
+            availability = Availability(history.workloadEvents)
             anomalies = WorkloadChecker.anomalies(in: history)
         case .lock:
             let summary = LockSummary(history)
-            tally = OperationCounts(history.holds)
+            counts = OperationCounts(history.holds)
             availability = Availability(history.holds)
             anomalies = LockChecker.anomalies(in: history)
-            complaints += summary.complaints
+            problems += summary.problems
             holds = summary
         }
-        totals = Totals(history, tally, anomalies)
-        complaints += Self.complaints(of: history, answered: tally.answered)
+        totals = Totals(history, counts, anomalies)
+        problems += Self.problems(of: history, responded: counts.responded)
     }
 
-    public var isGood: Bool { anomalies.isEmpty && complaints.isEmpty }
+    public var isGood: Bool { anomalies.isEmpty && problems.isEmpty }
 
-    private static func complaints(of history: History, answered: Int) -> [String] {
-        var complaints: [String] = []
-        if answered < answeredMin {
-            complaints.append(
-                "invalid run: only \(answered) operations were answered, the minimum is \(answeredMin). Use a longer --time."
+    private static func problems(of history: History, responded: Int) -> [String] {
+        var problems: [String] = []
+        if responded < responsesMin {
+            problems.append(
+                "invalid run: only \(responded) operations were answered, the minimum is \(responsesMin). Use a longer --time."
             )
         }
-        for nemesis in history.options.nemeses { complaints += missed(by: nemesis, in: history) }
-        complaints += damageComplaints(in: history)
+        for nemesis in history.options.nemeses { problems += missed(by: nemesis, in: history) }
+        problems += damageProblems(in: history)
         let leftOut = history.leftOut
         for number in 1...history.options.members
         where !leftOut.contains(number) && !history.evidence.contains(where: { $0.member == number }) {
-            complaints.append("invalid run: the final data of m\(number) was not read")
+            problems.append("invalid run: the final data of m\(number) was not read")
         }
         if Set(history.evidence.map(\.finalRevision)).count > 1 {
-            complaints.append("invalid run: the final data of the members was read at different revisions")
+            problems.append("invalid run: the final data of the members was read at different revisions")
         }
-        complaints += OverloadCheck.complaints(about: history)
+        problems += OverloadCheck.problems(about: history)
         let windows = FaultWindows(history.faults)
         let calm = OperationCounts(
             history.operations.lazy.filter { !windows.touch($0) && !leftOut.contains($0.member) })
-        let unanswered = calm.unknown + calm.failed
-        if unanswered * 100 > calm.total * unansweredPercentMax {
-            complaints.append(
-                "\(unanswered) of \(calm.total) operations failed while no fault was active; the limit is"
-                    + " \(unansweredPercentMax) %")
+        let withoutResponse = calm.unknown + calm.failed
+        if withoutResponse * 100 > calm.total * withoutResponsePercentMax {
+            problems.append(
+                "\(withoutResponse) of \(calm.total) operations failed while no fault was active; the limit is"
+                    + " \(withoutResponsePercentMax) %")
         }
-        return complaints
+        return problems
     }
 
     /// Returns wrong reactions to damage, and kinds of damage that never had the planned effect.
-    private static func damageComplaints(in history: History) -> [String] {
+    private static func damageProblems(in history: History) -> [String] {
         guard let plan = history.options.damagePlan else { return [] }
-        var complaints = history.damages.filter { $0.finding.ending == .wrong }.map {
-            "\($0.kind.rawValue) of m\($0.member) (\($0.harm)): \($0.finding.text)"
+        var problems = history.damages.filter { $0.finding.ending == .wrong }.map {
+            "\($0.kind.rawValue) of m\($0.member) (\($0.damage)): \($0.finding.text)"
         }
         let endings = Set(history.damages.map { [$0.kind.rawValue, $0.finding.ending.rawValue] })
         for kind in DamageKind.repaired where !endings.contains([kind.rawValue, "repaired"]) {
-            complaints.append("no member repaired itself after the damage \(kind.rawValue), which was planned")
+            problems.append("no member repaired itself after the damage \(kind.rawValue), which was planned")
         }
         for kind in plan.rejections.map(\.kind) where !endings.contains([kind.rawValue, "refused"]) {
-            complaints.append("no member refused to start after the damage \(kind.rawValue), which was planned")
+            problems.append("no member refused to start after the damage \(kind.rawValue), which was planned")
         }
-        return complaints
+        return problems
     }
 
     /// Returns the planned targets that a nemesis did not hit.
@@ -108,17 +108,17 @@ public struct Verdict: Hashable, Sendable {
     }
 }
 
-extension Verdict {
+extension RunResult {
     /// The number of anomalies that are described in full.
     private static let anomaliesShown = 5
-    private static let complaintsShown = 20
+    private static let problemsShown = 20
 
     /// One line.
     public var summary: String {
         let faults = faultCounts.map { "\($0.count) × \($0.nemesis.rawValue)" }.joined(separator: ", ")
         let anomalyCount = anomalies.count < RegisterChecker.anomaliesMax ? "\(anomalies.count)" : "many"
-        return "\(isGood ? "PASS" : "FAIL"): \(tally.total) operations (\(tally.answered) answered,"
-            + " \(tally.unknown) unknown, \(tally.failed) failed), faults: \(faults.isEmpty ? "none" : faults),"
+        return "\(isGood ? "PASS" : "FAIL"): \(counts.total) operations (\(counts.responded) answered,"
+            + " \(counts.unknown) unknown, \(counts.failed) failed), faults: \(faults.isEmpty ? "none" : faults),"
             + " longest unavailability \(Seconds.text(availability.longestGap)) (at"
             + " \(Seconds.text(availability.gapStart))), \(totals.promise), \(anomalyCount) anomalies"
     }
@@ -128,8 +128,8 @@ extension Verdict {
 
     /// The anomalies and errors, the smallest proof first. Empty if there are none.
     public var findings: [String] {
-        var lines = complaints.prefix(Self.complaintsShown).map { $0 }
-        if complaints.count > lines.count { lines.append("… and \(complaints.count - lines.count) more problems") }
+        var lines = problems.prefix(Self.problemsShown).map { $0 }
+        if problems.count > lines.count { lines.append("… and \(problems.count - lines.count) more problems") }
         for anomaly in anomalies.prefix(Self.anomaliesShown) { lines += anomaly.lines }
         if anomalies.count > Self.anomaliesShown {
             lines.append("… and \(anomalies.count - Self.anomaliesShown) more anomalies")
@@ -146,21 +146,21 @@ enum OverloadCheck {
     private static let grace: UInt64 = 20_000_000
 
     /// Returns nothing without the nemesis `overload`, or if there is not enough data.
-    static func complaints(about history: History) -> [String] {
-        let blows = history.faults.filter { $0.nemesis == .overload }.map { $0.start..<max($0.start, $0.end) }
-        guard !blows.isEmpty, let before = median(history, in: [range(of: .healthy, history)]) else { return [] }
-        var complaints: [String] = []
+    static func problems(about history: History) -> [String] {
+        let activeFaults = history.faults.filter { $0.nemesis == .overload }.map { $0.start..<max($0.start, $0.end) }
+        guard !activeFaults.isEmpty, let before = median(history, in: [range(of: .healthy, history)]) else { return [] }
+        var problems: [String] = []
         let after = median(history, in: [range(of: .settle, history)])
         // Other programs may have slowed down the phase before or the phase after the overload, but hardly both.
-        if let during = median(history, in: blows), during <= min(before, after ?? before) {
-            complaints.append("the run proves nothing: requests took no longer during the overload than before")
+        if let during = median(history, in: activeFaults), during <= min(before, after ?? before) {
+            problems.append("the run proves nothing: requests took no longer during the overload than before")
         }
         if let after, after > factor * before + grace {
-            complaints.append(
+            problems.append(
                 "the cluster did not recover from the overload: the median latency was \(Seconds.text(before, digits: 3))"
                     + " before it and \(Seconds.text(after, digits: 3)) after it")
         }
-        return complaints
+        return problems
     }
 
     private static func range(of phase: Phase, _ history: History) -> Range<UInt64> {
@@ -172,7 +172,7 @@ enum OverloadCheck {
     /// Returns the median latency in nanoseconds of successful operations that started in these times.
     private static func median(_ history: History, in ranges: [Range<UInt64>]) -> UInt64? {
         let times = history.operations.filter { operation in
-            operation.outcome.isAnswered && ranges.contains { $0.contains(operation.start) }
+            operation.outcome.gotResponse && ranges.contains { $0.contains(operation.start) }
         }.map { $0.end - $0.start }.sorted()
         return times.isEmpty ? nil : times[times.count / 2]
     }

@@ -1,5 +1,5 @@
 /// The allowed dependencies of each module, and the list of cores.
-enum FloorPlan {
+enum ModuleLayers {
     /// Pure values and the basic types below them: no I/O, no clock, no threads, no Foundation.
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
@@ -8,7 +8,7 @@ enum FloorPlan {
     ]
 
     /// Modules with which a core could perform I/O.
-    static let worldly: Set = [
+    static let ioModules: Set = [
         "Foundation", "FoundationEssentials", "Glibc", "Musl", "Dispatch", "Synchronization", "LinuxSystem", "Reactor",
         "TLS", "Observability",
     ]
