@@ -11,14 +11,14 @@ final class BackgroundCall<Response: Sendable> {
     init(_ name: String, _ body: @escaping @Sendable () -> Response) throws(SystemError) {
         let box = box
         worker = try Worker(name) {
-            let response = body()
-            box.result.withLock { $0 = response }
+            let result = body()
+            box.result.withLock { $0 = result }
         }
     }
 
     /// Only an exiting program discards an unfinished call, and then there is no need to wait for it.
-    deinit { if response != nil { worker.join() } }
+    deinit { if result != nil { worker.join() } }
 
     /// Nil until the call has ended.
-    var response: Response? { box.result.withLock { $0 } }
+    var result: Response? { box.result.withLock { $0 } }
 }

@@ -101,7 +101,7 @@ def check(cluster, ledger):
     long = [f"{number:02}{'x' * 500}" for number in range(32)]
     change(0, *[claim(value, "12") for value in long])
     crowd = change(1, *[claim(value, "13") for value in long])
-    ledger.holds("a refusal of very many long values reaches its client", crowd.code == "TAKEN" and crowd.text.endswith("and 31 more"),
+    ledger.holds("a rejection of very many long values reaches its client", crowd.code == "TAKEN" and crowd.text.endswith("and 31 more"),
                  crowd.text)
 
     # With a lease, and a quarantine after it.

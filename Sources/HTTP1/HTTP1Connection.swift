@@ -122,7 +122,7 @@ public struct HTTP1Connection: ~Copyable {
     /// - Parameter date: the value of the Date field, or nil for none.
     public mutating func respond(_ response: HTTP1Response, date: String? = nil, now: UInt64) -> Step {
         guard phase != .closed else { return Step(closes: true) }
-        invariant(phase == .responding, "an answer belongs to a request")
+        invariant(phase == .responding, "a response belongs to a request")
         let persistence: HTTP1Response.Persistence =
             keepsAlive ? (draft.minorVersion == 0 ? .keepExplicitly : .keep) : .close
         return conclude(
@@ -132,7 +132,7 @@ public struct HTTP1Connection: ~Copyable {
     /// Accepts the protocol change that the request asks for. Returns the response, and the bytes that have arrived after the request.
     /// These and all later ones belong to the new protocol. Do not use this state machine afterwards.
     public mutating func upgrade(_ fields: [HTTP1Field]) -> (write: [UInt8], rest: [UInt8]) {
-        invariant(phase == .responding, "an answer belongs to a request")
+        invariant(phase == .responding, "a response belongs to a request")
         let rest = input
         stopReading()
         phase = .upgraded
@@ -196,7 +196,7 @@ extension HTTP1Connection {
     /// Begins the response to the request that was returned.
     public mutating func beginStream(_ status: Int, fields: [HTTP1Field]) -> Step {
         guard phase != .closed else { return Step(closes: true) }
-        invariant(phase == .responding, "an answer belongs to a request")
+        invariant(phase == .responding, "a response belongs to a request")
         phase = .streaming
         if draft.minorVersion == 0 { stopReading() }
         let framing = draft.minorVersion == 0 ? [] : [HTTP1Field("Transfer-Encoding", "chunked")]

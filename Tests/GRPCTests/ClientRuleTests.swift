@@ -48,7 +48,7 @@ struct ClientRuleTests {
         let log = outcome { server, stream in
             server.sendHeaders(stream, fields([":status": "200", "content-type": "text/html"]), endStream: false)
         }
-        #expect(log == ["finished 1 unknown unexpected content-type \"text/html\" in the answer"])
+        #expect(log == ["finished 1 unknown unexpected content-type \"text/html\" in the response"])
     }
 
     @Test("Answers to calls that were given up are passed over, however many they are") func lateAnswers() throws {

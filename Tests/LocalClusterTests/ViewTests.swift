@@ -27,7 +27,9 @@ import Testing
 
     @Test("a leader that does not answer is known by the name that others have for it")
     func silentLeader() {
-        let reports = [report(1, leader: 2, term: 2, names: [2: "m2"]), MemberReport(name: "m2", failure: "no answer")]
+        let reports = [
+            report(1, leader: 2, term: 2, names: [2: "m2"]), MemberReport(name: "m2", failure: "no response"),
+        ]
         #expect(KnownLeader(in: reports)?.name == "m2")
         let alone = [report(1, leader: 2, term: 2)]
         #expect(KnownLeader(in: alone)?.name == nil)
@@ -47,7 +49,7 @@ import Testing
     func readiness() {
         let agreed = [report(1, leader: 1, term: 2), report(2, leader: 1, term: 2)]
         #expect(KnownLeader.isAgreed(agreed))
-        #expect(!KnownLeader.isAgreed(agreed + [MemberReport(name: "m3", failure: "no answer")]))
+        #expect(!KnownLeader.isAgreed(agreed + [MemberReport(name: "m3", failure: "no response")]))
         #expect(!KnownLeader.isAgreed(agreed + [report(3, leader: 1, term: 1)]))
         #expect(!KnownLeader.isAgreed(agreed + [report(3, leader: 0, term: 2)]))
         #expect(!KnownLeader.isAgreed(agreed + [report(3, leader: 1, term: 2, servesReads: false)]))

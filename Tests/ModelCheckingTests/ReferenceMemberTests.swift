@@ -325,8 +325,8 @@ import Testing
             return rejection(.tick, from: before, sent: [Envelope(to: Self.two, message: message)]) { _ in }
         }
         #expect(reports(2, from: damaged) == nil)
-        #expect(reports(1, from: damaged) == "a loss is told that is not so")
-        #expect(reports(2, from: facts) == "a loss is told that is not so")
+        #expect(reports(1, from: damaged) == "a loss is reported that is not so")
+        #expect(reports(2, from: facts) == "a loss is reported that is not so")
     }
 
     @Test("a message says only what is so")
@@ -337,7 +337,7 @@ import Testing
             let envelope = Envelope(to: Self.two, message: Message(term: Term(term), body: body))
             return rejection(.tick, from: before, sent: [envelope]) { _ in }
         }
-        #expect(reports(.voteReply(granted: true)) == "a vote is told that was not given")
+        #expect(reports(.voteReply(granted: true)) == "a vote is reported that was not given")
         #expect(reports(.voteReply(granted: false)) == nil)
         #expect(reports(.voteReply(granted: false), term: 1) == "a message of another term")
         #expect(
@@ -347,7 +347,7 @@ import Testing
         #expect(reports(append(after: 2, 1)) == "an append that is not of the sender's log")
         #expect(reports(append(after: 2, 2), leads: true) == "an append that is not of the sender's log")
         #expect(reports(append(after: 2, 1, [1]), leads: true) == "an append that is not of the sender's log")
-        #expect(reports(append(after: 2, 1, commit: 2), leads: true) == "a commit index is told that is not so")
+        #expect(reports(append(after: 2, 1, commit: 2), leads: true) == "a commit index is reported that is not so")
         #expect(reports(.appendAccepted(match: LogIndex(2))) == nil)
         #expect(reports(.appendAccepted(match: LogIndex(3))) == "an acknowledgement of what is not there")
         #expect(

@@ -9,7 +9,7 @@ import Testing
         var lines: [String] = []
         let violation = Scope.term.replay("t1 w1 d2.0 w2 d1.0 w1") { lines.append($0) }
         #expect(violation == nil)
-        #expect(lines.first == "1. 1 has heard nobody for an election time-out")
+        #expect(lines.first == "1. 1 has received nothing for an election timeout")
         #expect(lines.last == "      1: leader term=1 vote=1 commit=0 log: 1:1")
     }
 

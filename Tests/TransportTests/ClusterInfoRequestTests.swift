@@ -39,7 +39,7 @@ import Testing
         let loop = try EventLoop()
         let silent = Script()
         let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = silent }
-        #expect(try ask(listener.address, on: loop) == .failed("no answer"))
+        #expect(try ask(listener.address, on: loop) == .failed("no response"))
         let address = listener.address
         listener.close()
         #expect(try ask(address, on: loop) == .failed("connection refused"))

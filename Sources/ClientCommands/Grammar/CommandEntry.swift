@@ -57,11 +57,15 @@ struct CommandEntry: Sendable {
     /// A group of commands under one name.
     ///
     /// - Parameter flags: flags that all commands of the group have. They may also precede the subcommand.
-    init(group name: String, _ summary: String, flags: [any FlagDescription] = [], _ commands: [CommandEntry]) {
+    init(
+        group name: String, _ summary: String, details: String = "", flags: [any FlagDescription] = [],
+        _ commands: [CommandEntry]
+    ) {
         self.name = name
         self.summary = summary
         self.flags = flags
-        (words, child, details, examples) = ([], .never, "", [])
+        self.details = details
+        (words, child, examples) = ([], .never, [])
         content = .group(commands)
     }
 

@@ -5,15 +5,19 @@ struct HelpText {
     /// Help for the last command of the path, or for the program if the path is empty.
     init(_ table: CommandTable, _ path: [CommandEntry]) {
         guard let entry = path.last else {
-            notifyProgram(table)
+            addProgram(table)
             return
         }
         let name = "holdfast " + path.map(\.name).joined(separator: " ")
         switch entry.content {
-        case .command: report(entry, name)
+        case .command: addCommand(entry, name)
         case .group(let commands):
             add("\(name): \(entry.summary)\n")
             list(commands.map { (Self.usage($0), $0.summary) })
+            if !entry.details.isEmpty {
+                add("")
+                addParagraphs(entry.details)
+            }
             add("\n`holdfast help \(path.map(\.name).joined(separator: " ")) COMMAND` explains one of them.")
         case .elsewhere(let words):
             add("\(name): \(entry.summary)")
@@ -21,7 +25,7 @@ struct HelpText {
         }
     }
 
-    private mutating func notifyProgram(_ table: CommandTable) {
+    private mutating func addProgram(_ table: CommandTable) {
         add("Holdfast: a replicated, durable coordination store that speaks the etcd v3 API.")
         add("\nUsage: holdfast COMMAND [ARGUMENT…] [FLAG…]")
         add("\nStart a member in one terminal, and use it in another:")
@@ -62,7 +66,7 @@ struct HelpText {
         If the program is started through a link named etcdctl, it behaves like etcdctl in these cases, too.
         """
 
-    private mutating func report(_ entry: CommandEntry, _ name: String) {
+    private mutating func addCommand(_ entry: CommandEntry, _ name: String) {
         let prefix = name.dropLast(entry.name.count)
         add(Self.wrapped("\(prefix)\(Self.usage(entry)): \(entry.summary)", indent: 4))
         if !entry.details.isEmpty {
@@ -73,11 +77,10 @@ struct HelpText {
             add("\nFlags:")
             list(entry.flags.map { (Self.spelling($0), $0.summary) })
         }
+        if !entry.examples.isEmpty { add("\nExamples:") }
+        for example in entry.examples { add("  # \(example.meaning)\n  holdfast \(example.line)") }
         add("\nFlags of all commands:")
         list(ClientOptions.flags.map { (Self.spelling($0), $0.summary) })
-        guard !entry.examples.isEmpty else { return }
-        add("\nExamples:")
-        for example in entry.examples { add("  # \(example.meaning)\n  holdfast \(example.line)") }
     }
 
     private static func usage(_ entry: CommandEntry) -> String {

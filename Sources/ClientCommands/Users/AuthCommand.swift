@@ -8,6 +8,13 @@ struct AuthCommand: ClientCommand {
 
     static let group = CommandEntry(
         group: "auth", "turn authentication on or off",
+        details: """
+            Authentication is off in a new cluster: every client may do everything. Create the user root before you turn it on:
+              holdfast user add root
+              holdfast auth enable
+              holdfast --user root auth status
+            Other users get permissions through roles: see `holdfast help user` and `holdfast help role`.
+            """,
         [
             CommandEntry(
                 "enable", [], "turn on authentication; clients must then log in",

@@ -28,7 +28,7 @@ extension FencedLockRequest {
                 return .rejected(
                     RegistryError(.exists, "the lease has a place of another mode in this queue", current: own.token))
             }
-            return .done([], respond(own.token, queue.standing(of: own.token, in: store, at: registry.time)))
+            return .done([], output(own.token, queue.standing(of: own.token, in: store, at: registry.time)))
         }
         let count = store.count(range)
         guard count < FencedLockLimits.placesMax else {
@@ -52,10 +52,10 @@ extension FencedLockRequest {
         }
         let put = PutOperation(key: queue.key(of: hold.token), value: hold.encode(), lease: lease)
         return .done(
-            [.put(put)], respond(hold.token, fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)))
+            [.put(put)], output(hold.token, fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)))
     }
 
-    private func respond(_ token: Int64, _ standing: FencedLockQueue.Standing) -> RegistryOutput {
+    private func output(_ token: Int64, _ standing: FencedLockQueue.Standing) -> RegistryOutput {
         switch standing {
         case .holds: .hold(.placed(token: token, isHeld: true, behind: 0))
         case .waits(let count): .hold(.placed(token: token, isHeld: false, behind: count))

@@ -48,7 +48,7 @@ enum CachedResult {
             .success(.expireLeases), .success(.deferLeases), .success(.stamp), .success(.checkpoint),
             .success(.compareStates), .success(.alarm),
             .success(.auth), .success(.operation), .success(.denied):
-            unreachable("these answer no command that has conditions")
+            unreachable("no command with conditions has this result")
         }
         return bytes
     }
@@ -106,7 +106,7 @@ extension ClientRequestRecord {
     }
 
     private func outcome(_ bytes: [UInt8], _ replay: Outcome.Replay) -> Outcome {
-        guard let result = CachedResult.decode(bytes) else { unreachable("a kept answer can be read") }
+        guard let result = CachedResult.decode(bytes) else { unreachable("a cached result can be read") }
         var outcome = Outcome(result: result, revision: revision)
         outcome.replay = replay
         return outcome

@@ -7,7 +7,7 @@ struct RegistryWork: Sendable {
     /// Whether a client's transaction is executed together with the changes.
     var hasTransaction: Bool
 
-    func respond(_ response: WriteResult) -> CommandResult {
+    func commandResult(_ response: WriteResult) -> CommandResult {
         guard hasTransaction, case .transaction(var transaction) = response else {
             return .registry(RegistryResult(result))
         }

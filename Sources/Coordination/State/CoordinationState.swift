@@ -254,7 +254,7 @@ public struct CoordinationState: Sendable {
             result = .success(ending.result)
         } else {
             leases.note(outcome.changes)
-            if let registry = place.registry { result = outcome.result.map(registry.result) }
+            if let registry = place.registry { result = outcome.result.map(registry.commandResult) }
         }
         if place.registry != nil || place.ending != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)

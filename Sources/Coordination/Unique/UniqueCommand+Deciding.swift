@@ -22,7 +22,7 @@ extension UniqueCommand {
                 if known?.name != step.name.namespace {
                     known = (step.name.namespace, try registry.namespace(step.name.namespace))
                 }
-                guard let namespace = known?.namespace else { unreachable("it was looked up or refused") }
+                guard let namespace = known?.namespace else { unreachable("it was looked up or rejected") }
                 try namespace.check(step, at: registry.time)
                 if let claim = try draft.take(step, in: namespace) { claims.append(claim) }
             } catch {

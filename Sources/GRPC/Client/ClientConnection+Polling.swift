@@ -183,7 +183,7 @@ struct ResponseHead {
     var failure: Status? {
         guard httpStatus == 200 else { return httpFailure }
         guard let contentType, contentType.hasPrefix("application/grpc") else {
-            return Status(.unknown, "unexpected content-type \"\(contentType ?? "")\" in the answer")
+            return Status(.unknown, "unexpected content-type \"\(contentType ?? "")\" in the response")
         }
         return nil
     }

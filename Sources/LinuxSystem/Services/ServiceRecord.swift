@@ -17,7 +17,7 @@ public struct ServiceRecord: Hashable, Sendable {
         var failure: UnsafePointer<CChar>?
         let count = clinux_query_services(name, &response, Int32(response.count), &failure)
         guard count >= 0 else {
-            return .failure(ResolveError(name, failure.map { String(cString: $0) } ?? "no answer"))
+            return .failure(ResolveError(name, failure.map { String(cString: $0) } ?? "no response"))
         }
         guard let records = read(response[..<Int(count)]) else {
             return .failure(ResolveError(name, "malformed response from the DNS server"))

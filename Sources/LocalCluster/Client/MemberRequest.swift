@@ -8,12 +8,12 @@ final class MemberRequest {
     }
 
     private let member: MemberSpec
-    private let result = Response()
+    private let response = Response()
     private var thread: SystemThread?
 
     init(_ member: MemberSpec, timeout: Duration) throws(SystemError) {
         self.member = member
-        let response = response
+        let response = self.response
         thread = try SystemThread(name: "ask \(member.name)") {
             let report = MemberProbe(member).ask(timeout: timeout, withRead: false)
             response.report.withLock { $0 = report }
@@ -23,6 +23,6 @@ final class MemberRequest {
     /// Blocks until the member has responded or the request has timed out.
     func wait() -> MemberReport {
         if let thread = thread.take() { thread.join() }
-        return result.report.withLock { $0 } ?? MemberReport(name: member.name)
+        return response.report.withLock { $0 } ?? MemberReport(name: member.name)
     }
 }

@@ -49,7 +49,7 @@ public struct StoreView: Sendable {
         var copy = VersionedStore(self)
         guard case .done(let outcome) = copy.apply(.transaction(transaction), leaseExists: { _ in false }),
             case .transaction(let result) = try outcome.result.get()
-        else { unreachable("a transaction without a bound is done and has the answer of a transaction") }
+        else { unreachable("a transaction without a bound is done and has the result of a transaction") }
         return result
     }
 

@@ -12,7 +12,7 @@ public struct DestinationError: Error, Hashable, Sendable, CustomStringConvertib
         public var description: String {
             switch self {
             case .refused: "connection refused"
-            case .timedOut: "no answer"
+            case .timedOut: "no response"
             case .unreachable(let error): "\(error)"
             }
         }

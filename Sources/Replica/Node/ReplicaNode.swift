@@ -219,7 +219,8 @@ public struct ReplicaNode: Sendable {
         case .tick:
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
-        case .received, .rejectedPeers, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill, .stepDown,
+        case .received, .rejectedByPeer, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill,
+            .stepDown,
             .handOver, .close:
             break
         }

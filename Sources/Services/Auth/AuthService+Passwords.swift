@@ -130,7 +130,9 @@ extension AuthService {
         }
         let command = Command.auth(.authenticate(name, checkedAt: revision, new))
         let completion = { [unowned self] (outcome: Outcome) throws(RequestError) in
-            guard case .auth(let result) = try outcome.success() else { unreachable("a login answers a login") }
+            guard case .auth(let result) = try outcome.success() else {
+                unreachable("a login has a result of its own kind")
+            }
             switch result {
             case .authenticated(let revision, let index):
                 guard let token = tokenText(task, letters, at: revision, index: index) else {
@@ -140,7 +142,7 @@ extension AuthService {
                 let text = String(decoding: token, as: UTF8.self)
                 call.respond(AuthenticateResponse(header: member.header(outcome.revision), token: text).encoded())
             case .checkAgain: checkAgain(task, call)
-            case .done: unreachable("a login answers a login")
+            case .done: unreachable("a login has a result of its own kind")
             }
         }
         try member.propose(command, call, .write(completion))

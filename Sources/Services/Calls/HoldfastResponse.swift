@@ -134,7 +134,7 @@ enum HoldfastResponse {
             ("etcdserverpb.LeaseGrantResponse", EtcdResponse.grantLease(lease, timeToLive, header).encoded())
         case .revokeLease: ("etcdserverpb.LeaseRevokeResponse", LeaseRevokeResponse(header: header).encoded())
         case .registry(let result): registryMessage(result, header)
-        default: unreachable("these answer no command that has conditions")
+        default: unreachable("no command with conditions has this result")
         }
     }
 

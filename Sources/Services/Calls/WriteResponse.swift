@@ -7,7 +7,7 @@ internal import Protobuf
 extension Outcome {
     /// The result of an entry that was successful. Throws the error of one that was not.
     func success() throws(RequestError) -> CommandResult {
-        switch response {
+        switch result {
         case .failure(let error): throw RequestError(error)
         case .success(.rejected(let rejection)): throw RequestError(rejection)
         case .success(.denied(let rejection)): throw RequestError(rejection)

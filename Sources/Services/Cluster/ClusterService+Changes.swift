@@ -46,7 +46,7 @@ extension ClusterService {
             case .configuration(let configuration):
                 call.respond(response(member.header(.zero), member.members(of: configuration)))
             case .rejected(let rejection): throw RequestError(rejection)
-            case .applied, .readable, .leader: unreachable("a change of the members is answered with their list")
+            case .applied, .readable, .leader: unreachable("a change of the members returns their list")
             }
         }
         member.submit(.changeMembership(MembershipChange([step])), call, .reply(completion))

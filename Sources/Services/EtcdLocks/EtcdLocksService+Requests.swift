@@ -58,7 +58,7 @@ extension EtcdLocksService {
         case .success(.grantLease), .failure(.leaseExists): break
         case .failure(let error): return end(waiting, RequestError(error))
         case .success(.denied(let rejection)): return end(waiting, RequestError(rejection))
-        case .success: unreachable("a grant answers a grant")
+        case .success: unreachable("a grant has a result of its own kind")
         }
         guard case .acquire(let acquisition) = waiting.task else { return }
         do throws(RequestError) {
@@ -77,7 +77,7 @@ extension EtcdLocksService {
         case .success(.transaction(let response)): result = response
         case .failure(let error): return end(waiting, RequestError(error))
         case .success(.denied(let rejection)): return end(waiting, RequestError(rejection))
-        case .success: unreachable("a transaction answers a transaction")
+        case .success: unreachable("a transaction has a result of its own kind")
         }
         let standing = acquisition.standing(in: result)
         guard !waiting.hasEnded else {

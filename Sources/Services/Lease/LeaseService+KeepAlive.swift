@@ -106,7 +106,7 @@ extension LeaseService {
         switch reply {
         case .applied(let outcome):
             guard case .success(.renewLeases(let results)) = outcome.result else {
-                unreachable("a renewal is answered as one")
+                unreachable("a renewal has a result of its own kind")
             }
             respondToRenewals(results, member.header(outcome.revision))
         case .rejected(let rejection): retryRenewals(after: rejection)
@@ -116,7 +116,7 @@ extension LeaseService {
 
     private func respondToRenewals(_ results: [TimeToLive?], _ header: ResponseHeader) {
         guard let batch = keepAlives.renewals.finish() else {
-            unreachable("only a batch that is under way is answered")
+            unreachable("only a batch that is in flight has a result")
         }
         for (stream, result) in batch.results {
             switch result {

@@ -74,7 +74,7 @@ final class MaintenanceService: Service {
             case .leader: call.respond(MoveLeaderResponse().encoded())
             case .rejected(.membership(.unknownMember)): throw RequestError(.badLeaderTransferee)
             case .rejected(let rejection): throw RequestError(rejection)
-            case .applied, .readable, .configuration: unreachable("a transfer is answered with the leader")
+            case .applied, .readable, .configuration: unreachable("a transfer returns the leader")
             }
         }
         member.submit(.transferLeadership(to: MemberID(request.targetID)), call, .reply(completion))

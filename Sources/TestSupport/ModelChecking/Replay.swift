@@ -114,7 +114,7 @@ struct Replay {
         case .persist: return "\(member)'s disk has done its oldest write"
         case .propose: return "\(member) is given a command"
         case .heartbeat: return "\(member) sends heartbeats"
-        case .timeOut: return "\(member) has heard nobody for an election time-out"
+        case .timeOut: return "\(member) has received nothing for an election timeout"
         case .elect:
             let voters = table.members.filter { action.argument & (1 << UInt32($0.rawValue - 1)) != 0 }
             return "\(member) is elected by \(voters.map(\.description).joined(separator: " "))"
@@ -132,10 +132,10 @@ enum Words {
         switch body {
         case .preVote(let index, let term): "pre-vote? last=\(index.position):\(term.number)"
         case .preVoteReply(let granted, let campaign):
-            "pre-vote \(granted ? "granted" : "refused") for term \(campaign.number)"
+            "pre-vote \(granted ? "granted" : "rejected") for term \(campaign.number)"
         case .requestVote(let index, let term, let isTransfer):
             "vote? last=\(index.position):\(term.number)\(isTransfer ? " transfer" : "")"
-        case .voteReply(let granted): "vote \(granted ? "granted" : "refused")"
+        case .voteReply(let granted): "vote \(granted ? "granted" : "rejected")"
         case .append(let append):
             "append after \(append.previousIndex.position):\(append.previousTerm.number)"
                 + " commit=\(append.commit.position)" + append.entries.map { " \(of($0))" }.joined()
@@ -147,7 +147,7 @@ enum Words {
         case .heartbeatReply(let round): "heartbeat reply round=\(round)"
         case .installSnapshot(let chunk, _): "snapshot \(chunk.metadata.index.position)"
         case .snapshotReply(let index, _, let offset): "snapshot \(index.position) wants offset=\(offset)"
-        case .timeoutNow: "time-out now"
+        case .timeoutNow: "timeout now"
         case .readRequest(let reads): "read index? \(reads.count)"
         case .logLost(let end): "log lost, ends with \(end.index.position):\(end.term.number)"
         case .readReply(let reads, _): "read index for \(reads.count)"

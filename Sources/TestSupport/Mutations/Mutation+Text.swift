@@ -2,8 +2,8 @@ extension Mutation {
     /// One line that describes the behaviour of the mutated member.
     public var text: String {
         switch self {
-        case .repliesToVoteBeforeDurable: "a vote is answered before it is durable"
-        case .adoptsTermBeforeDurable: "a higher term is adopted in memory and answered from before it is durable"
+        case .repliesToVoteBeforeDurable: "a vote is sent before it is durable"
+        case .adoptsTermBeforeDurable: "a higher term is adopted in memory and used in responses before it is durable"
         case .forgetsVoteOnStepDown: "the vote is forgotten when a member steps down within its term"
         case .votesForShorterLogs: "votes are granted to candidates whose log is behind"
         case .comparesLogsByLengthOnly:
@@ -13,7 +13,7 @@ extension Mutation {
         case .leaderIgnoresHigherTerm: "a leader ignores a higher term in responses"
         case .countsLearners: "a learner's acknowledgement is counted"
         case .halfIsQuorum: "half of the voters are a quorum"
-        case .preVotesDespiteLeader: "pre-votes are granted although a leader was heard just now"
+        case .preVotesDespiteLeader: "pre-votes are granted although a leader sent a message just now"
         case .leadsWithoutQuorum: "a leader without a quorum keeps leading"
         case .commitsOlderTermsByCount: "entries of older terms are committed by counting replicas"
         case .skipsPreviousTermCheck: "an append is accepted without comparing the term of the entry before it"
@@ -46,22 +46,22 @@ extension Mutation {
         case .readsBeforeApplied: "a read does not wait until its index is applied"
         case .executesRetriesAgain: "an operation that is sent again is executed again"
         case .countsLeaderLeaseFromReply:
-            "a leader's lease is counted from when it was answered, not from when it asked"
-        case .reportsUnknownAsNotApplied: "a request whose fate is unknown is answered as certainly not applied"
+            "a leader's lease is counted from the response, not from the request"
+        case .reportsUnknownAsNotApplied: "a request whose fate is unknown gets a response as certainly not applied"
         case .comparesCreationRevision: "a comparison of the modification revision looks at the creation revision"
         case .evaluatesConditionsOnProposal: "a transaction's conditions are evaluated when it is proposed"
         case .appliesWithLocalClock: "apply takes this member's own clock for cluster time"
         case .losesEventsWhileAttaching:
-            "a watcher that has read history is told of what comes from the store's revision on, not from where it is"
+            "a watcher that has read history receives what comes from the store's revision on, not from where it is"
         case .startsWatchOneRevisionEarly: "a watch begins a revision before its start"
         case .dropsEventsOfFullStream: "a watcher whose stream is full misses what does not fit"
         case .startsAtCompactionFloor: "a watch that begins in compacted history begins at its end, in silence"
         case .grantsLockToRemovedWaiter:
             "a lock is granted after waiting without a look at whether the place in the queue is still there"
         case .expiresLeasesByLocalClock:
-            "whether a lease is due is judged by each member's own clock when the expiry is applied"
+            "whether a lease is due is checked by each member's own clock when the expiry is applied"
         case .expiresLeasesOfEarlierLeader: "what a leader of the past found to be due is ended under a later one"
-        case .acknowledgesRenewalBeforeCommit: "a leader answers renewals before they are committed"
+        case .acknowledgesRenewalBeforeCommit: "a leader responds to renewals before they are committed"
         case .restartsLeasesOnLeaderChange: "a new leader gives leases their whole time again"
         case .snapshotResetsFencingTokens: "a snapshot resets the tokens of leases"
         case .checksUniquenessOnProposal:
@@ -72,18 +72,18 @@ extension Mutation {
         case .changesMembershipBeforeFirstCommit:
             "the membership is changed before an entry of the leader's term is committed"
         case .overlapsMembershipChanges: "a second change of the membership begins while one is under way"
-        case .sweepsUndeliveredVersions: "compacted versions are swept although watchers have not been told of them"
-        case .reportsProgressOfUnsyncedWatcher: "progress is told of a watcher that is behind"
-        case .continuesWatchAcrossSnapshotGap: "watchers go on over a snapshot that lacks what they have not been told"
+        case .sweepsUndeliveredVersions: "compacted versions are swept although watchers have not received them"
+        case .reportsProgressOfUnsyncedWatcher: "progress is reported of a watcher that is behind"
+        case .continuesWatchAcrossSnapshotGap: "watchers go on over a snapshot that lacks what they have not received"
         case .compactionCancelLacksFloor: "a watch ends by compaction without the floor"
         case .neverResumesFullStream: "a stream that was full gets no turn when there is room again"
         case .historyLacksLastChange: "of a revision that changed several keys, history lacks the last"
         case .readsPreviousValueAtChange: "what was there before a change is read at the change"
         case .expiresRenewedGrant: "an expiry ends a later grant of the same name"
-        case .acceptsLateRenewal: "a renewal that comes after the deadline is answered and does not count"
+        case .acceptsLateRenewal: "a renewal that comes after the deadline succeeds and does not count"
         case .snapshotDetachesLeaseKeys: "keys that came with a snapshot are not attached to their leases"
         case .expiresLeasesAheadOfInput:
-            "leases are judged by a time that is later than the last look at what has come in"
+            "leases are checked by a time that is later than the last look at what has come in"
         case .clusterTimeNeverCorrects: "a member's estimate of cluster time never goes down while its leader leads"
         case .checksFirstKeyOfRangeOnly: "who may touch the first key of a range may touch all of it"
         case .ignoresFeatureLevel: "a new kind of command is proposed before all members know it"
@@ -101,16 +101,16 @@ extension Mutation {
             "a leader's lease is counted on a clock that stands still while the machine is suspended"
         case .votesAtOnceAfterRestart:
             "a member that was restarted gives its vote at once, whatever it had let a leader believe"
-        case .electionTimeoutsNotRandom: "election time-outs are not random"
+        case .electionTimeoutsNotRandom: "election timeouts are not random"
         case .preVoteReplyHasVotersTerm:
             "a reply to a pre-vote request names the voter's own next term instead of the candidate's"
         case .writesHardStateBehindEntries: "the hard state is written behind the entries that need it"
         case .ignoresOlderSnapshot: "a start that finds the newest snapshot damaged does not look for an older one"
         case .skipsSnapshotChecksum: "the checksums of a snapshot's contents are not verified"
-        case .keepsOneResultTooFew: "of the answers kept for a client, one too many is forgotten"
+        case .keepsOneResultTooFew: "of the results kept for a client, one too many is forgotten"
         case .transactionIgnoresOwnWrites: "a transaction's reads do not see its own writes"
         case .checksPermissionsByOldRevision:
-            "rights are judged although users or roles have changed since the principal was established"
+            "permissions are checked although users or roles have changed since the principal was established"
         case .countsLatePreVote: "a late reply to a pre-vote request counts as a vote"
         case .followerCommitsWholeLog: "a follower takes all of its log for committed"
         case .takesRejectionHintAsMatch: "the hint of a rejected append is taken for a match index"

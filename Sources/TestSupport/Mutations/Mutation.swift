@@ -158,9 +158,9 @@ extension Mutation {
         case .forgetsVoteOnStepDown, .skipsNoOpOfNewTerm:
             "the core's own invariants, which end the process before anything else can be seen"
         case .candidateIgnoresLeader:
-            "a campaign begins with a pre-vote, which members that hear the leader refuse; whoever lost it follows again"
+            "a campaign begins with a pre-vote, which members that have contact with the leader reject; whoever lost it follows again"
         case .preVotesDespiteLeader:
-            "a member that leads or hears a leader ignores requests for votes that the leader did not ask for"
+            "a member that leads or has contact with a leader ignores requests for votes that the leader did not ask for"
         case .leaderAcknowledgesBeforeDurable:
             "a leader hands out to apply only what is durable on its own disk, and an invariant says so"
         case .acknowledgesUncomparedEntries:

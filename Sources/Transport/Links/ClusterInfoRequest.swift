@@ -56,7 +56,7 @@ public final class ClusterInfoRequest: ConnectionHandler {
             Preface.current.append(to: &output)
             FrameHeader.appendFrame(.infoRequest, group: 0, to: &output) { _ in }
         }
-        let timer = loop.schedule(after: limits.greetWithin) { [weak self] in self?.end(.failed("no answer")) }
+        let timer = loop.schedule(after: limits.greetWithin) { [weak self] in self?.end(.failed("no response")) }
         phase = .requesting(connection, timer)
     }
 

@@ -387,7 +387,7 @@ import Testing
         history.change(3) { result, _ in result = .range([], count: 0) }
         #expect(
             history.violation?.description
-                == "K1: the answer was: 0 keys; at revision 4 it is: 1 keys"
+                == "K1: the response was: 0 keys; at revision 4 it is: 1 keys"
                 + " [a = 2 of revision 3, created at 2, version 2] (#3)")
     }
 

@@ -167,7 +167,7 @@ import Testing
         disk.faults.misread = .next
         let read = DiskOperation.read(Self.id, file: FileName("wal-1"), at: 0, count: 1_024)
         guard case .read(_, let wrong) = disk.perform(read) else {
-            Issue.record("the read was refused")
+            Issue.record("the read was rejected")
             return
         }
         #expect(wrong.reduce(0) { $0 + $1.nonzeroBitCount } == 1)

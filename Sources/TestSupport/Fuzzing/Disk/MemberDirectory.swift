@@ -136,7 +136,7 @@ struct DirectoryRun {
         recovered = nil
         hasFailed = false
         try carryOut(.recover)
-        try require(recovered != nil || hasFailed, "a start ends with a log or with a refusal")
+        try require(recovered != nil || hasFailed, "a start ends with a log or with an error")
         return hasFailed ? nil : recovered
     }
 

@@ -26,7 +26,7 @@ enum HPACKTarget {
             do throws(HeaderDecodingError) {
                 try decode(written, &mirror, into: &again)
             } catch {
-                throw BrokenProperty("a list that was decoded and encoded is refused: \(error)")
+                throw BrokenProperty("a list that was decoded and encoded is rejected: \(error)")
             }
             try require(again == list, "a list that was decoded and encoded is the same")
             try require(encoder.tableBytes == mirror.tableBytes, "both ends have the same dynamic table")

@@ -22,7 +22,7 @@ enum HTTP1Target {
         try require(cut.requests == whole.requests, "requests in pieces are the same as whole ones")
         // Whether a client receives `100 Continue` depends on how much it has sent by then.
         if !whole.expectsContinue {
-            try require(cut.written == whole.written, "requests in pieces are answered as whole ones")
+            try require(cut.written == whole.written, "requests in pieces get the same responses as whole ones")
         }
         for request in whole.requests { try checkWritten(request) }
     }

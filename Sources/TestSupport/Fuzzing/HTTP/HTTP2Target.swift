@@ -198,7 +198,7 @@ struct HTTP2Owner: ~Copyable {
             do {
                 try block.withUnsafeBytes { try reader.decode($0, into: &list) }
             } catch {
-                throw BrokenProperty("a header block that was written is refused: \(error)")
+                throw BrokenProperty("a header block that was written is rejected: \(error)")
             }
             block = []
         }

@@ -23,7 +23,7 @@ enum WebSocketTarget {
         try require(
             cut.written == whole.written && cut.isOver == whole.isOver, "a connection in pieces ends as a whole one")
         // If several pings arrive together, the server may respond only to the last.
-        try require(cut.pongs.last == whole.pongs.last, "the last ping is answered")
+        try require(cut.pongs.last == whole.pongs.last, "the last ping completes")
         try require(
             whole.messages.reduce(0) { $0 + $1.count } <= input.bytes.count, "messages are not longer than what came")
     }

@@ -85,7 +85,7 @@ enum PeerFrameTarget {
     private static func seeds() -> [[UInt8]] {
         let identity = PeerIdentity(cluster: 1, member: MemberID(2), store: 3, incarnation: 4, nonce: 5)
         var hello: [UInt8] = []
-        Hello(sender: identity, to: MemberID(1), nonce: 6, responding: 0).append(to: &hello)
+        Hello(sender: identity, to: MemberID(1), nonce: 6, inReplyTo: 0).append(to: &hello)
         func frame(_ kind: UInt8, _ payload: [UInt8]) -> [UInt8] { [kind, 0, UInt8(payload.count)] + payload }
         let parts = frame(6, [16, 0, 0, 0, 4, 97, 98]) + frame(17, [1]) + frame(6, [16, 0, 0, 0, 4, 99, 100])
         let conversation = frame(1, hello) + PeerMessageTarget.seeds().prefix(4).flatMap { frame(16, $0) } + parts

@@ -26,7 +26,7 @@ enum StateSnapshotTarget {
             last = pieces.add(Array(bytes[piece..<min(bytes.count, piece + 7)]))
         }
         guard let state = decoder.state else {
-            try require(pieces.state == nil, "a state in pieces is refused as a whole one")
+            try require(pieces.state == nil, "a state in pieces is rejected as a whole one")
             return
         }
         guard case .complete(let rest) = progress, rest.isEmpty else { return }

@@ -9,7 +9,7 @@ internal import TLS
 /// Small binary and text formats: one byte selects the format, and the rest is its input.
 enum SmallFormatsTarget {
     static let target = FuzzTarget(
-        "small-formats", "DNS answers, accounts of clusters, signatures, small files of members",
+        "small-formats", "DNS responses, accounts of clusters, signatures, small files of members",
         dictionary: ["HFORIGIN", "holdfast cluster state 1\n", "members ", "end\n", "refused "], seeds: seeds,
         check: check)
 
@@ -20,7 +20,7 @@ enum SmallFormatsTarget {
         switch first % 9 {
         case 0:
             let records = ServiceRecord.read(bytes[...]) ?? []
-            try require(records.count <= bytes.count, "an answer has no more records than bytes")
+            try require(records.count <= bytes.count, "a response has no more records than bytes")
         case 1: try checkWritten(bytes, "an account of a cluster", JoiningParsers.account)
         case 2:
             // Adds the correct checksum, because a fuzzer does not find it by chance.
@@ -29,7 +29,7 @@ enum SmallFormatsTarget {
             try checkWritten(sealed, "the origin of a member", JoiningParsers.origin)
         case 3: try checkWritten(bytes, "the state of a local cluster") { ClusterState(decoding: $0)?.encoded() }
         case 4: try checkWritten(bytes, "a request to a supervisor") { ControlRequest(decoding: $0)?.encoded() }
-        case 5: try checkWritten(bytes, "the answer of a supervisor") { ControlReply(decoding: $0)?.encoded() }
+        case 5: try checkWritten(bytes, "the response of a supervisor") { ControlReply(decoding: $0)?.encoded() }
         case 6:
             try checkWritten(bytes, "a signature") { CurveSignature(der: $0, bytesPerNumber: 32)?.der }
             try checkWritten(bytes, "a signature") { CurveSignature(joined: $0, bytesPerNumber: 32)?.joined }

@@ -19,7 +19,7 @@ enum TokenTarget {
     private static func check(_ input: [UInt8]) throws {
         let text = input.first.map { $0 & 1 == 0 } == true ? signed(input.dropFirst()) : Array(input.dropFirst())
         if let token = JSONWebToken(text: text, sealedWith: key, now: 5) {
-            try require(token.expiry > 5, "a token that has ended is refused")
+            try require(token.expiry > 5, "a token that has ended is rejected")
             let again = JSONWebToken(text: token.text(sealedWith: key), sealedWith: key, now: 5)
             try require(again == token, "a token that was read and written is the same")
         }

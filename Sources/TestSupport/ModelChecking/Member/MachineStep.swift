@@ -123,7 +123,7 @@ struct MachineStep {
     private func checkVote(for candidate: MemberID, in term: Term) throws(Violation) {
         let stored = machine.disk.hardState
         guard stored.term > term || (stored.term == term && stored.vote == candidate) else {
-            throw Violation(.s8, "\(machine.node.id) tells a vote in term \(term.number) that is not on its disk")
+            throw Violation(.s8, "\(machine.node.id) reports a vote in term \(term.number) that is not on its disk")
         }
     }
 }

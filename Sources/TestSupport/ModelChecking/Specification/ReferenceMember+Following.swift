@@ -138,12 +138,14 @@ extension ReferenceMember {
                 throw SpecificationViolation("a request for votes that is not so")
             }
         case .voteReply(granted: true):
-            guard vote == envelope.to else { throw SpecificationViolation("a vote is told that was not given") }
+            guard vote == envelope.to else { throw SpecificationViolation("a vote is reported that was not given") }
         case .append(let append):
             guard leads, isOfLog(append) else {
                 throw SpecificationViolation("an append that is not of the sender's log")
             }
-            guard append.commit <= commit else { throw SpecificationViolation("a commit index is told that is not so") }
+            guard append.commit <= commit else {
+                throw SpecificationViolation("a commit index is reported that is not so")
+            }
         case .heartbeat(let reported, _, _):
             guard leads, reported <= min(commit, matches[envelope.to] ?? .zero) else {
                 throw SpecificationViolation("a heartbeat names more than its receiver shares with the leader")
@@ -157,7 +159,7 @@ extension ReferenceMember {
                 throw SpecificationViolation("a snapshot of what is not committed")
             }
         case .logLost(let end):
-            guard hadPromised, end == log.end else { throw SpecificationViolation("a loss is told that is not so") }
+            guard hadPromised, end == log.end else { throw SpecificationViolation("a loss is reported that is not so") }
         case .preVote, .preVoteReply, .voteReply(granted: false), .appendRejected, .heartbeatReply, .snapshotReply,
             .timeoutNow, .readRequest, .readReply:
             break

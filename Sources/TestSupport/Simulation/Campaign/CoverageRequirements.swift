@@ -2,7 +2,7 @@
 enum CoverageRequirements {
     /// H2: minimum medians in a campaign with the full profile.
     static let medians: [(counter: Counter, least: Int)] = [
-        (.elections, 2), (.snapshotsInstalled, 1), (.powerLosses, 1), (.completed, 800),
+        (.elections, 2), (.snapshotsInstalled, 1), (.powerLosses, 1), (.answered, 800),
     ]
     static let medianFaults = 5
     static let medianFaultClasses = 3

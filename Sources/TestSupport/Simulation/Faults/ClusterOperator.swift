@@ -39,7 +39,7 @@ final class ClusterOperator: WorldPart {
         case .leader: world.marks.hit(.transferred)
         case .configuration: world.marks.hit(.configurationChanged)
         case .rejected: world.marks.hit(.operatorRejected)
-        case .applied, .readable: violate(.k5, "a request of the operator is answered as another kind")
+        case .applied, .readable: violate(.k5, "a request of the operator gets a response as another kind")
         }
     }
 }

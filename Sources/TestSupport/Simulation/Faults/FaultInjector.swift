@@ -215,7 +215,7 @@ final class FaultInjector: EventHandler {
             let place = triggers.firstIndex(where: { isMet($0.trigger, by: message) })
         else { return }
         let waiting = triggers.remove(at: place)
-        world.log("ambush \(waiting.trigger): m\(sender.index + 1) \(waiting.effect)")
+        world.log("trigger \(waiting.trigger): m\(sender.index + 1) \(waiting.effect)")
         switch waiting.effect {
         case .losesPower:
             hold(sender, waiting.fault)

@@ -23,7 +23,7 @@ public struct LeaseBenchmarkReport: Sendable {
         func milliseconds(_ nanoseconds: UInt64) -> String { "\(nanoseconds / 1_000_000) ms" }
         var lines = [
             "\(kills) leaders killed, \(elections) elections, \(renewals) acknowledged renewals, \(entries) log entries",
-            "\(lateness.count + early.count) leases expired: \(early.count) too early, \(tooLate.count) too late; \(lost) clients were told of a loss too early",
+            "\(lateness.count + early.count) leases expired: \(early.count) too early, \(tooLate.count) too late; \(lost) clients were notified of a loss too early",
         ]
         if !lateness.isEmpty {
             let shares: [(String, Int)] = [

@@ -20,7 +20,7 @@ extension LivenessPhase {
         }
         guard world.violations.isEmpty, !isRepaired else { return }
         let damaged = members.compactMap { member in member.corruption.map { "m\(member.index + 1): \($0)" } }
-        violate(.s19, "what is damaged is not mended (\(damaged.joined(separator: ", "))):\n\(world.memberSummary)")
+        violate(.s19, "what is damaged is not repaired (\(damaged.joined(separator: ", "))):\n\(world.memberSummary)")
     }
 
     private static let roundsUntilRepaired: UInt64 = 4
@@ -68,7 +68,7 @@ extension LivenessPhase {
         }
         violate(
             .l2,
-            "leases live on in peace, \(bound / 1_000_000) ms after the last renewal:\n\(left.joined())\(world.memberSummary)"
+            "leases live on in the liveness phase, \(bound / 1_000_000) ms after the last renewal:\n\(left.joined())\(world.memberSummary)"
         )
     }
 

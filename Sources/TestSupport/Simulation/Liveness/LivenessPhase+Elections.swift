@@ -19,7 +19,7 @@ extension LivenessPhase {
         guard hasLeader else {
             return violate(
                 .v1,
-                "members that are alike elect no leader in \(Self.electionsOfAlikeMax) time-outs:\n\(world.memberSummary)"
+                "members that are alike elect no leader in \(Self.electionsOfAlikeMax) timeouts:\n\(world.memberSummary)"
             )
         }
         world.network.remove(layer)

@@ -13,9 +13,9 @@ struct LivenessPhase: WorldPart {
     /// Returns a reason if this cluster cannot be expected to recover.
     func run() -> String? {
         world.faults.endAllFaults()
-        world.log("peace")
+        world.log("liveness phase")
         let election = world.options.electionNanoseconds
-        if isBootstrapStuck { return "a founder was lost before the cluster had begun" }
+        if isBootstrapStuck { return "an initial member was lost before the cluster had begun" }
         guard let core = chooseCore() else { return "no majority of the members has its disk" }
         let rest = members.indices.filter { !core.contains($0) }
         for index in core { restore(members[index]) }
@@ -25,7 +25,7 @@ struct LivenessPhase: WorldPart {
         // V1: a leader is elected soon.
         let hasLeader = runWhileProgressing(each: 20 * election) { self.hasLeader }
         if world.violations.isEmpty, !hasLeader {
-            violate(.v1, "no leader after 20 election time-outs of peace:\n\(world.memberSummary)")
+            violate(.v1, "no leader after 20 election timeouts of the liveness phase:\n\(world.memberSummary)")
         }
         if world.violations.isEmpty { checkService(of: core) }
         if world.violations.isEmpty { checkLeaderStability(flaps) }
@@ -167,7 +167,7 @@ struct LivenessPhase: WorldPart {
                 world.run(until: now + world.random.members.draw(below: flappingPeriodMax))
             }
             if world.violations.isEmpty, !isServed {
-                violate(.v5, "m\(index + 1) serves nobody in peace:\n\(world.memberSummary)")
+                violate(.v5, "m\(index + 1) serves nobody in the liveness phase:\n\(world.memberSummary)")
             }
         }
     }

@@ -11,7 +11,7 @@ extension ConsensusChecker {
             let raft = member.process?.replica.raft, raft.ticksUntilElection != timer
         else { return }
         if case .requestVote = message.body, raft.hardState.vote == sender { return }
-        violate(.v1, "m\(member.index + 1) refuses its vote to \(sender), and resets its election timer")
+        violate(.v1, "m\(member.index + 1) rejects its vote to \(sender), and resets its election timer")
     }
 
     /// V2: a leader without responses from a majority must step down (check-quorum, §6.2). Otherwise its clients wait in vain.
@@ -31,7 +31,7 @@ extension ConsensusChecker {
         let reachable = (configuration.voters + configuration.outgoing).filter(isReachable)
         violate(
             .v2,
-            "m\(member.index + 1) leads term \(member.facts.term) although of \(configuration.voters) \(configuration.outgoing) only \(reachable) were heard in \(Self.silentElections) election time-outs"
+            "m\(member.index + 1) leads term \(member.facts.term) although of \(configuration.voters) \(configuration.outgoing) only \(reachable) responded in \(Self.silentElections) election timeouts"
         )
     }
 

@@ -210,7 +210,7 @@ final class ConsensusChecker: WorldPart {
             let after = ModelChecking.MemberFacts(step.after)
             member.specified = after
             if let rejection = refinement.step(member.id, step.input, from: before, to: after, sent: step.sent) {
-                violate(.s18, "m\(member.index + 1) takes a step that the naive Raft does not know: \(rejection)")
+                violate(.s18, "m\(member.index + 1) takes a step that the reference Raft does not know: \(rejection)")
                 return
             }
         }
@@ -222,7 +222,7 @@ final class ConsensusChecker: WorldPart {
     func check(_ event: ReplicaEvent, of member: SimulatedMember) {
         switch event {
         case .removed where configuration.contains(member.id):
-            violate(.s17, "m\(member.index + 1) believes that it was removed")
+            violate(.s17, "m\(member.index + 1) assumes that it was removed")
         case .damageFound(let damage) where !member.wasDiskDamaged && damage.file != member.damagedSnapshot:
             violate(
                 .s19, "m\(member.index + 1) finds damage in \(damage.file) at \(damage.offset), and none was done")

@@ -67,7 +67,7 @@ struct Trace {
 
     mutating func responded(_ time: UInt64, _ member: Int, _ number: Int) {
         fold(time, 0x40000 | UInt64(member))
-        if let listener { listener("\(Self.stamp(time)) m\(member + 1) answers #\(number + 1)") }
+        if let listener { listener("\(Self.stamp(time)) m\(member + 1) responds to #\(number + 1)") }
     }
 
     mutating func settled(_ time: UInt64, _ client: Int, _ number: Int, _ status: ClientCall.Status) {
@@ -79,7 +79,7 @@ struct Trace {
     mutating func watched(_ time: UInt64, _ client: Int, _ revision: Int64) {
         fold(time, 0x60000 | UInt64(client))
         folded.add(UInt64(bitPattern: revision))
-        if let listener { listener("\(Self.stamp(time)) w\(client + 1) is told, at revision \(revision)") }
+        if let listener { listener("\(Self.stamp(time)) w\(client + 1) receives a response at revision \(revision)") }
     }
 
     /// Records an event for diagrams only. It is not part of the hash.
@@ -106,8 +106,8 @@ extension ClientCall.Status {
         switch self {
         case .pending: "is pending"
         case .responded(let response):
-            response.error.map { "is answered: \($0)" } ?? "is answered at revision \(response.revision)"
-        case .rejected: "is refused"
+            response.error.map { "fails: \($0)" } ?? "completes at revision \(response.revision)"
+        case .rejected: "is rejected"
         case .unknown: "is unknown"
         }
     }

@@ -75,7 +75,7 @@ struct RegisterModel<Key: Hashable & Sendable, Value: Hashable & Sendable>: Sequ
         case (.read, _): "read → ?"
         case (.write(let value), let output): "write \(value)\(output == nil ? " ?" : "")"
         case (.compareAndSet(let expected, let value), .compared(let held)):
-            "cas \(expected)→\(value) \(held ? "ok" : "refused")"
+            "cas \(expected)→\(value) \(held ? "ok" : "rejected")"
         case (.compareAndSet(let expected, let value), _): "cas \(expected)→\(value) ?"
         }
     }

@@ -30,7 +30,7 @@ extension StoreCheck {
         case .read(_, let wanted?, let mode):
             if wanted > revision {
                 report(
-                    .compaction, "a read at revision \(wanted) was answered by a store at revision \(revision)",
+                    .compaction, "a read at revision \(wanted) was served by a store at revision \(revision)",
                     [position])
             }
             // A lagging member may not have applied the compaction yet.
@@ -38,7 +38,7 @@ extension StoreCheck {
                 return
             }
             report(
-                .compaction, "a read at revision \(wanted) was answered after compaction through \(mark.number)",
+                .compaction, "a read at revision \(wanted) was served after compaction through \(mark.number)",
                 [mark.operation, position])
         case .compact(let through):
             if through > revision {
@@ -46,7 +46,7 @@ extension StoreCheck {
             }
             guard let mark = floor.highest(before: operation.call), through <= mark.number else { return }
             report(
-                .compaction, "compaction through \(through) was answered after compaction through \(mark.number)",
+                .compaction, "compaction through \(through) was served after compaction through \(mark.number)",
                 [mark.operation, position])
         }
     }
@@ -56,13 +56,14 @@ extension StoreCheck {
         let floor = mark?.number ?? .min
         switch history.operations[position].request {
         case .read(_, let wanted?, _) where wanted >= floor:
-            report(.compaction, "revision \(wanted) was refused as compacted, which nobody had asked for", [position])
+            report(.compaction, "revision \(wanted) was rejected as compacted, which nobody had asked for", [position])
         case .compact(let through) where through > floor:
             report(
-                .compaction, "compaction through \(through) was refused as done, which nobody had asked for", [position]
+                .compaction, "compaction through \(through) was rejected as done, which nobody had asked for",
+                [position]
             )
         case .command, .read(_, nil, _):
-            report(.compaction, "a request of the latest state was refused as compacted", [position])
+            report(.compaction, "a request of the latest state was rejected as compacted", [position])
         case .read, .compact: return
         }
     }
@@ -76,11 +77,11 @@ extension StoreCheck {
             guard let mark, revision <= mark.number else { return }
             report(
                 .compaction,
-                "revision \(revision) was refused as of the future, but \(mark.number) had been told before",
+                "revision \(revision) was rejected as of the future, but \(mark.number) had been returned before",
                 [mark.operation, position])
         case .read(_, .some, .serializable): return
         case .command, .read(_, nil, _):
-            report(.compaction, "a request of the latest state was refused as of the future", [position])
+            report(.compaction, "a request of the latest state was rejected as of the future", [position])
         }
     }
 }

@@ -6,7 +6,7 @@ extension StoreCheck {
         guard UInt64(bitPattern: end &- first) <= UInt64(open.all.count) else {
             report(
                 .revisions,
-                "nobody can have made revisions \(first) through \(end - 1): there are more than writes of unknown outcome",
+                "no request can have made revisions \(first) through \(end - 1): there are more than writes of unknown outcome",
                 operationsShowing(of: end - 1))
             return
         }
@@ -120,18 +120,18 @@ extension StoreCheck {
         case .partial(let shown): change = shown.first.map { .put(key: $0.key, value: $0.value) }
         }
         guard let change else {
-            report(.revisions, "nobody can have made revision \(revision)", operationsShowing(of: revision))
+            report(.revisions, "no request can have made revision \(revision)", operationsShowing(of: revision))
             return
         }
         let text = StoreText.change(change)
         let makers = history.operations.indices.filter { couldMake(history.operations[$0].request, change) }
         if let rejected = makers.first(where: { isRejected($0) }) {
-            report(.rejections, "revision \(revision) has \(text), which was refused", [rejected])
+            report(.rejections, "revision \(revision) has \(text), which was rejected", [rejected])
         } else if let acknowledged = makers.first(where: { isAcknowledged($0) }) {
             report(.revisions, "revision \(revision) has \(text), acknowledged with another revision", [acknowledged])
         } else {
             report(
-                .revisions, "nobody can have made revision \(revision), which has \(text)",
+                .revisions, "no request can have made revision \(revision), which has \(text)",
                 operationsShowing(of: revision) + makers.prefix(1))
         }
     }

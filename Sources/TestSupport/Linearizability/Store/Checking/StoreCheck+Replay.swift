@@ -92,7 +92,7 @@ extension StoreCheck {
     ) {
         report(
             rule,
-            "the answer was: \(StoreText.response(result)); at revision \(revision) it is: \(StoreText.response(expected))",
+            "the response was: \(StoreText.response(result)); at revision \(revision) it is: \(StoreText.response(expected))",
             [position])
     }
 

@@ -93,12 +93,12 @@ extension StoreCheck {
             if result.isOfWrite, revision <= mark.number {
                 report(
                     .linearizable,
-                    "a write was given revision \(revision), but revision \(mark.number) had been told before it was called",
+                    "a write was given revision \(revision), but revision \(mark.number) had been returned before it was called",
                     [mark.operation, position])
             } else if revision < mark.number {
                 report(
                     .linearizable,
-                    "an answer is of revision \(revision), but revision \(mark.number) had been told before it was asked for",
+                    "a response is of revision \(revision), but revision \(mark.number) had been returned before it was asked for",
                     [mark.operation, position])
             }
         }

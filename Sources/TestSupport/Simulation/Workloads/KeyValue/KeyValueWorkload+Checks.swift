@@ -29,7 +29,7 @@ extension KeyValueWorkload {
                 }
             case .responded, .rejected:
                 if !executed.isEmpty {
-                    violate(.k5, "request \(number) was refused and is executed at \(executed)")
+                    violate(.k5, "request \(number) was rejected and is executed at \(executed)")
                 }
             case .unknown, .pending: break
             }
@@ -56,7 +56,7 @@ extension KeyValueWorkload {
                     "\(violation.explanation): \(requests.joined(separator: "; "))")
             }
         case .undecided(let revision, _):
-            violate(.h2, "what was executed at revision \(revision) cannot be told, although the log is whole")
+            violate(.h2, "what was executed at revision \(revision) cannot be reconstructed, although the log is whole")
         }
     }
 
@@ -147,7 +147,7 @@ extension ClientCall {
             return .read(StoreRange(.prefix(prefix)), at: nil, .serializable(session: sessionID))
         case .getAt(let key, let revision): return .read(StoreRange(.one(key)), at: revision, .linearizable)
         case .compact(let revision): return .compact(through: revision)
-        case .open: unreachable("the store hears nothing of a client's id")
+        case .open: unreachable("the store knows nothing of a client's id")
         }
     }
 
@@ -185,7 +185,7 @@ extension ClientCall {
             return .transaction(held: response.succeeded, responses)
         case .get, .list, .localGet, .localList, .getAt: return range
         case .compact: return .compacted
-        case .open: unreachable("the store hears nothing of a client's id")
+        case .open: unreachable("the store knows nothing of a client's id")
         }
     }
 }

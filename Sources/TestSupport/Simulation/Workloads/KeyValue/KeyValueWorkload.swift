@@ -173,11 +173,11 @@ final class KeyValueWorkload: Workload {
             return
         }
         guard operations.indices.contains(number), operations[number].member == member.index else {
-            violate(.k5, "m\(member.index + 1) answers request \(id), which nobody asked of it")
+            violate(.k5, "m\(member.index + 1) responds to request \(id), which nobody asked of it")
             return
         }
         if operations[number].underway != nil {
-            violate(.k5, "m\(member.index + 1) answers request \(number + 1) twice")
+            violate(.k5, "m\(member.index + 1) responds to request \(number + 1) twice")
             return
         }
         world.trace.responded(now, member.index, number)
@@ -198,7 +198,8 @@ final class KeyValueWorkload: Workload {
                 world.marks.hit(.readAcrossTerms)
             }
             respond(number, status)
-        case .configuration, .leader: violate(.k5, "m\(member.index + 1) answers request \(number + 1) as another kind")
+        case .configuration, .leader:
+            violate(.k5, "m\(member.index + 1) responds to request \(number + 1) as another kind")
         case .rejected(let rejection): respond(number, rejection.isDefinite ? .rejected : .unknown)
         }
     }
@@ -232,7 +233,7 @@ final class KeyValueWorkload: Workload {
             if response.revision < operations[number].revisionMin {
                 violate(
                     .k3,
-                    "request \(number + 1) is answered at revision \(response.revision), older than its client had seen"
+                    "request \(number + 1) completes at revision \(response.revision), older than its client had seen"
                 )
             }
             clients[client].revision = max(clients[client].revision, response.revision)
@@ -347,7 +348,7 @@ final class KeyValueWorkload: Workload {
             // A late attempt may find that the client has released the result.
             guard operations[number].isPending else { return }
             return violate(
-                .k6, "request \(number + 1) is refused under its id: \(rejection.code.name), \(rejection.reason)")
+                .k6, "request \(number + 1) is rejected under its id: \(rejection.code.name), \(rejection.reason)")
         case .success, .failure: break
         }
         guard let first = retry.first else {
@@ -360,7 +361,7 @@ final class KeyValueWorkload: Workload {
         if !isSame, first.replay != .shortened {
             violate(
                 .k6,
-                "request \(number + 1) was answered \(first.result) at \(first.revision.number) and again \(outcome.result) at \(outcome.revision.number)"
+                "request \(number + 1) returned \(first.result) at \(first.revision.number) and again \(outcome.result) at \(outcome.revision.number)"
             )
         }
     }

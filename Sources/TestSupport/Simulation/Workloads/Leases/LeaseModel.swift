@@ -85,7 +85,7 @@ struct LeaseModel {
     private mutating func granted(_ id: LeaseID, _ timeToLive: TimeToLive, at index: UInt64, _ outcome: Outcome) {
         guard held[id] == nil else {
             if outcome.result != .failure(.leaseExists) {
-                find(.l3, "entry \(index) grants lease \(id.rawValue), which lives")
+                find(.l3, "entry \(index) grants lease \(id.rawValue), which exists")
             }
             return
         }
@@ -112,7 +112,7 @@ struct LeaseModel {
             guard (result != nil) == (held[id] != nil) else {
                 find(
                     held[id] == nil ? .l2 : .l1,
-                    "entry \(index) finds lease \(id.rawValue) \(result == nil ? "over, which lives" : "alive, which is over")"
+                    "entry \(index) finds lease \(id.rawValue) \(result == nil ? "over, which exists" : "alive, which is over")"
                 )
                 continue
             }
@@ -137,7 +137,7 @@ struct LeaseModel {
                 let given = (deferred.deadline - lease.deadline) / 1_000_000
                 find(
                     .l2,
-                    "entry \(index) gives \(given) ms to lease \(id.rawValue), which lives for \(lease.milliseconds)")
+                    "entry \(index) gives \(given) ms to lease \(id.rawValue), whose TTL is \(lease.milliseconds)")
             }
             marks.hit(.leaseDeferred)
             held[id]?.deadline = max(lease.deadline, deferred.deadline)

@@ -21,7 +21,7 @@ extension LeaseWorkload {
             for call in batched {
                 guard case .done = calls[call].status else { continue }
                 let client = calls[call].client ?? 0
-                return violate(.l1, "client \(client + 1) was told of a renewal that was never committed")
+                return violate(.l1, "client \(client + 1) was notified of a renewal that was never committed")
             }
         }
     }

@@ -81,13 +81,13 @@ struct PermissionModel {
         let user = principal.user
         if isEnabled, Self.requirements(of: command) != nil, principal.revision.number < revision {
             if case .success(.denied(.oldRevision)) = outcome.result { return }
-            return find("entry \(index) is judged by what \(user.text) might do before users or roles changed")
+            return find("entry \(index) is checked by what \(user.text) might do before users or roles changed")
         }
         let isPermitted = !isEnabled || isRoot(user) || Self.requirements(of: command).map { may(user, $0) } ?? false
         switch outcome.result {
         case .success(.denied(.permissionDenied)):
-            if isPermitted { find("entry \(index) refuses \(user.text) what it may do") }
-        case .success(.denied): if !isEnabled { find("entry \(index) refuses \(user.text) although nobody is judged") }
+            if isPermitted { find("entry \(index) rejects \(user.text) what it may do") }
+        case .success(.denied): if !isEnabled { find("entry \(index) rejects \(user.text) although nobody is checked") }
         case .success, .failure: if !isPermitted { find("entry \(index) does for \(user.text) what it may not do") }
         }
     }
@@ -98,7 +98,9 @@ struct PermissionModel {
             let user = read.principal?.user
             if isEnabled, let principal = read.principal, principal.revision.number < revision {
                 if read.rejection != .oldRevision {
-                    find("\(principal.user.text) reads after entry \(index) by rights of before users or roles changed")
+                    find(
+                        "\(principal.user.text) reads after entry \(index) by permissions of before users or roles changed"
+                    )
                 }
                 continue
             }
@@ -108,7 +110,7 @@ struct PermissionModel {
             case nil: if !isPermitted { find("\(user?.text ?? "nobody") reads after entry \(index) what it may not") }
             case .permissionDenied:
                 if isPermitted { find("\(user?.text ?? "nobody") may not read after entry \(index) what it may") }
-            case .some: if !isEnabled { find("a read after entry \(index) is refused although nobody is judged") }
+            case .some: if !isEnabled { find("a read after entry \(index) is rejected although nobody is checked") }
             }
         }
     }

@@ -73,7 +73,7 @@ struct RegistryModel {
         for fence in fences {
             writes[isRejected ? .fencedOff : .writtenUnderFences] += 1
             guard isGranted(fence) == isRejected else { continue }
-            let decision = isRejected ? "refuses a write under" : "lets somebody write under"
+            let decision = isRejected ? "rejects a write under" : "lets somebody write under"
             let fact = isRejected ? "exists" : "does not exist"
             return (.l5, "\(decision) token \(fence.token) of \(fence.resource), which \(fact)")
         }

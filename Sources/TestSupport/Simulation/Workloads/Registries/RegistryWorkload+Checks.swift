@@ -46,12 +46,12 @@ extension RegistryWorkload {
         for (number, call) in calls.enumerated() where !call.isAboutLease {
             guard case .responded(let outcome) = call.status else { continue }
             guard let done = model.outcomes[number] else {
-                return violate(.k4, "registry request \(number) was answered and is not in the log")
+                return violate(.k4, "registry request \(number) completed and is not in the log")
             }
             guard done.result != outcome.result || done.revision != outcome.revision else { continue }
             return violate(
                 .k4,
-                "registry request \(number) was answered \(outcome.result) at \(outcome.revision.number), and the log did \(done.result) at \(done.revision.number)"
+                "registry request \(number) returned \(outcome.result) at \(outcome.revision.number), and the log did \(done.result) at \(done.revision.number)"
             )
         }
     }
@@ -70,7 +70,7 @@ extension RegistryWorkload {
             }
             guard !HeldResource.fit(modes) else { continue }
             let names = holders.map { "client \($0.index + 1)" }.joined(separator: ", ")
-            return violate(resource.invariant, "\(names) all believe to have \(resource.name)")
+            return violate(resource.invariant, "\(names) all assume that they hold \(resource.name)")
         }
     }
 }

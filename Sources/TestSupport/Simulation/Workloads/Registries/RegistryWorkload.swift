@@ -235,7 +235,7 @@ final class RegistryWorkload: Workload {
     private func receive(_ id: UInt64, _ response: Reply) {
         let number = Int(id >> Self.callShift & (1 << 32 - 1))
         guard calls.indices.contains(number) else {
-            return violate(.k5, "somebody answers registry request \(number), which nobody asked")
+            return violate(.k5, "a member responds to registry request \(number), which nobody asked")
         }
         var outcome: Outcome?
         if case .applied(let applied) = response { outcome = applied }
@@ -252,7 +252,7 @@ final class RegistryWorkload: Workload {
         guard first.revision != outcome.revision || first.result != outcome.result else { return }
         violate(
             .k6,
-            "registry request \(number) was answered \(first.result) at \(first.revision.number) and again \(outcome.result) at \(outcome.revision.number)"
+            "registry request \(number) returned \(first.result) at \(first.revision.number) and again \(outcome.result) at \(outcome.revision.number)"
         )
     }
 

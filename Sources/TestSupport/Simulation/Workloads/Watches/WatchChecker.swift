@@ -16,7 +16,7 @@ struct WatchChecker {
     /// The first violation of a watch; nil if there is none.
     func check(_ session: WatchSession) -> Finding? {
         guard let created = session.created else {
-            return session.received.isEmpty ? nil : (.w7, "is told something before it has begun")
+            return session.received.isEmpty ? nil : (.w7, "receives something before it has begun")
         }
         var next = session.start == 0 ? created.revision + 1 : session.start
         let isBelowFloor = session.start > 0 && session.start < max(1, created.compacted)
@@ -54,11 +54,11 @@ struct WatchChecker {
             let end = received[place...].firstIndex { $0.current.modified.number != revision } ?? received.count
             let group = Array(received[place..<end])
             place = end
-            if revision > lastRevision { return (.w9, "is told of revision \(revision), which never was") }
-            if revision == next - 1 { return (.w2, "is told of revision \(revision) again") }
-            if revision < next { return (.w1, "is told of revision \(revision) where \(next) comes next") }
+            if revision > lastRevision { return (.w9, "receives revision \(revision), which never was") }
+            if revision == next - 1 { return (.w2, "receives revision \(revision) again") }
+            if revision < next { return (.w1, "receives revision \(revision) where \(next) comes next") }
             if let lost = firstWanted(by: session, next..<revision) {
-                return (.w3, "is told of revision \(revision) and not of \(lost), which it wants")
+                return (.w3, "receives revision \(revision) and not of \(lost), which it wants")
             }
             if let finding = check(group, at: revision, by: response, of: session) { return finding }
             next = revision + 1
@@ -71,20 +71,20 @@ struct WatchChecker {
     ) -> Finding? {
         let wanted = wanted(by: session, at: revision)
         if group.count < wanted.count {
-            return (.w4, "is told of \(group.count) of the \(wanted.count) changes of revision \(revision)")
+            return (.w4, "receives \(group.count) of the \(wanted.count) changes of revision \(revision)")
         }
         guard group.count == wanted.count else {
-            return (.w7, "is told of \(group.count) changes of revision \(revision), and wants \(wanted.count)")
+            return (.w7, "receives \(group.count) changes of revision \(revision), and wants \(wanted.count)")
         }
         for (seen, made) in zip(group, wanted) {
             guard seen.kind == made.kind, seen.current == made.current else {
-                return (.w7, "is told of another change at revision \(revision) than was made")
+                return (.w7, "receives another change at revision \(revision) than was made")
             }
             let previous = session.interest.wantsPrevious ? made.previous : nil
             // The previous version may be gone when the revision itself is compacted.
             let mayLack = seen.previous == nil && revision <= response.compacted
             guard seen.previous == previous || mayLack else {
-                return (.w7, "is told of another version before revision \(revision) than there was")
+                return (.w7, "receives another version before revision \(revision) than there was")
             }
         }
         return nil
@@ -94,10 +94,15 @@ struct WatchChecker {
 
     /// Checks W6.
     private func checkProgress(_ response: WatchResponse, of session: WatchSession, _ next: inout Int64) -> Finding? {
-        if response.revision > lastRevision { return (.w9, "hears of revision \(response.revision), which never was") }
+        if response.revision > lastRevision {
+            return (.w9, "is notified of revision \(response.revision), which never was")
+        }
         guard response.revision >= next else { return nil }
         if let lost = firstWanted(by: session, next..<response.revision + 1) {
-            return (.w6, "hears that it was told everything through \(response.revision), and was not told of \(lost)")
+            return (
+                .w6,
+                "gets the notification that it has everything through \(response.revision), and was not told of \(lost)"
+            )
         }
         next = response.revision + 1
         return nil
@@ -114,7 +119,7 @@ struct WatchChecker {
         if next >= floor { return (.w8, "ends at floor \(floor), and lacks nothing before revision \(next)") }
         let beganInThePast = session.start > 0 && session.start <= created.revision
         if !beganInThePast, response.lagReasons <= created.lagReasons {
-            return (.w10, "ends at floor \(floor), although it had been told everything all along")
+            return (.w10, "ends at floor \(floor), although it had received everything all along")
         }
         return nil
     }

@@ -176,7 +176,7 @@ final class WatchServer: EventHandler, MemberObserver {
         if now - since > Self.delayNanosecondsMax + 64 * options.turnNanosecondsMax {
             violate(
                 .w10,
-                "m\(member.index + 1) has not told its synced watchers of something for \((now - since) / 1_000_000) ms"
+                "m\(member.index + 1) has not sent its synced watchers something for \((now - since) / 1_000_000) ms"
             )
         }
     }

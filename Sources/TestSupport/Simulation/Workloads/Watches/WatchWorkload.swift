@@ -267,7 +267,7 @@ final class WatchWorkload: Workload {
         case .changes(let name, let changes):
             for session in sessions(called: name, on: number) {
                 if sessions[session].hasEnded {
-                    violate(.w2, "\(sessions[session].name) is told something after its end")
+                    violate(.w2, "\(sessions[session].name) receives something after its end")
                 }
                 sessions[session].received.append(response)
                 world.counters[.watchEvents] += changes.count
@@ -288,7 +288,7 @@ final class WatchWorkload: Workload {
         if let session = connections[number].session(called: name) { return [session] }
         violate(
             .w7,
-            "w\(connections[number].client + 1) is told something of watch \(name), which it does not have")
+            "w\(connections[number].client + 1) receives something of watch \(name), which it does not have")
         return []
     }
 
@@ -331,7 +331,9 @@ final class WatchWorkload: Workload {
         for client in clients {
             for watch in client.watches where watch.next <= last {
                 let session = watch.session.map { sessions[$0].name } ?? "a watch of w\(client.index + 1)"
-                violate(.w10, "\(session) has been told below \(watch.next) only, of \(last) revisions, in peace")
+                violate(
+                    .w10,
+                    "\(session) has received below \(watch.next) only, of \(last) revisions, in the liveness phase")
                 return
             }
         }

@@ -52,7 +52,7 @@ struct ClaimModel {
             return (obstacle.invariant, "does what is not allowed, \(obstacle): \(steps.map(\.action))")
         }
         if !isDone, obstacle == nil {
-            return (.u4, "refuses what nothing is in the way of: \(outcome.result)")
+            return (.u4, "rejects what nothing is in the way of: \(outcome.result)")
         }
         if isDone {
             grants += next.count { titles[$0.key]?.token != $0.value.token }

@@ -51,7 +51,7 @@ struct LockModel {
             let isHeld = !request.mayWait && !queue.places.isEmpty || queue.delayedUntil > time
             let hasAnother = queue.places.contains { $0.lease == request.lease && $0.mode != request.mode }
             guard isAlive, !isHeld, !hasAnother else { return nil }
-            return (.l6, "refuses a place that is free: \(outcome.result)")
+            return (.l6, "rejects a place that is free: \(outcome.result)")
         }
         guard isAlive else { return (.l6, "gives a place to a lease that is over") }
         if !queue.places.contains(where: { $0.lease == request.lease && $0.token == token }) {
@@ -97,7 +97,7 @@ struct LockModel {
         let isTaken = if case .success(.registry) = outcome.result { true } else { false }
         defer { seen = max(seen, advance.token) }
         guard isTaken != (advance.token >= seen) else { return nil }
-        return (.l5, "\(isTaken ? "takes" : "refuses") token \(advance.token) after \(seen)")
+        return (.l5, "\(isTaken ? "takes" : "rejects") token \(advance.token) after \(seen)")
     }
 
     /// Whether the token holds the lock at this point of the log.
@@ -115,7 +115,8 @@ struct LockModel {
                 return (.l5, "client \(write.client + 1) writes with token \(write.token), which nobody gave out")
             }
             guard write.isAccepted == (place >= latest) else {
-                let decision = write.isAccepted ? "accepted after a newer one" : "refused, and nobody newer has written"
+                let decision =
+                    write.isAccepted ? "accepted after a newer one" : "rejected, and nobody newer has written"
                 return (.l5, "a write outside with token \(write.token) is \(decision)")
             }
             latest = max(latest, place)
