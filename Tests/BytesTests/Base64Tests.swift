@@ -13,11 +13,11 @@ import Testing
         #expect(Base64.url.decodeExactly(Array(text.utf8)[...]) == Array(bytes.utf8))
     }
 
-    @Test("the alphabet is safe in addresses")
+    @Test("the alphabet is safe in URLs")
     func alphabet() { #expect(Base64.url.encode([0xFB, 0xFF, 0xFE]) == Array("-__-".utf8)) }
 
     @Test(
-        "each byte string has one text: padding, other letters, impossible lengths and left-over bits are refused",
+        "each byte string has one text: padding, other letters, impossible lengths and left-over bits are rejected",
         arguments: ["Zg==", "Zm8=", "Z", "Zm9vY", "Zh", "Zm9", "+/+/", "Zm 9"])
     func rejections(text: String) { #expect(Base64.url.decodeExactly(Array(text.utf8)[...]) == nil) }
 

@@ -2,7 +2,7 @@ import Bytes
 import Testing
 
 @Suite struct BlankTests {
-    @Test("one byte anywhere is seen, at any length and alignment")
+    @Test("one non-zero byte is detected at any position, length and alignment")
     func places() {
         var bytes = [UInt8](repeating: 0, count: 40)
         #expect(bytes.withUnsafeBytes { $0.isBlank })

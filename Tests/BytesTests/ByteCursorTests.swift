@@ -2,7 +2,7 @@ import Bytes
 import Testing
 
 @Suite struct ByteCursorTests {
-    @Test("what was written is read back", arguments: [0, 1, 127, 128, 16_383, 16_384, UInt64.max >> 1, .max])
+    @Test("written values are read back", arguments: [0, 1, 127, 128, 16_383, 16_384, UInt64.max >> 1, .max])
     func varintRoundTrip(_ value: UInt64) {
         var bytes: [UInt8] = []
         bytes.appendVarint(value)
@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test("a length is compared with what there is before it is believed")
+    @Test("a length is checked against the remaining bytes")
     func lyingLength() {
         let bytes: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 1, 2]
         bytes.withUnsafeBytes { buffer in

@@ -59,7 +59,7 @@ import Testing
         #expect(hash.value == StableHashTests.golden)
     }
 
-    @Test("the stable hash tells where one string ends and the next begins")
+    @Test("the stable hash depends on where one string ends and the next begins")
     func boundaries() {
         func hash(_ parts: [[UInt8]]) -> UInt64 {
             var hash = StableHash()

@@ -14,7 +14,7 @@ import Testing
         #expect(second.value == [7, 2, 3] && third.value == [1, 2])
     }
 
-    @Test("its only holder changes it where it lies")
+    @Test("a uniquely referenced value is changed in place")
     func inPlace() {
         var held = Indirect([UInt8](repeating: 0, count: 1_000))
         let before = held.value.withUnsafeBytes { $0.baseAddress }
@@ -22,7 +22,7 @@ import Testing
         #expect(held.value.withUnsafeBytes { $0.baseAddress } == before)
     }
 
-    @Test("equal values are equal and hash alike, wherever they lie")
+    @Test("equal values are equal and hash alike, regardless of their storage")
     func equality() {
         let (one, other, different) = (Indirect("a"), Indirect("a"), Indirect("b"))
         #expect(one == other && one.hashValue == other.hashValue && one != different)

@@ -13,7 +13,7 @@ import ChaosCore
     }
 
     @Test(
-        "every way to ask for help is answered with help that names all there is, as does the list; nothing at all shows more"
+        "every form of help, and the list, name all choices; an empty command line runs the smoke test"
     )
     func help() throws {
         #expect(try ChaosCommand([]) == .smoke)
@@ -81,7 +81,7 @@ import ChaosCore
     }
 
     @Test(
-        "bad command lines are refused with exit code 2 and a sentence that names the word",
+        "bad command lines are rejected with exit code 2 and a sentence that names the word",
         arguments: [
             (["dance"], "dance"), (["run"], "workload"), (["run", "queue"], "queue"),
             (["run", "register", "register"], "register"), (["run", "register", "--nemesis", "kill,rain"], "rain"),

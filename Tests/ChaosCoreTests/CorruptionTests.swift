@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test(
-        "each kind of file is harmed in each way, on as many members as the others can do without", arguments: [3, 5])
+        "each kind of file gets each kind of damage, on as many members as the cluster tolerates", arguments: [3, 5])
     func cases(members: Int) {
         let cases = CorruptionCase.all(members: members, seed: 7)
         #expect(cases == CorruptionCase.all(members: members, seed: 7))
@@ -29,7 +29,7 @@ import Testing
         #expect(Set(cases.flatMap(\.victims)) == Set(1...members))
     }
 
-    @Test("three or five members may be asked for, and nothing that is not there")
+    @Test("three or five members are accepted, and unknown choices are rejected")
     func options() throws {
         let options = try CorruptionOptions(["--members", "5", "--seed", "9", "--data", "/x"])
         #expect(try CorruptionOptions(["--members=5", "--seed=9", "--data=/x"]) == options)
@@ -72,7 +72,7 @@ import Testing
         #expect(!StoredFile.lastSegment.mayBeEarlier("wal-1", in: after))
     }
 
-    @Test("harm lies within the file, and in the segment that is written to near its beginning")
+    @Test("damage lies within the file, and near the start of the active segment")
     func damage() {
         let bytes = [UInt8](repeating: 1, count: 1 << 20)
         for corruption in FileCorruption.allCases {
@@ -91,7 +91,7 @@ import Testing
         #expect(small == .zeroed(file: "identity", offset: 0, count: 56))
     }
 
-    @Test("a member repairs itself, or does without the file if it may; only what proves its promises lets it refuse")
+    @Test("a member repairs a file or runs without it; only the loss of its promises may prevent its start")
     func findings() {
         let named = "t warn server: the log is damaged member=m1 file=wal-2 offset=5\n"
         #expect(ending(.closedSegment, named) == nil)
@@ -116,7 +116,7 @@ import Testing
         }
     }
 
-    @Test("the matrix is good only when all was tried, nothing was wrong and somebody was always answered")
+    @Test("the matrix passes only if all cases ran, none failed and the cluster stayed available")
     func runResult() {
         var story = Story()
         for number in 0..<1_000 { story.put("r0", "\(number)") }

@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test("no more members are left out than the others can do without, and seeds differ in who is")
+    @Test("no more members are lost than the cluster tolerates, and the seed chooses which")
     func rejections() {
         func kinds(_ seed: UInt64, _ members: Int) -> [DamageKind] {
             DamagePlan(seed: seed, members: members).rejections.map(\.kind)
@@ -29,7 +29,7 @@ import Testing
         #expect(kinds(1, 7).count == 2)
     }
 
-    @Test("repairs are asked of the newest closed segment, refusals of the last one or of everything")
+    @Test("repairs are planned for the newest closed segment, failed starts for the last one or all files")
     func targets() {
         func target(_ kind: DamageKind, _ names: [String], sparing damaged: Set<String> = []) -> String? {
             DirectoryContents(names, heads: [head(300), head(100)])
@@ -48,7 +48,7 @@ import Testing
         #expect(target(.wipe, ["lock"]) == nil)
     }
 
-    @Test("how the last segments begin says what the others hold; one that is cut says nothing")
+    @Test("the headers of the last segments determine what the others contain; a truncated one does not")
     func heads() {
         let contents = DirectoryContents(["wal-1", "snapshot-a-b"], heads: [head(300)])
         #expect(contents.closed == 300)
@@ -58,7 +58,7 @@ import Testing
         #expect(DirectoryContents.lastSegments(["x"]) == [])
     }
 
-    @Test("what a snapshot covers of a segment is spared: harm to it would cost nothing")
+    @Test("the part of a segment that a snapshot covers is not damaged")
     func coveredPart() {
         func contents(covered: UInt64) -> DirectoryContents {
             DirectoryContents(
@@ -83,7 +83,7 @@ import Testing
         [UInt8](repeating: 7, count: 32) + (0..<8).map { UInt8(truncatingIfNeeded: closed >> (56 - 8 * $0)) }
     }
 
-    @Test("a place is a byte of a record in the middle half, never padding and never the closing record")
+    @Test("a damage position is a byte of a record in the middle half, never padding and never the closing record")
     func places() {
         var bytes = [UInt8](repeating: 0, count: 8_192)
         #expect(FileDamage.place(in: bytes, sparing: 0, choice: 7) == nil)
@@ -106,7 +106,7 @@ import Testing
         #expect(FileDamage.place(in: [1, 1, 1], sparing: 0, choice: 1) == nil)
     }
 
-    @Test("each kind does what its name says")
+    @Test("each kind of damage changes the file as specified")
     func faultPeriods() {
         let bytes = [UInt8](repeating: 1, count: 4_096)
         let contents = DirectoryContents(["a", "b", "c", "wal-1", "wal-2"], heads: [])
@@ -121,7 +121,7 @@ import Testing
         #expect(damage(.wipe, 0) == .emptied(names: 5))
     }
 
-    @Test("a padded value is as long as was asked for, and comes back; any other bytes come back as nobody's value")
+    @Test("a padded value has the requested length and round-trips; other bytes match no written value")
     func padding() {
         let padding = ValuePadding(bytes: 20)
         #expect(padding.padded("c1-7") == Array("c1-7.c1-7.c1-7.c1-7.c1-7".utf8))

@@ -25,7 +25,7 @@ import ChaosCore
         return DamageResult(kind, damage, logSummary, exitCode: exitCode, before: before)
     }
 
-    @Test("a member that named the place and is whole again is repaired, and it is told from where")
+    @Test("a member that logged the damage and recovered counts as repaired, with the source of the repair")
     func repaired() {
         let begin = [Self.start, Self.named, Self.repairing, Self.serving]
         #expect(finding(.flip, begin) == nil)
@@ -39,14 +39,14 @@ import ChaosCore
         }
     }
 
-    @Test("a line that is not whole yet says nothing")
+    @Test("an incomplete log line is ignored")
     func unfinished() {
         #expect(MemberLogSummary(Self.repaired).isRepaired == false)
         #expect(MemberLogSummary("").isServing == false)
         #expect(MemberLogSummary("t warn server: log damaged: file=wal-2 offset=x\n").places == [])
     }
 
-    @Test("a repair of what was never named, or of another place, is wrong")
+    @Test("a repair of unreported damage, or at another position, fails the check")
     func unnamed() {
         let end = [Self.repairing, Self.serving, Self.repaired]
         #expect(finding(.flip, end)?.ending == .wrong)
@@ -56,14 +56,14 @@ import ChaosCore
         ] { #expect(finding(.flip, [Self.named] + end, damage: damage)?.ending == .wrong, "\(damage)") }
     }
 
-    @Test("a hole that an earlier one runs into is named where that one begins")
+    @Test("a hole that merges with an earlier one is reported at the start of the earlier one")
     func neighbours() {
         let lines = [Self.named, Self.repairing, Self.serving, Self.repaired]
         let before = PriorDamage(files: ["wal-2"])
         #expect(finding(.missing, lines, damage: .removed(file: "wal-3"), before: before)?.ending == .repaired)
     }
 
-    @Test("a member that misses nothing is right only where it may hold the log twice")
+    @Test("a member may report no loss only where it may hold the log twice")
     func spared() {
         let lines = [Self.start, Self.serving]
         #expect(finding(.flip, lines)?.ending == .wrong)
@@ -71,14 +71,14 @@ import ChaosCore
         #expect(finding(.flip, lines, before: PriorDamage(files: ["wal-1"]))?.ending == .unaffected)
     }
 
-    @Test("a member that ends where it was to repair itself is wrong, however it ends")
+    @Test("a member that exits instead of repairing itself fails the check")
     func ended() {
         for code in [0, 1, 134] {
             #expect(finding(.flip, [Self.named, Self.exitLine], exitCode: code)?.ending == .wrong)
         }
     }
 
-    @Test("a refusal names the file and the way back, and has an exit code of its own")
+    @Test("a startup error names the file and the recovery steps, and has its own exit code")
     func rejected() {
         let damage = FileDamage.removed(file: "wal-2")
         #expect(finding(.tail, [Self.start], damage: damage) == nil)
@@ -95,7 +95,7 @@ import ChaosCore
         #expect(finding(.tail, [Self.named, Self.repairing], damage: damage)?.ending == .wrong)
     }
 
-    @Test("in the place of a segment that is gone, the one with which the log ends now may be named, and no other")
+    @Test("for a missing segment, only it or the segment that now ends the log may be reported")
     func standIns() {
         func ending(_ words: String = Self.exitLine, nextToLast: String?) -> DamageResult.Ending? {
             finding(

@@ -38,7 +38,7 @@ import ChaosCore
         return history
     }
 
-    @Test("a history that was written is read back as it was, and judged alike")
+    @Test("a history round-trips as text and gets the same check result")
     func roundTrip() throws {
         let history = sample()
         let read = try History(text(history))
@@ -49,7 +49,7 @@ import ChaosCore
     @Test("histories of earlier releases call unaffected damage spared")
     func formerWords() { #expect(DamageResult.Ending(rawValue: "spared") == .unaffected) }
 
-    @Test("a text that is cut anywhere, or spoilt, is refused, never taken for a shorter history")
+    @Test("a truncated or corrupt text is rejected, never parsed as a shorter history")
     func damaged() {
         let whole = text(sample())
         let bytes = Array(whole.utf8)

@@ -26,7 +26,7 @@ import ChaosCore
         event(times, .found("l1", token: isThere ? 7 : 0))
     }
 
-    @Test("a lease that lives for its time since the last renewal, and not much longer, is as it should be")
+    @Test("a lease that expires soon after its TTL since the last renewal passes")
     func good() {
         let workloadEvents = [
             renewed(0..<10), renewed(900..<910), found(1_850..<1_860, true), found(1_895..<1_901, false),
@@ -35,21 +35,21 @@ import ChaosCore
         #expect(kinds([renewed(0..<10), found(3_000..<3_005, true)]) == [])
     }
 
-    @Test("a lease that is gone before its time, or that lives on for long, is noticed")
+    @Test("a lease that expires early or much too late is detected")
     func wrong() {
         #expect(kinds([renewed(0..<10), found(900..<999, false)]) == [.earlyEnd])
         #expect(kinds([renewed(0..<10), renewed(900..<910), found(1_800..<1_899, false)]) == [.earlyEnd])
         #expect(kinds([renewed(0..<10), found(3_011..<3_020, true)]) == [.lateEnd])
     }
 
-    @Test("a lease may live for longer when nobody has had an answer for a while")
+    @Test("a lease may expire late while the cluster is unavailable")
     func silence() {
         let workloadEvents = [renewed(0..<10), found(19_901..<25_000, true)]
         #expect(kinds(workloadEvents) == [.lateEnd])
         #expect(kinds([renewed(0..<10), found(25_001..<25_002, true), found(27_900..<27_999, true)]) == [])
     }
 
-    @Test("after a fault a lease may live for longer, and not for ever")
+    @Test("after a fault a lease may expire late, within a limit")
     func faults() {
         let fault = FaultRecord(nemesis: .kill, target: .leader, members: [1], start: 500_000_000, end: 700_000_000)
         #expect(kinds([renewed(0..<10), found(13_600..<13_700, true)], [fault]) == [])
@@ -57,7 +57,7 @@ import ChaosCore
         #expect(kinds([renewed(0..<10), found(900..<990, false)], [fault]) == [.earlyEnd])
     }
 
-    @Test("renewals are read as they were written, and none is planned for after the end")
+    @Test("renewals round-trip, and none is planned for after the end")
     func textAndPlan() throws {
         var history = History(options: RunOptions())
         history.workloadEvents = [renewed(0..<10)]

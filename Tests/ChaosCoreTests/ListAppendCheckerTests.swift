@@ -32,7 +32,7 @@ import ChaosCore
         Set(WorkloadChecker.anomalies(in: history(lists, workloadEvents)).map(\.kind))
     }
 
-    @Test("transactions that came one after the other are as they should be, whatever their answers were")
+    @Test("sequential transactions pass, whatever their outcomes")
     func good() {
         let workloadEvents = [
             event(1, 0, 9, append: ["a1": 1, "a2": 2], .committed(revision: 2)),
@@ -47,7 +47,7 @@ import ChaosCore
         #expect(kinds(["a1": [1, 3], "a2": [2, 4]], workloadEvents) == [])
     }
 
-    @Test("what is lost, doubled, invented, refused and kept, or kept by half is noticed")
+    @Test("lost, duplicate, invented, rejected but stored, and partial appends are detected")
     func lists() {
         let both = event(1, 0, 1, append: ["a1": 1, "a2": 2], .committed(revision: 2))
         #expect(kinds(["a1": [1], "a2": [2]], [both]) == [])
@@ -63,7 +63,7 @@ import ChaosCore
         #expect(kinds(["a1": [1]], [unknown]) == [.halfTransaction])
     }
 
-    @Test("a read of what never was, or of what failed, is noticed")
+    @Test("a read of an invented or failed append is detected")
     func readings() {
         let writers = [
             event(1, 0, 1, append: ["a1": 1], .committed(revision: 2)),
@@ -107,7 +107,7 @@ import ChaosCore
             kinds(lists, [writer, event(2, 0, 9, read: ["a1": [1], "a2": []], .committed(revision: 2))]) == [.readSkew])
     }
 
-    @Test("G2: transactions that missed what each other appended, and are told as a circle")
+    @Test("G2: transactions that missed each other's appends are reported as a cycle")
     func writeSkew() throws {
         let workloadEvents = [
             event(1, 0, 9, read: ["a2": []], append: ["a1": 1], .committed(revision: 2)),
@@ -143,7 +143,7 @@ import ChaosCore
         #expect(anomalies.first?.workloadEvents == [workloadEvents[0], stale])
     }
 
-    @Test("answers whose revisions contradict what was read are noticed")
+    @Test("responses whose revisions contradict what was read are detected")
     func revisions() {
         let workloadEvents = [
             event(1, 0, 9, append: ["a1": 1], .committed(revision: 3)),
@@ -154,7 +154,7 @@ import ChaosCore
 
     // MARK: Text format and generator
 
-    @Test("transactions are read as they were written")
+    @Test("transactions round-trip")
     func text() throws {
         let history = history(
             ["a1": [1]],
@@ -169,7 +169,7 @@ import ChaosCore
         #expect(try History(text) == history)
     }
 
-    @Test("a plan appends each number once, reads what it appends to, and leaves full lists behind")
+    @Test("the generator appends each number once, reads what it appends to, and leaves full lists behind")
     func plan() {
         var (plan, other) = (ListGenerator(seed: 3, client: 7), ListGenerator(seed: 3, client: 7))
         let steps = (0..<500).map { _ in plan.next() }

@@ -64,7 +64,7 @@ import ChaosCore
         return course
     }
 
-    @Test("holders that take turns, and one that outlives its lock and changes nothing, are as they should be")
+    @Test("successive holders pass, as does one that outlives its lock and changes nothing")
     func good() {
         #expect(outlived().kinds == [])
         let summary = RunResult(outlived().history).holds
@@ -75,7 +75,7 @@ import ChaosCore
         #expect(summary?.rejections == ["store: STALE_TOKEN": 1])
     }
 
-    @Test("two holders that are awake are one too many, also when one goes on for too long after it woke")
+    @Test("two running holders at once are detected, also if one continues too long after a pause")
     func twoHolders() {
         var course = Course()
         course.report(1, .entered(token: 5))
@@ -86,7 +86,7 @@ import ChaosCore
         #expect(outlived(awareAfter: 300).kinds == [.twoHolders])
     }
 
-    @Test("a token that two have is one too many, whenever they had it")
+    @Test("a token shared by two holders is detected, even at different times")
     func sameToken() {
         var course = Course()
         course.report(1, .entered(token: 5))
@@ -109,7 +109,7 @@ import ChaosCore
         #expect(file.kinds == [.lostUpdate])
     }
 
-    @Test("what was acknowledged is there, and what was refused is not")
+    @Test("acknowledged writes must be stored, and rejected ones must not")
     func acknowledged() {
         var course = outlived()
         course.report(3, .entered(token: 9))
@@ -122,7 +122,7 @@ import ChaosCore
         #expect(course.kinds == [.appliedFailure])
     }
 
-    @Test("a killed holder's time ends with it; what it wrote at last nobody need have told")
+    @Test("a holder's period ends when it is killed, and its last write may be unrecorded")
     func killed() {
         var course = Course()
         course.report(1, .entered(token: 5))
@@ -140,7 +140,7 @@ import ChaosCore
             })
     }
 
-    @Test("a lock that stays with a dead holder for longer than its time to live is complained of")
+    @Test("a lock that stays with a dead holder for longer than its time to live is reported")
     func late() {
         var course = outlived()
         course.report(1, .entered(token: 8))
@@ -169,7 +169,7 @@ import ChaosCore
         #expect(try History(text) == history)
     }
 
-    @Test("a client's plan is the same for the same seed, another after each death, and broken only when asked")
+    @Test("a generator is deterministic, differs after each kill, and injects a bug only on request")
     func plans() {
         func turns(seed: UInt64, lifetime: Int, isBroken: Bool = false) -> [LockGenerator.Turn] {
             var plan = LockGenerator(seed: seed, client: 1, lifetime: lifetime, isBroken: isBroken)

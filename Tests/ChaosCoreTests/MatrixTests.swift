@@ -34,7 +34,7 @@ import ChaosCore
         #expect(long.map(\.options) != plan(seed: 8, seconds: 3_600).runs.map(\.options))
     }
 
-    @Test("times have units, and what makes no sense is refused by name")
+    @Test("durations have units, and an error names the invalid argument")
     func options() throws {
         var expected = MatrixOptions()
         expected.seconds = 7_200
@@ -49,7 +49,7 @@ import ChaosCore
         }
     }
 
-    @Test("a soak has a week when nothing else is said, and does not resume")
+    @Test("a soak lasts a week by default and does not resume")
     func soak() throws {
         var expected = MatrixOptions()
         expected.seconds = 7 * 24 * 3_600
@@ -60,7 +60,7 @@ import ChaosCore
         #expect(throws: CommandError.self) { try ChaosCommand(["soak", "--resume", "/x"]) }
     }
 
-    @Test("the first look takes a minute and is made of runs that anybody may ask for")
+    @Test("the smoke test takes a minute and consists of valid runs")
     func smoke() throws {
         let runs = SmokePlan.runs(seed: 3)
         #expect(runs.reduce(0) { $0 + $1.options.seconds } == 60)
@@ -68,7 +68,7 @@ import ChaosCore
         for run in runs { #expect(try RunOptions(run.options.words) == run.options) }
     }
 
-    @Test("results are read as they were written, and those that are bad come first on their page")
+    @Test("results round-trip, and their page lists failures first")
     func results() throws {
         var totals = Totals()
         (totals.kills, totals.writes, totals.lost) = (500, 9, 1)

@@ -46,14 +46,14 @@ import ChaosCore
         return kinds(history([(1, deletion)] + workloadEvents(2, copies) + workloadEvents(4, others)))
     }
 
-    @Test("copies that are what there was are as they should be, whenever an object vanished with its lease")
+    @Test("correct copies pass, whenever an object expired with its lease")
     func good() {
         #expect(kinds([(1, []), (2, [x1]), (3, [x2]), (4, [x2, y1]), (5, [y1]), (9, [y2, z]), (10, [y2, z])]) == [])
         #expect(kinds([(5, []), (8, [z])], [(4, [x2, y1])]) == [])
         #expect(kinds([(7, [y1, z]), (7, [y1, z]), (8, [z])], [(7, [y1, z])]) == [])
     }
 
-    @Test("a copy that lacks an object, or has an earlier, a deleted or somebody else's, is noticed")
+    @Test("a copy with a missing, stale, deleted or foreign object is detected")
     func wrong() {
         let stranger = Self.version(6, "o/z", "?")
         let copies: [(Int64, [StoredVersion])] = [
@@ -62,28 +62,28 @@ import ChaosCore
         for copy in copies { #expect(kinds([copy]) == [.wrongCopy], "\(copy)") }
     }
 
-    @Test("copies that contradict each other about when an object vanished are noticed, of one revision or of several")
+    @Test("copies that contradict each other about when an object vanished are detected, of one revision or of several")
     func contradiction() {
         #expect(kinds([(6, [z])], [(6, [y1, z])]) == [.wrongCopy])
         #expect(kinds([(6, [z])], [(8, [y1, z])]) == [.wrongCopy])
         #expect(kinds([(6, [z]), (7, [y1, z])]) == [.wrongCopy])
     }
 
-    @Test("a copy that goes back in time is noticed, and so is one that is read too late")
+    @Test("a copy that goes back in time is detected, and so is one that is read too late")
     func time() {
         #expect(kinds([(6, [y1, z]), (5, [y1])]) == [.timeTravel])
         let late = history([(1, deletion), (2, .copied([x2, y1], revision: 4, isRead: true))])
         #expect(kinds(late) == [.timeTravel])
     }
 
-    @Test("an object that nobody deleted and is gone is noticed, unless somebody may have deleted it")
+    @Test("a missing object is detected, unless a client may have deleted it")
     func vanished() {
         #expect(kinds(history([])) == [.vanished])
         #expect(kinds(history([(1, .deleted(key: "o/x", since: 3, revision: nil))])) == [])
         #expect(kinds(history([(1, deletion)], state: [y2])) == [.vanished])
     }
 
-    @Test("a deletion that had no effect, or two, is noticed, and so are members that differ in what is deleted")
+    @Test("a deletion that had no effect, or two, is detected, and so are members that differ in what is deleted")
     func deletions() {
         let still = history([(1, deletion)], versions: [x1, x2], state: [x2])
         #expect(kinds(still) == [.lostWrite])
@@ -98,7 +98,7 @@ import ChaosCore
         #expect(kinds(differing) == [.divergence])
     }
 
-    @Test("deletions and copies are read as they were written")
+    @Test("deletions and copies round-trip")
     func text() throws {
         let history = history([
             (1, deletion), (1, .deleted(key: "o/x", since: 3, revision: nil)),
@@ -109,7 +109,7 @@ import ChaosCore
         #expect(try History(text) == history)
     }
 
-    @Test("writers create what is missing, change and delete what they have seen, and try again what surprised them")
+    @Test("writers create what is missing, change and delete what they have seen, and retry after conflicts")
     func plan() {
         var plan = MirrorGenerator(seed: 1, client: 1, place: 1)
         var counts = (created: 0, leased: 0, changed: 0, deleted: 0)

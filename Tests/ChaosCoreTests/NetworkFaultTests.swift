@@ -13,7 +13,7 @@ import ChaosCore
             })
     }
 
-    @Test("rifts cut what their names say, around whichever member")
+    @Test("each network partition shape cuts the right links, around any member")
     func shapes() {
         for count in 3...9 {
             for member in 1...count {
@@ -32,7 +32,7 @@ import ChaosCore
         }
     }
 
-    @Test("in a ring everybody hears a majority, and no two the same")
+    @Test("in a ring each member receives from a different majority")
     func ring() {
         for count in 5...9 {
             let cuts = NetworkPartitionShape.ring.cuts(around: 1, of: count)
@@ -43,7 +43,7 @@ import ChaosCore
         #expect(NetworkPartitionShape.ring.cuts(around: 2, of: 3).count == 3)
     }
 
-    @Test("a storm lasts, or comes and goes; blows against processes are none")
+    @Test("a network fault is constant or intermittent; process faults are not network faults")
     func storms() throws {
         func networkFault(_ nemesis: Nemesis, _ target: PlannedFault.Target = .leader, choice: UInt64 = 0)
             -> NetworkFault?

@@ -22,7 +22,7 @@ import ChaosCore
         return CallError(.status(Status(code, error.message), trailers: trailers), reach: .unknown)
     }
 
-    @Test("what was never sent is definite, and what was sent without an answer is unknown")
+    @Test("an unsent request is not applied, and one without a response has an unknown outcome")
     func transport() {
         let rejected = SystemError(.connectionRefused, call: "connect")
         #expect(isDefinite(CallError(.rejected(rejected), reach: .notProcessed)) == true)
@@ -34,7 +34,7 @@ import ChaosCore
     }
 
     @Test(
-        "without a word from the member, these statuses are definite",
+        "without an outcome from the member, these statuses are definite",
         arguments: [
             EtcdError.emptyKey, .tooManyOperations, .duplicateKey, .requestTooLarge, .compacted, .futureRevision,
             .noSpace, .tooManyRequests, .leaseNotFound, .noLeader, .permissionDenied, .invalidAuthToken,
@@ -42,21 +42,21 @@ import ChaosCore
     func definite(_ error: EtcdError) throws { #expect(isDefinite(try status(error)) == true) }
 
     @Test(
-        "without a word from the member, these statuses are unknown",
+        "without an outcome from the member, these statuses are unknown",
         arguments: [
             EtcdError.timeout, .timeoutDueToLeaderFail, .timeoutDueToConnectionLost, .leaderChanged, .stopped,
             .unhealthy, .corrupt, .requestCanceled, .deadlineExceeded,
         ])
     func unknown(_ error: EtcdError) throws { #expect(isDefinite(try status(error)) == false) }
 
-    @Test("the member's word decides, whatever the status; a word that is not known decides for unknown")
+    @Test("the outcome that the member reports overrides the status; an unrecognized one means unknown")
     func word() throws {
         #expect(isDefinite(try status(.timeout, outcome: "not-applied")) == true)
         #expect(isDefinite(try status(.noLeader, outcome: "unknown")) == false)
         #expect(isDefinite(try status(.noLeader, outcome: "perhaps")) == false)
     }
 
-    @Test("resources that are exhausted on the way back are unknown")
+    @Test("resource exhaustion on the response path has an unknown outcome")
     func responseTooLarge() {
         let failure = CallError(
             .status(Status(.resourceExhausted, "message too large"), trailers: Metadata()), reach: .unknown)

@@ -23,7 +23,7 @@ import ChaosCore
         WorkloadEvent(client: 9, start: times.lowerBound, end: times.upperBound, .found("x", token: token))
     }
 
-    @Test("who has something after somebody else, under a higher token, is as it should be, and so is who asks")
+    @Test("successive owners with rising tokens pass, and so do correct lookups")
     func good() {
         let workloadEvents = [
             held(1, 10..<20, token: 3), held(2, 20..<30, token: 5), held(3, 12..<28, token: 4, "y"),
@@ -34,7 +34,7 @@ import ChaosCore
         #expect(anomalies(workloadEvents, [(4, "3 c1-1"), (6, "5 c2-1"), (7, "5 c2-2")]) == [])
     }
 
-    @Test("two that have something at once are told with the time, also if others came in between")
+    @Test("overlapping owners are reported with the time, also if others came in between")
     func twoHolders() throws {
         let (long, other) = (held(1, 10..<40, token: 3), held(3, 30..<35, token: 5))
         #expect(anomalies([long, other]).map(\.kind) == [.twoHolders])
@@ -43,7 +43,7 @@ import ChaosCore
         #expect(anomalies([long, held(2, 12..<13, token: 4), other]).map(\.kind) == [.twoHolders, .twoHolders])
     }
 
-    @Test("a token that falls, or is given to a second owner, is noticed")
+    @Test("a token that falls, or is given to a second owner, is detected")
     func tokens() {
         for token: Int64 in [2, 3] {
             let workloadEvents = [held(1, 10..<20, token: 3), held(2, 25..<30, token: token)]
@@ -51,7 +51,7 @@ import ChaosCore
         }
     }
 
-    @Test("an answer that names nobody, or somebody else than who has it all the time, is noticed")
+    @Test("a lookup that returns no owner or the wrong owner is detected")
     func looks() {
         let holder = held(1, 10..<20, token: 3)
         for token: Int64 in [0, 2, 4] {
@@ -63,7 +63,7 @@ import ChaosCore
         }
     }
 
-    @Test("a write under a token that is over is noticed, with who made it")
+    @Test("a write with a stale token is reported with its client")
     func lateWrites() {
         let late = WorkloadEvent(client: 1, start: 50, end: 60, .wrote(key: "of/x", value: "3 c1-50", revision: 7))
         let found = anomalies([late], [(4, "3 c1-1"), (6, "5 c2-1"), (7, "3 c1-50")])
@@ -71,7 +71,7 @@ import ChaosCore
         #expect(found.first?.workloadEvents == [late])
     }
 
-    @Test("tenures are read as they were written, and a plan asks more often than it takes")
+    @Test("ownership periods round-trip, and the generator looks up more often than it acquires")
     func textAndPlan() throws {
         var history = History(options: RunOptions())
         history.workloadEvents = [held(1, 10..<20, token: 3, "a b"), found(11..<19, token: 0)]

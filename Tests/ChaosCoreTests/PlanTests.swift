@@ -16,7 +16,7 @@ import ChaosCore
         #expect(schedule(seed: 7).lanes[0] != schedule(seed: 7).lanes[1].map { $0 })
     }
 
-    @Test("a plan once made stays what it was, so that a printed command repeats it in a later release")
+    @Test("plans are stable, so a printed command reproduces a run in a later release")
     func golden() {
         let first = schedule(seed: 7, [.kill]).lanes[0].prefix(3)
         #expect(first.map(\.start).sorted() == first.map(\.start))
@@ -25,7 +25,8 @@ import ChaosCore
 
     private static let goldenPlan = ["follower 637 2849", "all 4778 127", "leader 6040 434"]
 
-    @Test("every blow falls and ends within the phase, one after the other, and a nemesis goes through all its targets")
+    @Test(
+        "every fault starts and ends within the phase, one after the other, and a nemesis goes through all its targets")
     func bounds() {
         for seed in 0..<200 as Range<UInt64> {
             for lane in schedule(seed: seed).lanes {
@@ -42,7 +43,7 @@ import ChaosCore
         }
     }
 
-    @Test("pauses are both shorter and longer than an election time-out")
+    @Test("pauses are both shorter and longer than an election timeout")
     func pauses() {
         for seed in 0..<50 as Range<UInt64> {
             let durations = schedule(seed: seed, [.pause]).lanes[0].map(\.duration)
@@ -51,7 +52,7 @@ import ChaosCore
         }
     }
 
-    @Test("the shortest run still plans a blow of each nemesis")
+    @Test("the shortest run still plans a fault of each nemesis")
     func shortest() {
         var options = RunOptions()
         options.seconds = RunOptions.secondsAllowed.lowerBound
@@ -78,7 +79,7 @@ import ChaosCore
         #expect(Set(both.map(\.request.key)).count == RegisterWorkload.keyCount)
     }
 
-    @Test("a client that stays at home does what it would do otherwise, through one member")
+    @Test("a client pinned to one member makes the same calls as otherwise")
     func home() {
         var roaming = RegisterWorkload(seed: 3, client: 5, memberCount: 3)
         var staying = RegisterWorkload(seed: 3, client: 5, memberCount: 3, staysAtHome: true)

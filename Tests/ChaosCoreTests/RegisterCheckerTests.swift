@@ -14,7 +14,7 @@ import ChaosCore
 
     // MARK: Valid histories
 
-    @Test("a history in which everything is as it should be has no anomaly")
+    @Test("a valid history has no anomaly")
     func good() {
         var story = beginning()
         story.store("r1", "d")
@@ -75,7 +75,7 @@ import ChaosCore
         #expect(story.kinds.contains(.lostWrite))
     }
 
-    @Test("a read of what had been overwritten before it began is stale, even if the answer claims a late revision")
+    @Test("a read of what had been overwritten before it began is stale, even if the response claims a late revision")
     func staleRead() {
         var story = beginning()
         story.add(.get(key: "r1"), .read(Reading(value: "a", modRevision: 2), revision: 4))
@@ -85,14 +85,14 @@ import ChaosCore
         #expect(absent.kinds == [.staleRead])
     }
 
-    @Test("a read whose header goes back behind what was told before is time travel")
+    @Test("a read with a revision below one that was returned earlier is time travel")
     func readInThePast() {
         var story = beginning()
         story.add(.get(key: "r1"), .read(Reading(value: "a", modRevision: 2), revision: 3))
         #expect(story.kinds == [.timeTravel])
     }
 
-    @Test("a write that gets a revision below one that was told before it began is time travel")
+    @Test("a write that gets a revision below one that was returned before it began is time travel")
     func writeInThePast() {
         var story = beginning()
         story.store("r1", "late")
@@ -110,7 +110,7 @@ import ChaosCore
         #expect(story.kinds == [.timeTravel])
     }
 
-    @Test("an answer of a revision that the members never reached is time travel")
+    @Test("a response of a revision that the members never reached is time travel")
     func future() {
         var story = beginning()
         story.add(.get(key: "r1"), .read(Reading(value: "c", modRevision: 4), revision: 40))
@@ -134,7 +134,7 @@ import ChaosCore
         #expect(story.kinds == [.duplicatedWrite])
     }
 
-    @Test("a write that was said to have failed must not be kept")
+    @Test("a write that was reported as failed must not be stored")
     func appliedFailure() {
         var story = beginning()
         story.store("r1", "f")
@@ -154,7 +154,7 @@ import ChaosCore
         #expect(Story.kinds(history) == [.revisionReuse])
     }
 
-    @Test("a value that nobody wrote, or that was written to another key, is invented")
+    @Test("a value that no client wrote, or that was written to another key, is invented")
     func invented() {
         var story = beginning()
         story.store("r1", "nobody")
@@ -165,7 +165,7 @@ import ChaosCore
         #expect(crossed.kinds == [.inventedValue])
     }
 
-    @Test("a read of what the key has not been is wrong")
+    @Test("a read of a state that the key did not have is an anomaly")
     func wrongRead() {
         var story = beginning()
         story.add(.get(key: "r1"), .read(Reading(value: "never", modRevision: 4), revision: 4))
@@ -184,7 +184,7 @@ import ChaosCore
         #expect(unknown.kinds == [.wrongComparison])
     }
 
-    @Test("a compare-and-set that was refused although it held, or was refused and applied, is an anomaly")
+    @Test("a compare-and-set that was rejected although it held, or was rejected and applied, is an anomaly")
     func unjustifiedRejection() {
         var story = beginning()
         story.add(
@@ -224,7 +224,7 @@ import ChaosCore
         #expect(Story.kinds(history) == [.brokenHistory])
     }
 
-    @Test("the anomaly that the fewest operations prove comes first, told with times, members and revisions")
+    @Test("the anomaly that the fewest operations prove comes first, reported with times, members and revisions")
     func operationsShowing() throws {
         var story = beginning()
         story.add(.get(key: "r1"), .read(Reading(value: "a", modRevision: 2), revision: 4))

@@ -15,7 +15,7 @@ import ChaosCore
         PlannedFault.Target.allCases.map { FaultRecord(nemesis: .kill, target: $0, members: [1], start: 1, end: end) }
     }
 
-    @Test("a run in which enough was done and nothing is wrong is good")
+    @Test("a run with enough operations and no anomaly passes")
     func isGood() {
         let runResult = RunResult(good().history)
         #expect(runResult.isGood, "\(runResult.findings)")
@@ -23,7 +23,7 @@ import ChaosCore
         #expect(runResult.summary.contains("3 × kill"))
     }
 
-    @Test("acknowledged writes are counted, and those that are gone or there twice; programs are told the same")
+    @Test("acknowledged, lost and duplicate writes are counted, also in machine-readable output")
     func totals() throws {
         var story = good()
         story.add(.put(key: "r0", value: "gone"), .written(revision: story.revision + 1))
@@ -41,7 +41,7 @@ import ChaosCore
         #expect(RunResult(history).totals.writes == 0)
     }
 
-    @Test("a run with too few operations is not good")
+    @Test("a run with too few operations fails")
     func tooFew() {
         var story = Story()
         story.put("r1", "a")
@@ -49,7 +49,7 @@ import ChaosCore
         #expect(RunResult(story.history).problems.count == 1)
     }
 
-    @Test("a run whose nemesis never struck is not good")
+    @Test("a run whose nemesis injected no fault fails")
     func noFault() {
         var story = good()
         story.faults = []
@@ -59,7 +59,7 @@ import ChaosCore
             ])
     }
 
-    @Test("a run whose nemesis missed one of those it was to hit is not good")
+    @Test("a run whose nemesis missed a planned target fails")
     func missedTarget() {
         for target in PlannedFault.Target.allCases {
             var story = good()
@@ -71,7 +71,7 @@ import ChaosCore
         }
     }
 
-    @Test("a target whose only blow is planned too late to be certain may be missed")
+    @Test("a target whose only fault is planned too late to be certain may be missed")
     func tooLate() {
         let short = FaultSchedule(
             seed: 1, nemeses: [.kill], milliseconds: 2 * FaultSchedule.timeLimit, electionTimeout: 1_000)
@@ -79,7 +79,7 @@ import ChaosCore
         #expect(short.targetsDue(of: .kill) == [])
     }
 
-    @Test("a run in which a member could not be read, or something was remarked, is not good")
+    @Test("a run with an unreadable member or a recorded problem fails")
     func missing() {
         var history = good().history
         history.evidence.removeLast()
@@ -89,7 +89,7 @@ import ChaosCore
         #expect(RunResult(history).problems == history.remarks)
     }
 
-    @Test("failures without a fault are forgiven up to a share, failures near a fault are forgiven")
+    @Test("errors are tolerated near a fault, and otherwise up to a share")
     func withoutResponse() {
         func problems(failures: Int, faultEnd: UInt64) -> [String] {
             var story = Story()
@@ -124,7 +124,7 @@ import ChaosCore
             kind: kind, member: member, damage: "harm", finding: DamageResult(ending, "text"), start: 1, end: 2)
     }
 
-    @Test("a member that refused as it had to is not asked what it keeps")
+    @Test("the data of a member that correctly failed to start is not read")
     func damage() {
         let runResult = RunResult(damaged())
         #expect(runResult.isGood, "\(runResult.findings)")
@@ -133,7 +133,7 @@ import ChaosCore
         #expect(RunResult(history).problems == ["invalid run: the final data of m2 was not read"])
     }
 
-    @Test("a wrong answer to damage, and a kind that never came to what it was planned for, make a run not good")
+    @Test("a run fails on a wrong reaction to damage, or if a kind of damage never had its planned result")
     func damageProblems() {
         var history = damaged()
         history.damages.append(record(.flip, member: 2, .wrong))
@@ -145,7 +145,7 @@ import ChaosCore
         }
     }
 
-    @Test("a damaged member may wait for a part of its log, and a refusal's last words are no surprise")
+    @Test("a damaged member may log that it waits for entries or cannot start")
     func damagedLogs() {
         let wait = "t error server: cannot recover a lost log entry: no connected peer has it"
         let log = "\(wait)\nt error x: y\nholdfast: gone, add it again\nholdfast: other\n"
@@ -155,21 +155,21 @@ import ChaosCore
                 == ["t error x: y", "holdfast: other"])
     }
 
-    @Test("a member that was removed on purpose may say so")
+    @Test("a member that was removed on purpose may log that")
     func removedLogs() {
         let log = "t error server: this member was removed from the cluster; stopping\nt error x: y\n"
         #expect(LogInspection.uncleanLines(in: log).count == 2)
         #expect(LogInspection.uncleanLines(in: log, under: [.kill, .members]) == ["t error x: y"])
     }
 
-    @Test("a member whose disk was full may say so")
+    @Test("a member whose disk was full may log that")
     func fullDisks() {
         let log = "t error server: disk full: rejecting writes\n"
         #expect(LogInspection.uncleanLines(in: log, under: [.power]).count == 1)
         #expect(LogInspection.uncleanLines(in: log, under: [.disk]) == [])
     }
 
-    @Test("an overload has to be felt, and to be over afterwards")
+    @Test("an overload must have an effect, and the cluster must recover")
     func overload() {
         func problems(during: UInt64, after: UInt64) -> [String] {
             var story = Story()
@@ -190,7 +190,7 @@ import ChaosCore
         #expect(problems(during: 9, after: 50).count == 1)
     }
 
-    @Test("chores are not asked for each of their targets, since nobody knows how long one takes")
+    @Test("operator actions need not reach every target, because their duration is unknown")
     func operatorActions() {
         var history = good().history
         history.options.nemeses = [.members]
@@ -198,7 +198,7 @@ import ChaosCore
         #expect(RunResult(history).isGood, "\(RunResult(history).findings)")
     }
 
-    @Test("the longest unavailability is the longest time without an answer, also at the end")
+    @Test("the longest unavailability is the longest time without a response, also at the end")
     func availability() {
         var story = Story()
         story.put("r1", "a")
@@ -210,7 +210,7 @@ import ChaosCore
         #expect(availability.gapStart == 1_000_000)
     }
 
-    @Test("lines of level error, crashes and last words are unclean; a warning that says error is not")
+    @Test("error lines, crashes and exit messages are unclean; a warning with the word error is not")
     func logs() {
         for line in [
             "2026-01-01T00:00:00.000Z error holdfast: the disk is full",

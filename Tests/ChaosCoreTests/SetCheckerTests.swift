@@ -19,20 +19,20 @@ import ChaosCore
         WorkloadEvent(client: 1, start: start, end: start + 1, .listed(set: "s0", elements, revision: revision))
     }
 
-    @Test("a look that shows what had been added until then is as it should be")
+    @Test("a read of all elements added so far passes")
     func good() {
         #expect(kinds(listed([], at: 1), listed(["b"], at: 2), listed(["a", "b"], at: 4)) == [])
         #expect(kinds(listed(["a", "b", "c"], at: 5), listed(["a", "b"], at: 3)) == [])
     }
 
-    @Test("an element that is missing, too early, there twice or of nobody is noticed")
+    @Test("a missing, early, duplicate or invented element is detected")
     func wrong() {
         for elements in [["b"], ["a", "b", "c"], ["a", "a", "b"], ["b", "a"], ["a", "b", "x"], []] {
             #expect(kinds(listed(elements, at: 4)) == [.wrongRead], "\(elements)")
         }
     }
 
-    @Test("a look at how it was before somebody was told more is noticed, and so is a write that comes too early")
+    @Test("a stale read and a write with too early a revision are detected")
     func realTime() {
         let added = WorkloadEvent(client: 2, start: 0, end: 1, .wrote(key: "s0/c", value: "c", revision: 5))
         #expect(kinds(added, listed(["a", "b", "c"], at: 5, from: 9)) == [])
@@ -42,7 +42,7 @@ import ChaosCore
         #expect(kinds(added, early) == [.timeTravel])
     }
 
-    @Test("looks are read as they were written, and a plan leaves large sets behind")
+    @Test("set reads round-trip, and the generator moves on from large sets")
     func textAndPlan() throws {
         var options = RunOptions()
         options.workload = .set

@@ -27,7 +27,7 @@ import ChaosCore
     }
 
     @Test(
-        "messages that are there once, where their answers say, and that everybody gets in that order are as they should be"
+        "messages that are stored once at their acknowledged offsets and delivered in order pass"
     )
     func good() {
         #expect(kinds(.published("a", offset: 1), .published("b", offset: nil), .published("end", offset: 3)) == [])
@@ -35,7 +35,7 @@ import ChaosCore
             kinds(.rejected(key: "t", value: "x", reason: "?"), .writeUnknown(key: "t", value: "b", reason: "?")) == [])
     }
 
-    @Test("messages that are lost, there twice, elsewhere, or there although they were refused are noticed")
+    @Test("messages that are lost, there twice, elsewhere, or there although they were rejected are detected")
     func publishers() {
         #expect(kinds(.published("x", offset: nil)) == [.lostWrite])
         #expect(kinds(.published("a", offset: 1), .published("b", offset: 3)) == [.lostWrite])
@@ -47,7 +47,7 @@ import ChaosCore
     }
 
     @Test(
-        "a message that a subscriber does not get, gets twice or in another order is noticed, and so is a gap in offsets"
+        "a message that a subscriber does not get, gets twice or in another order is detected, as is a gap in offsets"
     )
     func subscribers() {
         let (a, b, end) =

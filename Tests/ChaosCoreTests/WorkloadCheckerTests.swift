@@ -30,14 +30,14 @@ import ChaosCore
             others.map { (1, $0) } + reported.map { (2, .reported(key: $0.1, value: $0.2, revision: $0.0)) })
     }
 
-    @Test("watchers that are told everything in its order, and writes that are there once, are as they should be")
+    @Test("complete, ordered watch events and writes that are stored once pass")
     func good() {
         #expect(kinds(watched(versions, .wrote(key: "w2", value: "b", revision: 3))) == [])
         #expect(kinds(watched(versions, .rejected(key: "w2", value: "x", reason: "?"))) == [])
         #expect(kinds(watched(versions, .writeUnknown(key: "w1", value: "c", reason: "?"))) == [])
     }
 
-    @Test("a change that is left out, told twice, too early or not at all is noticed")
+    @Test("a skipped, duplicate, early or undelivered event is detected")
     func watchers() {
         let (first, second, third) = (versions[0], versions[1], versions[2])
         for reported in [
@@ -46,7 +46,7 @@ import ChaosCore
         ] { #expect(kinds(watched(reported)) == [.skippedChange], "\(reported)") }
     }
 
-    @Test("writes that are lost, made twice, or made although they were refused are noticed")
+    @Test("writes that are lost, made twice, or made although they were rejected are detected")
     func writes() {
         #expect(kinds(watched(versions, .wrote(key: "w2", value: "b", revision: 4))) == [.lostWrite])
         #expect(kinds(watched(versions, .wrote(key: "w2", value: "z", revision: 3))) == [.lostWrite])
@@ -61,7 +61,7 @@ import ChaosCore
         #expect(kinds(twice) == [.duplicatedWrite])
     }
 
-    @Test("money that is made, lost or seen on its way is noticed")
+    @Test("money that is created, lost or read in the middle of a transfer is detected")
     func money() {
         let opening = BankGenerator.accounts.enumerated().map { version(2, $1, BankGenerator.value(100, by: 0, $0)) }
         let transfer = [
@@ -73,7 +73,7 @@ import ChaosCore
         #expect(kinds(history(.bank, opening + transfer.prefix(1), [])) == [.wrongSum])
     }
 
-    @Test("deeds are read as they were written")
+    @Test("workload events round-trip")
     func text() throws {
         let history = history(
             .watch, [],

@@ -28,7 +28,7 @@ import Testing
         #expect(log.state.revision == Revision(1))
     }
 
-    @Test("without space what makes the store larger is refused, and what frees some is not")
+    @Test("under NOSPACE, requests that grow the store are rejected and those that free space are not")
     func noSpace() throws {
         var log = Log()
         _ = try log.grant(1)
@@ -57,7 +57,7 @@ import Testing
         #expect(try log.put(9).result == .success(.put(PutResult())))
     }
 
-    @Test("without space what belongs to somebody can be given up, and nothing new is taken")
+    @Test("under NOSPACE, resources can be released but not acquired")
     func registriesWithoutSpace() throws {
         let queue = try #require(FencedLockQueue([1]))
         let topic = try #require(Topic([1]))
@@ -96,7 +96,7 @@ import Testing
         }
     }
 
-    @Test("one corrupt member stops alone; when nobody knows who is right, nothing that clients ask is done any more")
+    @Test("one corrupt member stops alone; without an agreeing majority all client requests are rejected")
     func corruption() throws {
         var log = Log()
         _ = try log.grant(1)

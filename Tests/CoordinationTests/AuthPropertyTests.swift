@@ -72,7 +72,7 @@ import Testing
     }
 
     @Test(
-        "requests are permitted if and only if the naive policy permits them, and then do and tell nothing else",
+        "requests are permitted if and only if the naive policy permits them, and then change and return nothing else",
         arguments: 0..<60)
     func commands(seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: 16)
@@ -111,7 +111,7 @@ import Testing
         #expect(permissions.count < 4 || permitted > 0, "seed \(seed)")
     }
 
-    @Test("ranges are covered if and only if every corner is", arguments: 0..<60)
+    @Test("a range is covered if and only if all its boundary keys are", arguments: 0..<60)
     func ranges(seed: UInt64) {
         var requests = Requests(seed: seed &+ 1_000, keyCount: 12)
         let permissions = Self.policy(&requests)

@@ -20,7 +20,7 @@ import Testing
         .extendToken(digest),
     ]
 
-    @Test("a change that is written is the change that is read, and cut off it is none", arguments: commands)
+    @Test("an auth change round-trips, and a truncated one is rejected", arguments: commands)
     func roundTrip(_ command: AuthCommand) {
         let bytes = Command.auth(command).encode()
         #expect(Command(decoding: bytes) == .auth(command))
@@ -28,7 +28,7 @@ import Testing
         #expect(Command(decoding: bytes + [0]) == nil)
     }
 
-    @Test("a principal stands before what clients send, once, and before nothing else")
+    @Test("a principal prefixes only client commands, and only once")
     func principals() {
         let principal = Principal(UserName("u"), at: AuthRevision(300))
         let put = Command.put(PutOperation(key: [1], value: [2]))
@@ -84,7 +84,7 @@ import Testing
         return command
     }
 
-    @Test("a state from a snapshot goes on like the one that applied the entries", arguments: 0..<30)
+    @Test("a state from a snapshot continues like the one that applied the entries", arguments: 0..<30)
     func snapshots(seed: UInt64) throws {
         var random = Seeded(seed)
         var original = AuthStory()

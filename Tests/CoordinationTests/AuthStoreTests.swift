@@ -22,7 +22,7 @@ import Testing
         #expect(!story.state.auth.isEnabled && story.state.auth.revision > revision)
     }
 
-    @Test("each change of users and roles raises the revision, and a refusal does not")
+    @Test("each change of users and roles raises the revision, and a rejection does not")
     func revisions() {
         var story = AuthStory()
         func check(_ command: AuthCommand, _ expected: AuthStory.Result, raises: Bool) {
@@ -59,7 +59,7 @@ import Testing
         check(.deleteUser(user), .ok(.done), raises: true)
     }
 
-    @Test("while authentication is on, root cannot be taken away")
+    @Test("while authentication is on, root cannot be removed")
     func rootStays() {
         var story = AuthStory.with("u", [])
         story.send(.auth(.addRole(.root)), as: "root")
@@ -101,7 +101,7 @@ import Testing
         }
     }
 
-    @Test("what is full says so: names, hashes, roles of a user, permissions of a role, everything together")
+    @Test("exceeded limits are reported: names, hashes, roles of a user, permissions of a role, everything together")
     func bounds() {
         var story = AuthStory()
         let long = UserName(utf8: Array(repeating: 97, count: AuthLimits.nameBytesMax + 1))
@@ -141,7 +141,7 @@ import Testing
             UserName(name), checkedAt: revision, AuthCommand.NewToken(digest: digest(number), lifetime: lifetime))
     }
 
-    @Test("a password that was checked at another revision is checked again, and of whom there is none is told so")
+    @Test("a password checked at another revision is checked again, and an unknown user is reported")
     func authenticating() {
         var story = AuthStory()
         #expect(story.change(Self.login(1, "u", at: .initial)) == .denied(.notEnabled))
@@ -161,7 +161,7 @@ import Testing
                 == .ok(.authenticated(story.state.auth.revision, index: story.state.appliedIndex)))
     }
 
-    @Test("a token ends by itself, is extended by use, and not when it has ended")
+    @Test("a token expires, and use extends it only before that")
     func tokenLifetime() {
         var story = AuthStory.with("u", [])
         story.stamp = 1_000
@@ -190,7 +190,7 @@ import Testing
     }
 
     @Test(
-        "of too many tokens of one user the one that ends first gives its place up; of all, new ones are refused until some have ended"
+        "the per-user token limit evicts the first to expire; the total limit rejects new tokens"
     )
     func tokenBounds() {
         var story = AuthStory.with("u", [])

@@ -42,7 +42,7 @@ import Testing
         #expect(story.state.auth.readError(KeyRange("a..z"), story.principal("u")) == nil)
     }
 
-    @Test("who says no name, a name that nobody has, or comes with an old revision is refused as etcd does")
+    @Test("a missing user name, an unknown user and an old revision are rejected as in etcd")
     func principals() {
         var story = AuthStory.with(Self.user, [KeyPermission(.readWrite, KeyRange("k"))])
         #expect(story.send(.putting("k"), as: "u") == .applied)
@@ -67,7 +67,7 @@ import Testing
         #expect(story.state.revision == Revision(3))
     }
 
-    @Test("what is denied changes nothing, and is an entry like any other")
+    @Test("a denied request is applied as an entry and changes nothing")
     func denied() {
         var story = AuthStory.with(Self.user, [])
         let before = (story.state.revision, story.state.hash, story.state.appliedIndex)
@@ -76,7 +76,7 @@ import Testing
         #expect(story.state.appliedIndex == before.2 + 1)
     }
 
-    @Test("changes of users, and compaction, are root's; what members ask for by themselves is nobody's business")
+    @Test("user changes and compaction require root; internal commands require no user")
     func administration() {
         var story = AuthStory.with(Self.user, [KeyPermission(.readWrite, KeyRange(key: [0], end: [0]))])
         let commands: [Command] = [
@@ -130,7 +130,7 @@ import Testing
     }
 
     @Test(
-        "a lease gets a key, or ends, only by whoever may write all of its keys; their names are told to who may read them"
+        "attaching to or revoking a lease needs write permission on all its keys; listing them needs read"
     )
     func leases() {
         let story = AuthStory.with(
@@ -143,7 +143,7 @@ import Testing
         #expect(auth.readError(attachedKeys: [[0x62], [0x63]], user) == .permissionDenied)
     }
 
-    @Test("everybody sees itself and its roles, root sees all")
+    @Test("a user can read itself and its roles, and root can read all")
     func seeing() {
         let story = AuthStory.with(Self.user, [])
         let (auth, user, root) = (story.state.auth, story.principal("u"), story.principal("root"))
@@ -158,7 +158,7 @@ import Testing
         #expect(auth.anyUserError(story.principal("x")) == .permissionDenied)
     }
 
-    @Test("registries' keys are root's, whatever range a permission is on")
+    @Test("registry keys require root, whatever range a permission is on")
     func systemKeyspace() {
         let story = AuthStory.with(Self.user, [KeyPermission(.readWrite, .all)])
         let system = KeyRange.prefix(SystemKeyspace.prefix)
@@ -168,12 +168,12 @@ import Testing
     }
 }
 
-@Suite("Leases and the rights to their keys") struct LeasePermissionsTests {
+@Suite("Leases and the permissions for their keys") struct LeasePermissionsTests {
     private func attaching(_ key: String, to lease: Int64) -> Command {
         .put(PutOperation(key: Array(key.utf8), value: [1], lease: LeaseID(lease)))
     }
 
-    @Test("who may have a lease at all may not decide about keys of others through it")
+    @Test("a lease gives its user no control over other users' keys")
     func attachedKeys() {
         var story = AuthStory.with("u", [KeyPermission(.readWrite, KeyRange("a..c"))])
         #expect(story.send(.grantLease(LeaseID(7), TimeToLive(seconds: 9)), as: "u") == .applied)
@@ -192,7 +192,7 @@ import Testing
     }
 
     @Test(
-        "a lease is renewed by whoever may write its keys, and listed to whoever may read all; a lock is kept by who has it"
+        "renewing a lease needs write permission on its keys, listing needs read; a holder can renew its lock"
     )
     func renewing() throws {
         let queue = try #require(FencedLockQueue([1]))
@@ -222,7 +222,7 @@ import Testing
         #expect(auth.leaseListError(attached, nil) == .userEmpty)
     }
 
-    @Test("what members do by themselves needs no user, and nobody can ask for it as one")
+    @Test("internal commands need no user, and no user can send them")
     func members() {
         var story = AuthStory.with("u", [])
         story.send(.grantLease(LeaseID(7), TimeToLive(seconds: 9)), as: "root")

@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    @Test("pieces have the length asked for, and say how much is still to come")
+    @Test("pieces have the length asked for, and report the remaining bytes")
     func pieces() throws {
         let state = try makeState(keys: 60)
         var writer = BackupWriter(state, clusterID: 1)
@@ -111,7 +111,7 @@ import Testing
         #expect(try snapshot(read(bytes).get().state) == before)
     }
 
-    @Test("a backup with any byte changed, cut off or added is refused")
+    @Test("a backup with any byte changed, cut off or added is rejected")
     func damage() throws {
         let file = makeFile(try makeState())
         for index in file.indices {
@@ -125,7 +125,7 @@ import Testing
         #expect(decodingError(read(file + [0])) == .tooLong)
     }
 
-    @Test("each defect has its name")
+    @Test("each kind of invalid backup has its own error")
     func failures() throws {
         let file = makeFile(try makeState())
         #expect(decodingError(read(Array("no backup at all".utf8) + [UInt8](repeating: 0, count: 600))) == .notABackup)
@@ -149,7 +149,7 @@ import Testing
         #expect(decodingError(read(state, checkingHash: false)) == .state(.unknownFormat(0xEE)))
     }
 
-    @Test("a backup is refused that has a record of a registry which no registry can read")
+    @Test("a backup is rejected that has a record of a registry which no registry can read")
     func unreadableRecord() throws {
         let topic = try #require(Topic(Array("orders".utf8)))
         var log = LeaseTests.Log()
@@ -195,7 +195,7 @@ import Testing
         #expect(try restored.range(RangeQuery(KeyRange(key: [0]))).keyValues.count == 1)
     }
 
-    @Test("what follows on a restored state lies above everything before")
+    @Test("revisions after a restore are above all earlier ones")
     func goingOn() throws {
         let state = try makeState()
         let backup = try read(makeFile(state)).get()
@@ -222,7 +222,7 @@ import Testing
         #expect(try third.state.restored(from: third.digest, raisedBy: 0).hash != one.hash)
     }
 
-    @Test("a revision that cannot be raised is refused")
+    @Test("a revision that cannot be raised is rejected")
     func exhausted() throws {
         let backup = try read(makeFile(try makeState())).get()
         #expect(throws: CoordinationState.RestoreError.numbersExhausted) {

@@ -20,7 +20,7 @@ import Testing
         return try reader.read(log.log.state.view, bytesMax: 10_000).map { String(decoding: $0.payload, as: UTF8.self) }
     }
 
-    @Test("what becomes of submitted claims is published in the order of the log, also that they are refused")
+    @Test("outcomes of submitted claims are published in log order, including rejections")
     func outcomesInOrder() throws {
         var log = ClaimLog()
         try log.define("names")

@@ -13,13 +13,13 @@ import Testing
         return (0..<count).map { _ in Command(requests.write(around: 50)) }
     }
 
-    @Test("a command that is written is the command that is read", arguments: 0..<30)
+    @Test("commands round-trip", arguments: 0..<30)
     func roundTrip(_ seed: UInt64) {
         for command in commands(seed, count: 100) { #expect(Command(decoding: command.encode()) == command) }
     }
 
     @Test(
-        "so are those with the largest numbers and with nothing in them",
+        "commands with maximum and empty fields round-trip",
         arguments: [
             .put(PutOperation(key: [], value: [], lease: LeaseID(.min))),
             .compact(Compaction(revision: Revision(.min), physical: true)),
@@ -130,7 +130,7 @@ import Testing
                 == [17, 1, 0, 0, 0, 0, 0, 0, 1, 2, 0xAC, 2])
     }
 
-    @Test("a kind or a version that is not known is named")
+    @Test("a kind or a version that is not known is reported")
     func unknown() {
         #expect(Command.decode([200, 1, 5]) == .failure(.unknown(kind: 200, version: 1)))
         #expect(Command.decode([1, 2, 5]) == .failure(.unknown(kind: 1, version: 2)))
@@ -139,7 +139,7 @@ import Testing
         #expect(Command.decode(Command.raiseFeatureLevel(1).encode() + [0]) == .failure(.malformed(kind: 6)))
     }
 
-    @Test("bytes that are cut off are refused, and no bytes trap", arguments: 0..<20)
+    @Test("bytes that are cut off are rejected, and no bytes trap", arguments: 0..<20)
     func damage(_ seed: UInt64) {
         var random = Seeded(seed)
         for command in commands(seed, count: 40) + [.publish(Self.attributes)] {
@@ -155,7 +155,7 @@ import Testing
         }
     }
 
-    @Test("transactions nest as deep as a request may, and not as deep as bytes could say")
+    @Test("decoding limits the nesting of transactions to that of requests")
     func depth() {
         func nested(_ depth: Int) -> [UInt8] {
             [3, 1] + [UInt8]((1..<depth).flatMap { _ in [0, 1, 4] as [UInt8] })
@@ -166,13 +166,13 @@ import Testing
         #expect(Command(decoding: nested(100_000)) == nil)
     }
 
-    @Test("a count of elements that are not there costs nothing")
+    @Test("a count larger than the input costs nothing")
     func lyingCount() {
         #expect(Command(decoding: [3, 1] + [UInt8](repeating: 0xFF, count: 9) + [1]) == nil)
         #expect(Command(decoding: [1, 1, 0, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 1]) == nil)
     }
 
-    @Test("a command needs the level with which its kind came, also behind the name of who sent it")
+    @Test("a command needs the feature level of its kind, also behind a principal")
     func levels() {
         let grant = Command.grantLease(LeaseID(1), TimeToLive(seconds: 1))
         let put = Command.put(PutOperation(key: [1], value: []))

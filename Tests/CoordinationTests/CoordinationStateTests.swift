@@ -120,7 +120,7 @@ import Testing
         #expect(whole.members == sliced.members && whole.time == sliced.time)
     }
 
-    @Test("a state from a snapshot goes on like the one that applied the entries", arguments: 0..<40)
+    @Test("a state from a snapshot continues like the one that applied the entries", arguments: 0..<40)
     func snapshotIsReplay(_ seed: UInt64) throws {
         let log = Self.log(seed: seed, count: 160)
         var original = CoordinationState()
@@ -150,7 +150,7 @@ import Testing
         #expect(Set([hash(1), hash(2), hash(1, stamp: 2), hash(1, term: 2)]).count == 4)
     }
 
-    @Test("an entry that is not understood changes nothing and says what it is")
+    @Test("an undecodable entry changes nothing and is reported")
     func unknownCommand() {
         var state = CoordinationState()
         let hash = state.hash
@@ -160,7 +160,7 @@ import Testing
         #expect(state.appliedIndex == 0 && state.hash == hash)
     }
 
-    @Test("a refusal is an answer: the entry is applied and the revision stays")
+    @Test("a rejection is a result: the entry is applied and the revision stays")
     func rejection() {
         var state = CoordinationState()
         let put = Command.put(PutOperation(key: [1], value: [], lease: LeaseID(5)))
@@ -169,7 +169,7 @@ import Testing
         #expect(state.appliedIndex == 1 && state.time == 9)
     }
 
-    @Test("what a proposer should have refused is refused when it is applied")
+    @Test("a command that the proposer should have rejected is rejected when applied")
     func validationAtApply() {
         var state = CoordinationState()
         var index: UInt64 = 0
@@ -240,7 +240,7 @@ import Testing
     }
 
     @Test(
-        "the first disk recorded for a member speaks for it for ever, and an earlier incarnation or a twin for nobody")
+        "a member's first recorded disk is permanent; stale incarnations and copies are rejected")
     func incarnations() {
         var state = CoordinationState()
         var index: UInt64 = 0
@@ -261,7 +261,7 @@ import Testing
         #expect(publish(1, 4, 9, name: "renamed") == "later")
     }
 
-    @Test("who was removed is known for ever, in snapshots too, and neither publishes nor comes back")
+    @Test("a removal is permanent, also in snapshots: the member cannot publish or rejoin")
     func removed() throws {
         var state = CoordinationState()
         var index: UInt64 = 0
@@ -291,7 +291,7 @@ import Testing
         #expect(decoded.members == state.members)
     }
 
-    @Test("a snapshot that is cut off or changed is refused, and never traps", arguments: 0..<8)
+    @Test("a snapshot that is cut off or changed is rejected, and never traps", arguments: 0..<8)
     func damage(_ seed: UInt64) {
         var state = CoordinationState()
         for entry in Self.log(seed: seed, count: 60) { Self.apply(entry, to: &state) }
@@ -305,7 +305,7 @@ import Testing
         }
     }
 
-    @Test("a snapshot with a part that is not known is refused by name")
+    @Test("a snapshot with a part that is not known is rejected with the reason")
     func unknownSection() {
         var decoder = StateSnapshotDecoder()
         #expect(decoder.add([2, 77, 0]) == .rejected(.unknownSection(77)))

@@ -60,7 +60,7 @@ import Testing
         #expect(try log.state.range(queue.oldest).keyValues.isEmpty)
     }
 
-    @Test("entering again changes nothing: same place, same token")
+    @Test("entering again changes nothing: same position, same token")
     func again() throws {
         var log = Log()
         _ = try (log.grant(1), log.grant(2))
@@ -72,7 +72,7 @@ import Testing
         #expect(log.state.revision == revision)
     }
 
-    @Test("without a lease that incarnations nobody enters, and whose lease ends loses the place at that index")
+    @Test("entering needs a valid lease, and an entry is removed at the index at which its lease ends")
     func leases() throws {
         var log = Log()
         let acquisition = EtcdLockAcquisition(.lock, of: queue, lease: LeaseID(9))
@@ -89,7 +89,7 @@ import Testing
         #expect(back.isNew && !back.isHolder && back.place.created > second.place.created)
     }
 
-    @Test("a plain key under the prefix counts like any other, whoever wrote it and however it goes")
+    @Test("a plain key under the prefix counts like any other, however it is written or deleted")
     func plainKeys() throws {
         var log = Log()
         try log.add(.put(PutOperation(key: Array("a/by hand".utf8), value: [])))
@@ -106,7 +106,7 @@ import Testing
         #expect(try enter(&log, 1, of: other).isHolder)
     }
 
-    @Test("a place that is given up takes nothing from whoever wrote the key since")
+    @Test("leaving the queue does not delete a key that another client has written since")
     func release() throws {
         var log = Log()
         _ = try log.grant(1)
@@ -120,7 +120,7 @@ import Testing
         #expect(!new.exists(in: log.state.view))
     }
 
-    @Test("a candidate proclaims when it enters, again with a new value, and only while its place is there")
+    @Test("a candidate proclaims when it enters, again with a new value, and only while its entry exists")
     func proclaiming() throws {
         var log = Log()
         _ = try log.grant(1)
@@ -141,7 +141,7 @@ import Testing
         #expect(late == .success(.transaction(TransactionResult(succeeded: false))) && value() == nil)
     }
 
-    @Test("whoever may not read the queue and write the key does not enter")
+    @Test("entering needs permission to read the queue and write the key")
     func permissions() throws {
         let acquisition = EtcdLockAcquisition(.leadership(value: [1]), of: queue, lease: LeaseID(1))
         var reads: [KeyRange] = []

@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test("whoever has lost a lock cannot write any more, and who has it can")
+    @Test("the current holder of a lock can write, and a former one cannot")
     func queues() throws {
         var log = Log()
         let queue = EtcdLockQueue([1])
@@ -50,7 +50,7 @@ import Testing
         #expect(try !write([fence(tokens[1]), Fence(.lease(LeaseID(6)), token: 1)], &log))
     }
 
-    @Test("of a resource outside the store the highest token counts, and older ones are refused with it")
+    @Test("of a resource outside the store the highest token counts, and older ones are rejected with it")
     func advance() throws {
         var log = Log()
         func advance(_ token: Int64) throws -> Result<CommandResult, StoreError> {

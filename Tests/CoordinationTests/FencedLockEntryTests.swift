@@ -66,7 +66,7 @@ import Testing
         #expect(holders(log).isEmpty)
     }
 
-    @Test("those that share hold together, and nobody overtakes an exclusive one that waits")
+    @Test("shared entries hold together, and none overtakes an exclusive waiter")
     func shared() throws {
         var log = try leased(6)
         let first = try #require(try acquire(&log, 1, .shared))
@@ -82,7 +82,7 @@ import Testing
         #expect(holders(log) == [late.token])
     }
 
-    @Test("so many hold as there are permits, and all name the same number")
+    @Test("a semaphore has as many holders as permits, and all must request the same number")
     func permits() throws {
         var log = try leased(6)
         let places = try (1...4).map { try #require(try acquire(&log, Int64($0), .permit(of: 2))) }
@@ -92,7 +92,7 @@ import Testing
         #expect(holders(log) == [places[1].token, places[2].token])
     }
 
-    @Test("after a holder that lost its lease nobody gets the lock for as long as it asked; after a release at once")
+    @Test("the lock delay applies after a lost lease, and not after a release")
     func delay() throws {
         var log = try leased(4)
         let lost = try #require(try acquire(&log, 1, delay: 5_000))
@@ -115,7 +115,7 @@ import Testing
         #expect(try #require(try acquire(&log, 4)).isHeld)
     }
 
-    @Test("whatever happens, holders fit beside each other, and a place is gone with its lease", arguments: 0..<40)
+    @Test("holders are always compatible, and an entry is removed with its lease", arguments: 0..<40)
     func random(_ seed: UInt64) throws {
         var random = Seeded(seed)
         var log = Log()

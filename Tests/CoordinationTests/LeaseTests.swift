@@ -48,7 +48,7 @@ import Testing
         func has(_ key: UInt8) throws -> Bool { try state.range(RangeQuery(KeyRange(key: [key]))).count == 1 }
     }
 
-    @Test("what an estimate of the time had called due too early is due when its time has come")
+    @Test("a lease that a time estimate marked as due too early is still due at its deadline")
     func estimates() throws {
         var log = Log()
         _ = try log.grant(1)
@@ -116,7 +116,7 @@ import Testing
         #expect(try log.has(99))
     }
 
-    @Test("a lease ends when its time is over, not before, and one that was renewed in front of the entry incarnations")
+    @Test("a lease expires at its deadline, not before, and survives if renewed before the expiry entry")
     func expiry() throws {
         var log = Log()
         _ = try log.grant(7)
@@ -159,7 +159,7 @@ import Testing
         #expect(try log.expire() == [LeaseID(7)])
     }
 
-    @Test("a lease is given time by a new leader once until it is renewed")
+    @Test("a new leader grants a lease one grace period until it is renewed")
     func deferral() throws {
         var log = Log()
         _ = try log.grant(7)
@@ -284,7 +284,7 @@ import Testing
         #expect(log.state.leases[LeaseID(3)] == copy.state.leases[LeaseID(3)])
     }
 
-    @Test("the state goes on while a snapshot of it is being written, and does not show in it")
+    @Test("the state continues while a snapshot of it is being written, and does not show in it")
     func snapshotOfAMoment() throws {
         var log = try filled()
         let image = bytes(log.state)
@@ -299,7 +299,7 @@ import Testing
         #expect(written == image)
     }
 
-    @Test("a snapshot with a damaged byte among its leases is refused")
+    @Test("a snapshot with a damaged byte among its leases is rejected")
     func damage() throws {
         var log = Log()
         for id in 1...3 as ClosedRange<Int64> { _ = try log.grant(id) }
@@ -314,7 +314,7 @@ import Testing
         }
     }
 
-    @Test("a store that names a lease which is not in the snapshot is refused")
+    @Test("a store that names a lease which is not in the snapshot is rejected")
     func unknownLease() throws {
         var log = Log()
         _ = try log.grant(2)

@@ -36,7 +36,7 @@ import Testing
         return try #require(decoder.state)
     }
 
-    @Test("an operation is executed once, and a repetition gets the first answer with its revision")
+    @Test("a request is executed once, and a retry gets the first result with its revision")
     func once() throws {
         var log = Log()
         let client = try open(&log)
@@ -53,7 +53,7 @@ import Testing
         #expect(code(try log.add(put(id, 2))) == .operationMismatch)
     }
 
-    @Test("sequence numbers may come in any order, and those that were acknowledged or trimmed are refused")
+    @Test("sequence numbers may come in any order, and those that were acknowledged or trimmed are rejected")
     func sequences() throws {
         var log = Log()
         let client = try open(&log)
@@ -70,7 +70,7 @@ import Testing
         #expect(code(try log.add(put(.issued(client: client + 1, sequence: 1)))) == .operationForgotten)
     }
 
-    @Test("a named operation is known until it expires, and refused from then on, also behind a snapshot")
+    @Test("a named operation is known until it expires, and rejected from then on, also behind a snapshot")
     func names() throws {
         var log = Log()
         log.seconds = 10
@@ -90,7 +90,7 @@ import Testing
         #expect(code(try log.add(put(.named([2], expires: (Self.day + 30) * 1_000_000_000)))) == .limit)
     }
 
-    @Test("an operation is the same after authentication was turned on, and two users' names do not meet")
+    @Test("a request ID survives enabling authentication, and IDs of two users do not collide")
     func users() {
         var table = ClientRequestTable()
         let id = ClientRequestID.named([1], expires: 10)
@@ -120,7 +120,7 @@ import Testing
         #expect(log.state.operations.clientCount == 0 && log.state.operations.bytes == 0)
     }
 
-    @Test("what became of an operation is told, and one that did not come is not executed any more")
+    @Test("the outcome of a request can be looked up, and one that had not arrived is never executed")
     func outcomes() throws {
         var log = Log()
         let client = try open(&log)
@@ -138,7 +138,7 @@ import Testing
         #expect(log.state.revision == first.revision)
     }
 
-    @Test("errors are remembered as answers are; alarms are not, since there may be room later")
+    @Test("errors are cached like results; alarms are not, since there may be space later")
     func errors() throws {
         var log = Log()
         let client = try open(&log)
@@ -156,7 +156,7 @@ import Testing
         #expect(try log.add(write).replay == .whole)
     }
 
-    @Test("a long answer is kept without the keys and values that were read")
+    @Test("a long result is cached without the keys and values that were read")
     func longResponses() throws {
         var log = Log()
         let client = try open(&log)
@@ -183,7 +183,7 @@ import Testing
         #expect(try log.has(1))
     }
 
-    @Test("answers of every kind come back as they were", arguments: 0..<30)
+    @Test("cached results of every kind round-trip", arguments: 0..<30)
     func results(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: 10)
         var (once, log) = (Log(), Log())

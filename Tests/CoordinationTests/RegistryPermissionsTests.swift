@@ -30,7 +30,7 @@ import Testing
         return story.state.view.get(key).flatMap(Claim.init).map { String(decoding: $0.record.owner, as: UTF8.self) }
     }
 
-    @Test("the right to a namespace's claims is enough for several with one lease, and to end it")
+    @Test("permission for a namespace's claims is enough for several with one lease, and to end it")
     func leasedClaims() {
         var story = story(UniqueNamespace(indexesOwners: true))
         for value in ["ann", "bob"] {
@@ -41,7 +41,7 @@ import Testing
         #expect(owner("ann", story) == nil)
     }
 
-    @Test("where owners are users nobody claims in another's name, nor hands anything over to it")
+    @Test("where owners are users, a user cannot claim for or transfer to another")
     func ownersAreUsers() {
         var story = story(UniqueNamespace(ownersAreUsers: true))
         story.send(claim("ann", "other"), as: "u")
@@ -56,7 +56,7 @@ import Testing
         #expect(owner("ann", story) == nil)
     }
 
-    @Test("whoever takes a lock or joins a group with a lease needs the right to the lease's keys")
+    @Test("taking a lock or joining a group with a lease needs permission for the lease's keys")
     func othersLeases() throws {
         let (queue, group) = (try #require(FencedLockQueue(Array("l".utf8))), Array("jobs".utf8))
         var story = AuthStory.with(

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct StateScrubTests {
     @Test(
-        "a state that came with a snapshot looks as the one that it was taken of, whatever leases there have been",
+        "a state restored from a snapshot hashes like the original, whatever leases it had",
         arguments: [0, 1, 2])
     func restored(_ left: Int) throws {
         var state = CoordinationState()
@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test(
-        "a state whose compacted versions are not swept yet looks as one that is swept, part by part",
+        "a state whose compacted versions are not swept yet hashes like one that is swept, part by part",
         arguments: [1, 10, 1_000])
     func swept(_ bytes: UInt64) throws {
         var state = CoordinationState()

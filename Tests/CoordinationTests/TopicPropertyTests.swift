@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test(
-        "every subscriber meets the one order without gap or repetition, through trims, snapshots and restores",
+        "every subscriber receives one order without gaps or duplicates, through trims, snapshots and restores",
         arguments: 0..<6 as Range<UInt64>)
     func random(eights: UInt64) throws {
         var seen = Seen()

@@ -23,7 +23,7 @@ import Testing
         return payloads
     }
 
-    @Test("offsets follow each other, and subscribers of several topics meet the order of revisions")
+    @Test("offsets are consecutive, and subscribers of several topics receive in revision order")
     func order() throws {
         var log = Log()
         #expect(try log.rejection(.publish(orders, [[1]]))?.code == .notFound)
@@ -43,7 +43,7 @@ import Testing
         #expect(try log.rejection(.publish(.audit, [[1]]))?.code == .notOwner)
     }
 
-    @Test("what is older than a topic keeps messages goes with later publishes, and the newest one stays")
+    @Test("later publishes delete messages past the retention time, except the newest")
     func ages() throws {
         var log = Log()
         _ = try log.ask(.configure(orders, TopicRetention(milliseconds: 10_000)))
@@ -58,7 +58,7 @@ import Testing
         #expect(try payloads([orders: .oldest], log) == [[99], [99], [99]])
     }
 
-    @Test("a bound that becomes tighter takes effect over some publishes, and from then on few more are kept")
+    @Test("a limit that becomes tighter takes effect over some publishes, and from then on few more are kept")
     func counts() throws {
         var log = Log()
         _ = try log.ask(.configure(orders, TopicRetention()))
@@ -86,7 +86,7 @@ import Testing
         #expect(try payloads([orders: .oldest], log) == [[1], [2]])
     }
 
-    @Test("a consumer's offset goes on, back when asked, and not for whoever was replaced")
+    @Test("a consumer's offset advances, rewinds on request, and cannot be set by a replaced consumer")
     func consumers() throws {
         var log = Log()
         func commit(_ offset: Int64, _ change: TopicCommit.Change = .advance, token: Int64 = 0) throws -> TopicCommand {
@@ -131,7 +131,7 @@ import Testing
         }
     }
 
-    @Test("what registries decide is published with it, and says who asked under which id")
+    @Test("registry decisions are published atomically, with the user and the request ID")
     func audit() throws {
         var log = Log()
         let conditions = Conditions(operation: .named([0x61], expires: 5_000_000))
@@ -150,7 +150,7 @@ import Testing
         #expect(Array(message.payload) == field(1, key) + field(2, "u/a;expires=5") + field(3, key))
     }
 
-    @Test("to publish, to commit and to configure are rights of their own, and all lie among the keys of the topic")
+    @Test("publish, commit and configure are separate permissions within the topic's key range")
     func permissions() throws {
         let commit = try #require(TopicCommit(orders, [7], offset: 1))
         let requested: [(command: TopicCommand, key: [UInt8])] = [
@@ -169,7 +169,7 @@ import Testing
     }
 
     @Test(
-        "the history of registries' keys goes by itself, with the same entry on every member, and a whole part of it stays"
+        "registry history is compacted automatically at the same entry on every member, and a part is retained"
     )
     func history() throws {
         var (log, other) = (Log(), Log())

@@ -12,7 +12,7 @@ import Testing
         }
     }
 
-    @Test("values are normalised as the policy says, and what it does not allow is refused with the reason")
+    @Test("values are normalized by the policy, and invalid ones are rejected with the reason")
     func normalising() {
         let exact = NamingPolicy()
         #expect(text(exact, " Ann ") == " Ann ")
@@ -43,7 +43,8 @@ import Testing
         #expect(text(strict, "+ann@x.org") == "+ann@x.org")
     }
 
-    @Test("a claim that another version of the policy normalised is refused, and the refusal is not kept under its id")
+    @Test(
+        "a claim that another version of the policy normalised is rejected, and the rejection is not kept under its id")
     func versions() throws {
         var log = ClaimLog()
         try log.define("names")
@@ -62,7 +63,7 @@ import Testing
         #expect(try claim(old).result == done.result)
     }
 
-    @Test("another way of normalising needs claims that stand still, and gives them their new names at one revision")
+    @Test("changing the normalization needs paused claims, and renames them at one revision")
     func changing() throws {
         var log = ClaimLog()
         try log.define("names")

@@ -30,7 +30,7 @@ import Testing
         #expect(try log.rejections(log.step("names/d", "2", .transfer(to: Array("1".utf8)))) == [1: .limit])
     }
 
-    @Test("what has ended is cleared away as others claim")
+    @Test("new claims clear away expired ones")
     func clearing() throws {
         var log = try log(UniqueNamespace(quarantineMilliseconds: 1_000))
         for number in 0..<50 {
@@ -95,7 +95,7 @@ import Testing
         try log.change(log.step("names/second", "1"))
     }
 
-    @Test("a block that people made holds as long as they said, and a quarantine as long as it should")
+    @Test("a manual block and a quarantine each last for their own duration")
     func blockedWhileTaken() throws {
         var log = try log(UniqueNamespace(quarantineMilliseconds: 10_000))
         try log.change(log.step("names/short", "1"), log.step("names/long", "1"))

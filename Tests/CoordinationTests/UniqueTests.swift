@@ -11,7 +11,7 @@ import Testing
         return log
     }
 
-    @Test("the first in the log has the value, the others learn since when, and asking again changes nothing")
+    @Test("the first claim in the log wins, later ones learn since when, and a retry changes nothing")
     func firstWins() throws {
         var log = try log()
         let token = try log.change(log.step("names/ann", "1"))
@@ -28,7 +28,7 @@ import Testing
         #expect(try log.rejections(log.step("none/x", "1")) == [1: .notFound])
     }
 
-    @Test("several values are claimed together or not at all, and every conflict is told")
+    @Test("several values are claimed together or not at all, and every conflict is reported")
     func together() throws {
         var log = try log()
         try log.change(log.step("names/ann", "1"), log.step("mail/a@x", "1"))
@@ -38,7 +38,7 @@ import Testing
         #expect(log.owner("names/bob") == nil)
     }
 
-    @Test("only who has a value gives it up, and only with its token")
+    @Test("only the owner can release a value, and only with its token")
     func release() throws {
         var log = try log()
         let token = try log.change(log.step("names/ann", "1"))[0]
@@ -69,7 +69,7 @@ import Testing
         #expect(log.keys.count == 4)
     }
 
-    @Test("of values that were drawn the first that nobody has is claimed, also by who has one of them")
+    @Test("the first free one of the random values is claimed, also by the owner of another of them")
     func drawn() throws {
         var log = try log()
         func draw(_ owner: String) -> ClaimStep {
@@ -85,7 +85,7 @@ import Testing
         #expect(log.owner("names/d") == "2" && log.keys.count == 4)
     }
 
-    @Test("a reservation ends by itself, can be confirmed before, and after that the answer is definite")
+    @Test("a reservation expires unless it is confirmed, and the result after that is definite")
     func reservations() throws {
         var log = try log()
         func reserve(_ owner: String) -> ClaimStep {
@@ -126,7 +126,7 @@ import Testing
         #expect(log.keys.count == 1)
     }
 
-    @Test("a blocked value is claimed by nobody until it is free again")
+    @Test("a blocked value cannot be claimed until it is free again")
     func blocks() throws {
         var log = try log()
         try log.change(log.step("names/root", "", .block(milliseconds: 0)))

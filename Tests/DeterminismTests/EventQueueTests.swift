@@ -2,7 +2,7 @@ import Determinism
 import Testing
 
 @Suite struct EventQueueTests {
-    @Test("what is due first comes first, and of equals the one put in first", arguments: [1, 2, 3, 4, 5] as [UInt64])
+    @Test("events come in order of due time, then of insertion", arguments: [1, 2, 3, 4, 5] as [UInt64])
     func agreesWithASortedList(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         var queue = EventQueue<Int>()
@@ -50,7 +50,7 @@ import Testing
         #expect(early + .milliseconds(1500) == Instant(nanoseconds: 1_500_000_005))
     }
 
-    @Test("a hand-cranked clock moves only forwards and only by hand")
+    @Test("a manual clock moves only forwards and only when advanced")
     func handClock() {
         let clock = ManualClock(at: Instant(nanoseconds: 10))
         clock.advance(by: .nanoseconds(5))

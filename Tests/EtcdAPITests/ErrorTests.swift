@@ -39,14 +39,14 @@ import Testing
             ])
     }
 
-    @Test("the text of a refused watch is what jetcd searches")
+    @Test("the text of a rejected watch is what jetcd searches")
     func rpcText() {
         #expect(
             EtcdError.permissionDenied.rpcText
                 == "rpc error: code = PermissionDenied desc = etcdserver: permission denied")
     }
 
-    @Test("reasons of refused watchers are the texts clients look for")
+    @Test("reasons of rejected watchers are the texts clients look for")
     func cancelReasons() {
         #expect(WatchCancelReason.emptyRange.rawValue == "mvcc: watcher range is empty")
         #expect(WatchCancelReason.duplicateID.rawValue == "mvcc: duplicate watch ID provided on the WatchStream")

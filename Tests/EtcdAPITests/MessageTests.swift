@@ -31,7 +31,7 @@ import Testing
         }
     }
 
-    @Test("fields of a newer release are passed over in every message")
+    @Test("fields of a newer release are skipped in every message")
     func unknownFields() throws {
         // 1000: a varint, a submessage, a fixed64 and a group.
         let newer: [UInt8] =
@@ -104,7 +104,7 @@ import Testing
         #expect(throws: ProtobufError.tooDeep) { try TxnRequest(decoding: nested(2_000)) }
     }
 
-    @Test("a transaction of very many empty operations is refused before it fills the memory")
+    @Test("a transaction of very many empty operations is rejected before it fills the memory")
     func manyOperations() {
         let operations = (0..<100_000).flatMap { _ in [0x12, 0x00] as [UInt8] }
         #expect(throws: ProtobufError.tooManyElements) { try TxnRequest(decoding: operations) }
@@ -122,7 +122,7 @@ import Testing
         #expect(RangeRequest.SortTarget.value.isDefined)
     }
 
-    @Test("of two questions in one request of reflection only the last one stays")
+    @Test("of two queries in one request of reflection only the last one stays")
     func secondQuery() throws {
         // list_services with an argument, then file_by_filename.
         let request = try ReflectionRequest(decoding: [0x3A, 1, 0x61, 0x1A, 1, 0x62])

@@ -44,7 +44,7 @@ import Testing
         #expect(bytes == RangeResponse(header: header, kvs: kvs, more: true, count: 99).encoded(), "seed \(seed)")
     }
 
-    @Test("a transaction with every kind of answer")
+    @Test("a transaction with every kind of response")
     func transaction() {
         var random = SplitMix64(seed: 1)
         let kv = keyValue(&random)

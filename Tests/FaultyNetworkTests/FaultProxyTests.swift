@@ -68,7 +68,7 @@ import TimeTestKit
         return nil
     }
 
-    @Test("what is sent through a door comes back; a delayed way takes its time")
+    @Test("data sent through a route is echoed, and a delayed link adds latency")
     func delay() throws {
         try withEcho { relay, socket in
             let first = echo(1, socket, within: 20_000)
@@ -79,7 +79,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a way that is cut lets nothing through, also if only the way back is, and everything later")
+    @Test("a link cut in either direction holds data back and delivers it later")
     func cut() throws {
         try withEcho { relay, socket in
             let before = echo(1, socket, within: 20_000)
@@ -92,7 +92,7 @@ import TimeTestKit
         }
     }
 
-    @Test("troubles that meet are as bad as the worse of them")
+    @Test("overlapping faults combine to the worse condition")
     func joined() {
         let slow = LinkCondition(delay: .milliseconds(5), bytesPerSecond: 10)
         let other = LinkCondition(isCut: true, delay: .milliseconds(3))

@@ -14,7 +14,7 @@ import TimeTestKit
         return packet.withUnsafeBytes { NamespaceAddress.way(of: $0) }
     }
 
-    @Test("a packet's addresses tell its way; the ways past all harm are known by theirs")
+    @Test("a packet's addresses determine its link, and whether it bypasses faults")
     func addresses() throws {
         let usual = try #require(way([10, 0, 1, 2], [10, 0, 1, 0]))
         #expect(usual.way == NetworkLink(from: 2, to: NetworkLink.external) && usual.hasFaults)
@@ -23,7 +23,7 @@ import TimeTestKit
         #expect(NamespaceAddress.front(of: 3) == .v4(0x0A00_0103) && NamespaceAddress.side(of: 3) == .v4(0x0A00_0203))
     }
 
-    @Test("what belongs to no place has no way", arguments: [4, 6] as [UInt8])
+    @Test("a packet outside all namespaces has no link", arguments: [4, 6] as [UInt8])
     func strangers(version: UInt8) {
         #expect(way([10, 0, 1, 1], [224, 0, 0, 22], version: version) == nil)
         #expect(way([10, 0, 3, 1], [10, 0, 1, 2], version: version) == nil)
@@ -46,7 +46,7 @@ import TimeTestKit
         return (count, last)
     }
 
-    @Test("packets are late, too many, or lost, as the state of the way says")
+    @Test("packets are delayed, rate-limited or lost according to the link's condition")
     func line() {
         #expect(arrivals(LinkCondition()) == (1_000, 999))
         #expect(arrivals(LinkCondition(isCut: true)) == (0, 0))
@@ -96,7 +96,7 @@ import TimeTestKit
     private static let isAllowed = away { _ in true } == true
 
     @Test(
-        "a way that is cut loses packets in its direction alone, and what was lost is sent again",
+        "a cut link loses packets in its direction alone, and what was lost is sent again",
         .enabled(if: isAllowed, "networks are for root"))
     func cut() {
         let received = Self.away { network in

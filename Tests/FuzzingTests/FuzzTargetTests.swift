@@ -27,7 +27,7 @@ struct FuzzTargetTests {
     }
 
     /// Each file of `Findings/TARGET` once violated a property or caused a trap, and the bug was fixed.
-    @Test("what was found once stays mended", arguments: FuzzTarget.all.map(\.name))
+    @Test("inputs of earlier findings still pass", arguments: FuzzTarget.all.map(\.name))
     func findings(name: String) throws {
         let target = try #require(FuzzTarget.named(name))
         for file in try Self.files(of: name) {

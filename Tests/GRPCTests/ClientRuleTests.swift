@@ -51,7 +51,7 @@ struct ClientRuleTests {
         #expect(log == ["finished 1 unknown unexpected content-type \"text/html\" in the response"])
     }
 
-    @Test("Answers to calls that were given up are passed over, however many they are") func lateAnswers() throws {
+    @Test("Responses to calls that were given up are skipped, however many they are") func lateAnswers() throws {
         let client = ClientHarness()
         var server = HTTP2.Connection(role: .server, now: client.now)
         let calls = (0..<600).compactMap { _ in client.call("hello") }
@@ -99,7 +99,7 @@ struct ClientRuleTests {
         #expect(missing == ["metadata 1 ", "finished 1 unknown the response ended without grpc-status[x: y]"])
     }
 
-    @Test("An answer that ends too early is Internal") func early() {
+    @Test("A response that ends too early is Internal") func early() {
         let noTrailers = outcome { server, stream in
             server.sendHeaders(stream, Self.head, endStream: false)
             server.sendData(stream, [0, 0, 0, 0, 1, 65], endStream: true)

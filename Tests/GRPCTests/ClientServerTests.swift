@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Client machine against server machine")
 struct ClientServerTests {
-    @Test("A unary call is answered")
+    @Test("A unary call gets a response")
     func unary() {
         let (client, server) = (ClientHarness(), ServerHarness())
         _ = client.call("hello")
@@ -57,7 +57,7 @@ struct ClientServerTests {
             client.log == ["ready", "metadata 1 [server: one]", "message 1 created", "message 1 ", "finished 1 ok "])
     }
 
-    @Test("A cancelled call is told to the server and keeps its place until the work has ended")
+    @Test("A cancelled call is reported to the server and keeps its slot until the work has ended")
     func cancel() throws {
         var limits = GRPC.Limits()
         limits.transport.streamsMax = 1

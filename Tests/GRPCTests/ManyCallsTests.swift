@@ -8,7 +8,7 @@ import Testing
 struct ManyCallsTests {
     private let watch = RawClient.fields("/etcdserverpb.Watch/Watch")
 
-    @Test("Twenty thousand streams stay open on one connection beside a call that is answered") func manyStreams() {
+    @Test("Twenty thousand streams stay open on one connection beside a call that gets a response") func manyStreams() {
         let (client, server) = (RawClient(), ServerHarness())
         client.connect(to: server)
         let count = 20_000
@@ -52,7 +52,7 @@ struct ManyCallsTests {
         #expect(server.connection.callBytes == 0)
     }
 
-    @Test("What the owner has no room for is refused, whatever the connection's own bound") func owner() {
+    @Test("A call for which the owner has no capacity is rejected, whatever the connection's limit") func owner() {
         let (client, server) = (RawClient(), ServerHarness())
         client.connect(to: server)
         server.connection.bytesAllowed = GRPC.Limits.callBytes
@@ -61,8 +61,8 @@ struct ManyCallsTests {
         #expect(server.log == ["call 1 method 1"] && client.log[3]?.first?.contains("grpc-status: 8,") == true)
     }
 
-    @Test("Requests that begin and do not end are refused beyond a number, and then their connection") func unfinished()
-    {
+    @Test("Requests that begin and do not end are rejected beyond a number, and then their connection")
+    func unfinished() {
         var limits = GRPC.Limits()
         limits.unfinishedCallsMax = 100
         let (client, server) = (RawClient(), ServerHarness(limits: limits))
@@ -78,7 +78,7 @@ struct ManyCallsTests {
         #expect(server.log.last?.hasPrefix("closed ENHANCE_YOUR_CALM") == true)
     }
 
-    @Test("What a client does not take waits, and may be ended with a status that it understands") func stalled() {
+    @Test("Unread responses are queued, and the call can still end with a valid status") func stalled() {
         var limits = GRPC.Limits()
         limits.transport.streamStallNanoseconds = 0
         let server = ServerHarness(limits: limits)
@@ -142,7 +142,7 @@ struct ManyCallsTests {
                 == ["call 1 method 1", "message 1 AA", "message 1 B", "message 1 CCC", "half-closed 1"])
     }
 
-    @Test("An unknown encoding is answered with those that are known") func unknownEncoding() {
+    @Test("The response to an unknown encoding lists the supported ones") func unknownEncoding() {
         let (client, server) = (RawClient(), ServerHarness(decompression: repeating))
         client.connect(to: server)
         let fields = RawClient.fields("/etcdserverpb.KV/Range", ["grpc-encoding": "br"])
@@ -154,7 +154,7 @@ struct ManyCallsTests {
 
     // MARK: Plain requests
 
-    @Test("A request that is not gRPC is handed over as it comes, and answered as its owner likes") func plain() {
+    @Test("A non-gRPC request is passed on as it arrives, and the owner chooses the response") func plain() {
         let (client, server) = (RawClient(), ServerHarness(servesPlainHTTP: true))
         client.connect(to: server)
         let get = HeaderList([":method": "GET", ":scheme": "http", ":path": "/health", ":authority": "a"])
@@ -178,7 +178,7 @@ struct ManyCallsTests {
         #expect(client.log[3]?.last == "data 43 end" && server.callCount == 0)
     }
 
-    @Test("A plain request that is given up is told of once") func plainGivenUp() {
+    @Test("A cancelled plain request is reported once") func plainGivenUp() {
         let (client, server) = (RawClient(), ServerHarness(servesPlainHTTP: true))
         client.connect(to: server)
         let get = HeaderList([":method": "GET", ":scheme": "http", ":path": "/health", ":authority": "a"])

@@ -31,7 +31,7 @@ struct RuleTests {
         return fields
     }
 
-    @Test("A method other than POST is answered with HTTP 405") func method() {
+    @Test("A method other than POST gets HTTP 405") func method() {
         #expect(
             respond(post((":method", "GET")), nil)
                 == only(
@@ -40,7 +40,7 @@ struct RuleTests {
     }
 
     @Test(
-        "A content-type that is not gRPC is answered with HTTP 415",
+        "A content-type that is not gRPC gets HTTP 415",
         arguments: ["application/json", "application/grpcx", ""])
     func contentType(type: String) {
         #expect(
@@ -63,7 +63,7 @@ struct RuleTests {
         #expect(respond(post(path: "nonsense"), []) == only(12, "malformed method name: \"nonsense\""))
     }
 
-    @Test("a refusal repeats only the beginning of what the client sent") func longPath() throws {
+    @Test("a rejection repeats only the beginning of what the client sent") func longPath() throws {
         let reported = respond(post(path: "/" + String(repeating: "x", count: 4_000) + "/y"), [])
         #expect(try #require(reported.first).count < 400)
     }
@@ -91,7 +91,7 @@ struct RuleTests {
                 == only(13, "malformed grpc-timeout: \"\(text)\""))
     }
 
-    @Test("A length beyond the limit is refused before the message comes, and nothing is allocated for it")
+    @Test("A length beyond the limit is rejected before the message comes, and nothing is allocated for it")
     func tooLarge() {
         #expect(
             respond(post(), [0, 0xFF, 0xFF, 0xFF, 0xFF, 1, 2])
@@ -99,7 +99,7 @@ struct RuleTests {
                     8, "grpc: received message larger than max (4294967295 vs. 2097152): the request was not applied"))
     }
 
-    @Test("A compressed message is refused by the name of its encoding") func compressed() {
+    @Test("A compressed message is rejected by the name of its encoding") func compressed() {
         #expect(
             respond(post(), RawClient.framed([1], flag: 1))
                 == only(13, "grpc: compressed flag set with identity or empty encoding"))
@@ -182,7 +182,7 @@ struct RuleTests {
         #expect(server.callCount == 0)
     }
 
-    @Test("Room for large messages is promised to as many as fit; the others wait and are not lost")
+    @Test("Room for large messages is reserved for as many as fit; the others wait and are not lost")
     func largeMessages() {
         var limits = GRPC.Limits()
         limits.largeMessageBytesMax = 1 << 20
@@ -210,7 +210,7 @@ struct RuleTests {
         #expect(server.callCount == 2)
     }
 
-    @Test("Answers that nobody fetches are bounded: the call is ended instead") func unfetched() {
+    @Test("Unread responses are limited: the call is ended instead") func unfetched() {
         var limits = GRPC.Limits()
         limits.transport.sendQueueBytesMax = 100_000
         let server = ServerHarness(limits: limits)
@@ -245,7 +245,7 @@ struct RuleTests {
     }
 
     @Test(
-        "Mutated requests never trap, and every call that was told of is ended",
+        "Mutated requests never trap, and every call that was reported is ended",
         arguments: 1...30 as ClosedRange<UInt64>)
     func mutations(seed: UInt64) {
         var random = Generator(seed: seed)

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Unary calls")
 struct UnaryTests {
-    @Test("A request travels through all layers and its answer comes back as headers, message and trailers")
+    @Test("A request travels through all layers and its response comes back as headers, message and trailers")
     func endToEnd() throws {
         let server = ServerHarness()
         let client = RawClient()

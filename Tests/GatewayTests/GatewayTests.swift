@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test("answers of a stream are lines")
+    @Test("responses of a stream are lines")
     func lines() throws {
         var text: [UInt8] = []
         try WatchResponse(watchID: 3, created: true).encoded().withUnsafeBytes {
@@ -70,7 +70,7 @@ import Testing
         #expect(GatewayError(code: code, message: "").httpStatus == status)
     }
 
-    @Test("a refusal as an answer and as the end of a stream")
+    @Test("an error as a response and as the end of a stream")
     func rejections() {
         let rejection = GatewayError(code: 11, message: "etcdserver: \"x\"")
         #expect(

@@ -4,7 +4,7 @@ import Testing
 @testable import Gateway
 
 @Suite struct TranscodingFuzzTests {
-    @Test("damaged bodies give a message or a refusal, and a message that can be told again")
+    @Test("damaged bodies give an error or a message that converts back to JSON")
     func damagedText() throws {
         var random = SplitMix64(state: 41)
         let lines = try GoldenMessages.lines()

@@ -41,7 +41,7 @@ import Testing
         #expect(header.clusterID == .max)
     }
 
-    @Test("a member of a oneof is told even when it holds its default, and so is an empty message")
+    @Test("a member of a oneof is encoded even when it holds its default, and so is an empty message")
     func oneofs() throws {
         let compare = try Compare(decoding: encoded("etcdserverpb.Compare", #"{"key":"YQ==","version":"0"}"#))
         #expect(compare.operand == .version(0))
@@ -70,7 +70,7 @@ import Testing
     }
 
     @Test(
-        "what cannot be meant is refused, and says of which field",
+        "an invalid value is rejected with the name of its field",
         arguments: [
             (#"[]"#, "object"), (#"5"#, "object"), (#"{"key":5}"#, "key"), (#"{"key":"Z"}"#, "key"),
             (#"{"key":"Zm9v","key":"Zm9v"}"#, "twice"), (#"{"range_end":"","rangeEnd":""}"#, "twice"),
@@ -87,7 +87,7 @@ import Testing
         #expect(failure?.description.contains(word) == true, "\(failure?.description ?? "")")
     }
 
-    @Test("two members of a oneof, a list that is none, and null within one are refused")
+    @Test("two members of a oneof, a list that is none, and null within one are rejected")
     func rejectedStructure() {
         for (name, text) in [
             ("etcdserverpb.Compare", #"{"version":"1","modRevision":"2"}"#),
@@ -99,7 +99,7 @@ import Testing
         }
     }
 
-    @Test("texts that nest without end are refused before the stack is")
+    @Test("deep nesting is rejected before the stack overflows")
     func depth() {
         let deep = String(repeating: #"{"success":[{"request_txn":"#, count: 100_000)
         #expect(throws: JSONError.self) { _ = try encoded("etcdserverpb.TxnRequest", deep) }

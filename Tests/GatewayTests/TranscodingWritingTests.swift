@@ -5,7 +5,7 @@ import Testing
 @testable import Gateway
 
 @Suite struct TranscodingWritingTests {
-    @Test("a range's answer as etcd writes it")
+    @Test("a range's response as etcd writes it")
     func range() throws {
         let response = RangeResponse(
             header: ResponseHeader(clusterID: .max, memberID: 7, revision: -1, raftTerm: 2),
@@ -45,7 +45,7 @@ import Testing
                 == #"{"ID":"7","TTL":"-1","grantedTTL":"60","keys":["","YQ=="]}"#)
     }
 
-    @Test("an enum is told by name, or by a number that has none; lists may be packed or not")
+    @Test("an enum is written by name, or by number if it has none; lists may be packed or not")
     func enums() throws {
         #expect(try json("mvccpb.Event", Event(type: .delete).encoded()) == #"{"type":"DELETE"}"#)
         #expect(try json("mvccpb.Event", [0x08, 0x4D]) == #"{"type":77}"#)
@@ -54,7 +54,7 @@ import Testing
         #expect(try json("etcdserverpb.WatchCreateRequest", [0x2A, 2, 1, 0]) == #"{"filters":["NODELETE","NOPUT"]}"#)
     }
 
-    @Test("unknown fields are left out, and what is no message is named")
+    @Test("unknown fields are left out, and what is no message is reported")
     func damaged() throws {
         #expect(try json("etcdserverpb.HashResponse", [0xF8, 0x07, 1, 0x10, 5]) == #"{"hash":5}"#)
         #expect(throws: TranscodingError.malformed(.truncated)) { try json("etcdserverpb.HashResponse", [0x10]) }

@@ -1,10 +1,10 @@
 import HPACK
 import Testing
 
-@Suite("What the decoder refuses")
+@Suite("What the decoder rejects")
 struct RejectionTests {
     @Test(
-        "Malformed blocks are named",
+        "Malformed blocks are reported",
         arguments: [
             ("80", HeaderDecodingError.invalidIndex), ("be", .invalidIndex), ("ff00", .invalidIndex),
             ("7f8001", .invalidIndex), ("0f8001", .invalidIndex),
@@ -92,7 +92,7 @@ struct RejectionTests {
     }
 
     @Test(
-        "Spelling is judged and marked",
+        "Header spelling is validated and marked",
         arguments: [
             ("Upper", "v", true), ("", "v", true), ("a b", "v", true), (":", "v", true), ("a:b", "v", true),
             ("a", "v\n", true), ("a", "\u{0}", true), ("a", "x\r", true), ("a-b_c.1", "v w", false),

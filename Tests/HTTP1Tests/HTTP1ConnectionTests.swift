@@ -5,7 +5,7 @@ import Testing
 @Suite struct HTTP1ConnectionTests {
     private static let head = "GET /health?exclude=NOSPACE HTTP/1.1\r\nHost: a:2379\r\nX-One:  1 2 \t\r\n"
 
-    @Test("a request is handed out with its parts, and answered on a connection that stays open")
+    @Test("a request is handed out with its parts, and gets its response on a connection that stays open")
     func simple() {
         let exchange = HTTP1Exchange(Self.head + "\r\n")
         #expect(
@@ -53,7 +53,7 @@ import Testing
         #expect(exchange.text.contains("Connection: keep-alive\r\n") == hasHeader)
     }
 
-    @Test("HEAD is answered with the length of a body that is left out, and a date is written where it is given")
+    @Test("a HEAD response has the content length and no body, and a date if one is given")
     func headAndDate() {
         let connection = ConnectionUnderTest()
         let request = connection.receive("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n", now: 0).request
@@ -65,14 +65,14 @@ import Testing
                 + "Content-Length: 2\r\n\r\n")
     }
 
-    @Test("a value of a response cannot make a line of its own")
+    @Test("a header value cannot inject a line")
     func responseSplitting() {
         let response = HTTP1Response(status: 200, fields: [HTTP1Field("A", "b\r\nC: d")])
         let text = String(decoding: response.serialized(.keep, withoutBody: false, date: nil), as: UTF8.self)
         #expect(text == "HTTP/1.1 200 OK\r\nA: b  C: d\r\nContent-Length: 0\r\n\r\n")
     }
 
-    @Test("a client that waits before it sends a body is told to go on, and one that does not wait is not")
+    @Test("100 Continue is sent only to a client that waits for it")
     func expectation() {
         let head = "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nExpect: 100-Continue\r\n\r\n"
         #expect(HTTP1Exchange([Array(head.utf8), Array("x".utf8)]).statuses == [100, 200])
@@ -82,7 +82,7 @@ import Testing
     }
 
     @Test(
-        "what two readers could read differently is refused, and the connection closed",
+        "an ambiguous request is rejected, and the connection closed",
         arguments: [
             ("\r\n\r\nGET / HTTP/1.1\r\n", 400), ("GET / HTTP/1.1\nHost: a\r\n\r\n", 400), ("GET / HTTP/1.1\rX", 400),
             ("GET  / HTTP/1.1\r\n", 400), ("GET /\r\n", 400), ("GET / HTTP/1.1 \r\n", 400),

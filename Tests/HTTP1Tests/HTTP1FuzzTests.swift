@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test(
-        "any bytes give an answer within the bounds, and the same one however they are cut",
+        "any bytes give the same bounded result, however they are split",
         arguments: 1...6 as ClosedRange<UInt64>)
     func mutations(seed: UInt64) {
         var random = SplitMix64(seed: seed)
@@ -65,7 +65,7 @@ import Testing
         }
     }
 
-    @Test("noise is answered with one refusal or none", arguments: 1...4 as ClosedRange<UInt64>)
+    @Test("random bytes get at most one error response", arguments: 1...4 as ClosedRange<UInt64>)
     func noise(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         for _ in 0..<100 {

@@ -35,7 +35,7 @@ import Testing
         #expect(HTTP1Exchange("\(chunked)\(fields(99))\r\n").statuses == [431])
     }
 
-    @Test("a body over the bound is refused as soon as its length is known, whichever way it comes")
+    @Test("a body over the limit is rejected as soon as its length is known, whichever way it comes")
     func body() {
         var limits = HTTP1Limits()
         limits.bodyBytesMax = 10
@@ -57,7 +57,7 @@ import Testing
         #expect(HTTP1Exchange("\(head)1;\(Self.bytes(255))\r\n").statuses == [400])
     }
 
-    @Test("a client that sends too much ahead is answered once more, and then closed")
+    @Test("a client that pipelines too much gets one more response, then is disconnected")
     func pipelined() {
         let connection = ConnectionUnderTest()
         let request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n"
@@ -72,7 +72,7 @@ import Testing
         #expect(connection.receive(request, now: 0) == .init(closes: true))
     }
 
-    @Test("an idle connection is closed in silence, and a slow head is answered with 408, however it drips")
+    @Test("an idle connection is closed silently, and a slow head gets 408 even if bytes keep arriving")
     func slowHead() {
         let second: UInt64 = 1_000_000_000
         let connection = ConnectionUnderTest()
@@ -106,7 +106,7 @@ import Testing
         #expect(connection.deadline == 69 * second)
     }
 
-    @Test("a client that stops sending still gets the answer it waits for, and nothing else")
+    @Test("a client that stops sending still gets the response it waits for, and nothing else")
     func halfClose() {
         let request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n"
         let connection = ConnectionUnderTest()

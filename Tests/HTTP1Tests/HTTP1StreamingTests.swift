@@ -7,7 +7,7 @@ import Testing
 
     private func text(_ step: HTTP1Connection.Step) -> String { String(decoding: step.write, as: UTF8.self) }
 
-    @Test("an answer in pieces goes out in chunks, and the next request is handed out behind it")
+    @Test("a response in pieces goes out in chunks, and the next request is handed out behind it")
     func chunks() {
         var connection = HTTP1Connection(now: 0)
         #expect(connection.receive(Array((Self.request + Self.request).utf8), now: 0).request?.path == "/a")
@@ -22,7 +22,7 @@ import Testing
         #expect(end.request?.path == "/a" && !end.closes)
     }
 
-    @Test("to HTTP/1.0 it ends with the connection, and so does the last answer of one that is to be closed")
+    @Test("a streamed response ends with the connection for HTTP/1.0, and on a connection that is to be closed")
     func closing() {
         var old = HTTP1Connection(now: 0)
         _ = old.receive(Array("POST /a HTTP/1.0\r\nConnection: keep-alive\r\n\r\n".utf8), now: 0)
@@ -39,7 +39,7 @@ import Testing
         #expect(text(lastEnd) == "0\r\n\r\n" && lastEnd.closes)
     }
 
-    @Test("whoever watches for the client's end reads on while it answers, within a bound")
+    @Test("watching for a disconnect keeps reading during a response, within a limit")
     func watching() {
         var connection = HTTP1Connection(now: 0)
         _ = connection.receive(Array("POST /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".utf8), now: 0)

@@ -4,7 +4,7 @@ import Testing
 @Suite struct ProtocolSnifferTests {
     private let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
 
-    @Test("the whole preface is HTTP/2, with or without more behind it, and any part of it is no answer yet")
+    @Test("the whole preface is HTTP/2, with or without more behind it, and any part of it is undecided")
     func http2() {
         for count in 0..<preface.count {
             #expect(ProtocolSniffer.decision(on: Array(preface[..<count])) == .needMoreBytes)
@@ -22,7 +22,7 @@ import Testing
         #expect(ProtocolSniffer.decision(on: Array(start.utf8)) == .http1)
     }
 
-    @Test("anything else is refused, and TLS by name")
+    @Test("other input is rejected, and TLS is identified")
     func rejected() {
         for start in ["get / HTTP/1.1", "\r\n", "\u{0}", "PRI / HTTP/1.1", "PRI * HTTP/2.0\r\n\r\nSN", " GET"] {
             guard case .reject = ProtocolSniffer.decision(on: Array(start.utf8)) else {
@@ -35,7 +35,7 @@ import Testing
                 == .reject(reason: "the client uses TLS, but this port does not: use http:// in the client's endpoint"))
     }
 
-    @Test("a verdict never changes when more bytes come")
+    @Test("a decision never changes when more bytes come")
     func stable() {
         let starts = [
             "GET / HTTP/1.1\r\n\r\nxxxxxxxxxxxxxxxxxx", "PRI * HTTP/2.1\r\n\r\nSM\r\n\r\n",

@@ -41,7 +41,7 @@ struct AttackTests {
         #expect(calm == nil)
     }
 
-    @Test("Giving up streams that were answered is no attack, however many they are") func servedResets() {
+    @Test("Cancelling any number of streams after their responses is no attack") func servedResets() {
         let machine = Machine.server()
         let calm = floods(machine, 3_000) { number in
             let stream = UInt32(number * 2 + 1)
@@ -56,7 +56,7 @@ struct AttackTests {
         #expect(machine.connection.tolerancePercentUsed(now: machine.now) == 0)
     }
 
-    @Test("An answer that has not left yet excuses no reset") func respondedTooLate() {
+    @Test("A reset counts if the response has not been sent yet") func respondedTooLate() {
         let machine = Machine.server()
         let end = floods(machine, 1_000) { number in
             let stream = UInt32(number * 2 + 1)
@@ -68,8 +68,7 @@ struct AttackTests {
         #expect(end == 63 && machine.events.last == "closed ENHANCE_YOUR_CALM")
     }
 
-    @Test("What is on its way to thousands of streams that this side ends at once is nobody's fault") func lateFrames()
-    {
+    @Test("Frames in transit to thousands of locally ended streams do not count as abuse") func lateFrames() {
         let machine = Machine.server()
         let streams = (0..<10_000).map { UInt32($0 * 2 + 1) }
         for stream in streams { machine.receive(Frames.headers(stream, flags: 4)) }
@@ -90,7 +89,7 @@ struct AttackTests {
         #expect(machine.streamCount == 0)
     }
 
-    @Test("A reset stream keeps its place until its work has ended") func places() {
+    @Test("A reset stream keeps its slot until its work has ended") func places() {
         var limits = Limits()
         limits.streamsMax = 3
         let machine = Machine.server(limits: limits)
@@ -208,8 +207,7 @@ struct AttackTests {
         #expect(!machine.isOver)
     }
 
-    @Test("Tiny windows make a server send crumbs; the updates for them are not earned (CVE-2019-9511)") func dribble()
-    {
+    @Test("Window updates for tiny DATA frames count against the budget (CVE-2019-9511)") func dribble() {
         let machine = Machine.server(settings: [(4, 1)])
         machine.receive(Frames.headers(1))
         let stream = StreamID(number: 1)
@@ -238,7 +236,7 @@ struct AttackTests {
         #expect(machine.events.last == "closed CANCEL")
     }
 
-    @Test("DATA stays in its queue while the output is full, and goes on as the socket takes it") func outputBound() {
+    @Test("DATA stays in its queue while the output is full, and continues as the socket takes it") func outputBound() {
         var limits = Limits()
         limits.outputBytesMax = 20_000
         let machine = Machine.server(limits: limits, settings: [(4, 1 << 30)])
@@ -273,7 +271,7 @@ struct AttackTests {
         #expect(machine.queuedBytes == 0)
     }
 
-    @Test("The owner may keep what nobody fetches, and end it at once") func keptStream() {
+    @Test("The owner can keep a stream with unread data, and end it at once") func keptStream() {
         var limits = Limits()
         limits.streamStallNanoseconds = 0
         let machine = Machine.server(limits: limits, settings: [(4, 10)])
@@ -330,7 +328,7 @@ struct AttackTests {
         #expect(old.isFinished)
     }
 
-    @Test("A silent peer is pinged, and missed when it does not answer") func keepAlive() {
+    @Test("A silent peer is pinged, and dropped if it does not respond") func keepAlive() {
         var limits = Limits()
         limits.keepAliveNanoseconds = 30_000_000_000
         let machine = Machine.server(limits: limits)
@@ -355,7 +353,7 @@ struct AttackTests {
         #expect(machine.events.count == 2)
     }
 
-    @Test("What of the tolerance is used up is told, and what time has forgiven is not") func tolerance() {
+    @Test("The used share of the abuse budget is reported and decays over time") func tolerance() {
         let resetting = Machine.server()
         for number in 0..<50 {
             resetting.receive(

@@ -15,7 +15,7 @@ struct ConversationTests {
         #expect(client.bytesWritten == 24 + 9 + 18 + 13)
     }
 
-    @Test("8.1: a request with a body and its answer with trailers") func exchange() {
+    @Test("8.1: a request with a body and its response with trailers") func exchange() {
         let machine = Machine.server()
         machine.receive(Frames.headers(1, flags: 4) + Frames.data(1, Array("abc".utf8), end: true))
         #expect(machine.takeEvents() == ["headers 1 :method: POST, :scheme: http, :path: /", "data 1 end abc"])
@@ -28,7 +28,8 @@ struct ConversationTests {
     }
 
     @Test(
-        "8.1: an answer before the request's end is followed by RST_STREAM NO_ERROR, and what is on its way is ignored")
+        "8.1: a response before the request's end is followed by RST_STREAM NO_ERROR, and what is on its way is ignored"
+    )
     func earlyResponse() {
         let machine = Machine.server()
         machine.receive(Frames.headers(1, flags: 4))
@@ -48,7 +49,7 @@ struct ConversationTests {
         #expect(machine.takeEvents().suffix(2) == ["data 1 A", "trailers 1 checksum: 1"])
     }
 
-    @Test("8.1: informational answers come before the final one") func informational() throws {
+    @Test("8.1: informational responses come before the final one") func informational() throws {
         let client = Machine.client()
         let stream = client.connection.open(
             HeaderList([":method": "GET", ":scheme": "http", ":path": "/", ":authority": "a"]), endStream: true)
@@ -98,7 +99,7 @@ struct ConversationTests {
         #expect(!machine.isOver)
     }
 
-    @Test("6.7: PING is answered with its own octets; acknowledgements are not answered") func ping() {
+    @Test("6.7: PING is acknowledged with its own octets; acknowledgements are not") func ping() {
         let machine = Machine.server()
         machine.receive(Frames.ping("abcdefgh") + Frames.ping("ABCDEFGH", ack: true))
         #expect(machine.frames() == ["PING abcdefgh ack"])
@@ -211,8 +212,8 @@ struct ConversationTests {
         #expect(machine.isFinished)
     }
 
-    @Test("6.8: a client told GOAWAY loses the streams above the last one and finishes the others") func clientGoAway()
-    {
+    @Test("6.8: a client that receives GOAWAY loses the streams above the last one and finishes the others")
+    func clientGoAway() {
         let client = Machine.client()
         let request = HeaderList([":method": "GET", ":scheme": "http", ":path": "/"])
         for _ in 0..<3 { #expect(client.connection.open(request, endStream: true) != nil) }
@@ -238,7 +239,7 @@ struct ConversationTests {
         #expect(client.canOpen)
     }
 
-    @Test("A block larger than the peer's frames goes on in CONTINUATION") func largeBlock() {
+    @Test("A block larger than the peer's frames continues in CONTINUATION") func largeBlock() {
         let machine = Machine.server()
         machine.receive(Frames.headers(1))
         var fields = HeaderList([":status": "200"])
@@ -251,7 +252,8 @@ struct ConversationTests {
             ])
     }
 
-    @Test("Sending says when a queue is full, refuses beyond the total, and says when it can go on") func congestion() {
+    @Test("Sending reports a full queue, fails beyond the total limit, and reports when it can resume")
+    func congestion() {
         var limits = Limits()
         limits.streamQueueBytesMax = 1_000
         limits.sendQueueBytesMax = 5_000

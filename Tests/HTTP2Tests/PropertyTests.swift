@@ -57,7 +57,7 @@ struct PropertyTests {
     }
 
     @Test(
-        "However a valid stream of bytes is cut, the events and answers are the same",
+        "However a valid stream of bytes is cut, the events and responses are the same",
         arguments: 1...15 as ClosedRange<UInt64>)
     func splitPoints(seed: UInt64) {
         var random = Generator(seed: seed)

@@ -154,7 +154,7 @@ struct ViolationTests {
         #expect(client.events == ["closed PROTOCOL_ERROR"])
     }
 
-    @Test("A client resets answers that are malformed and ends on pushes and idle streams") func clientSide() {
+    @Test("A client resets responses that are malformed and ends on pushes and idle streams") func clientSide() {
         let request = HeaderList([":method": "GET", ":scheme": "http", ":path": "/"])
         let malformed: [[UInt8]] = [
             Frames.headers(1, Frames.block([("a", "b")])), Frames.headers(1, Frames.block([(":status", "20")])),

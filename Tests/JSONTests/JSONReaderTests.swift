@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct JSONReaderTests {
     @Test(
-        "what RFC 8259 allows is passed over whole",
+        "what RFC 8259 allows is skipped whole",
         arguments: [
             "{}", "[]", "0", "-0", "12.5e-3", "1E+9", "true", "false", "null", "\"\"", " [1 , 2 ] ",
             "{\"a\":{\"b\":[]}}",
@@ -14,7 +14,7 @@ import Testing
     func accepted(_ text: String) { #expect(failure(of: text) == nil) }
 
     @Test(
-        "what it does not allow is named",
+        "invalid JSON is reported with the reason",
         arguments: [
             ("", JSONError.Reason.endOfText), ("{", .endOfText), ("[1", .endOfText), ("\"a", .endOfText),
             ("tru", .endOfText), ("\"\\u12", .endOfText), ("nul ", .unexpectedByte), ("[1,]", .unexpectedByte),

@@ -100,7 +100,7 @@ import Testing
         #expect(error?.isOutOfSpace == true)
     }
 
-    @Test("a locked directory is in use until its lock is let go of")
+    @Test("a locked directory is in use until its lock is released")
     func lock() throws {
         try withTemporaryDirectory { directory in
             try lockTwice(directory)

@@ -22,7 +22,7 @@ import TimeTestKit
         #expect(try read(pipe) == (.wouldBlock, ""))
     }
 
-    @Test("a pipe can be watched, and says when its last writer is gone")
+    @Test("a pipe can be watched, and reports when its last writer is gone")
     func watched() throws {
         var pipe = try Pipe()
         let poll = try EventPoll(eventsMax: 4)

@@ -31,7 +31,7 @@ import TimeTestKit
         #expect(try signals.next() == nil)
     }
 
-    @Test("a killed child says by what, and is not signalled again")
+    @Test("a killed child reports the signal, and is not signalled again")
     func killed() throws {
         let child = try ChildProcess(path: "/bin/sleep", arguments: ["sleep", "30"], environment: [], ownGroup: true)
         #expect(try child.poll() == nil)
@@ -53,7 +53,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a process can look at itself")
+    @Test("a process can inspect itself")
     func statistics() throws {
         let before = try ProcessStatistics(pid: ThisProcess.id)
         #expect(before.residentBytes > 1 << 20)
@@ -68,7 +68,7 @@ import TimeTestKit
         #expect(try ThisProcess.raiseDescriptorLimit() >= 256)
     }
 
-    @Test("a bell rung before the wait is heard")
+    @Test("a wake-up signalled before the wait is not lost")
     func bell() throws {
         let bell = try EventCounter(.blocking)
         bell.ring()

@@ -11,7 +11,7 @@ import Testing
         + [0xC0, 12, 0, 33, 0, 1, 0, 0, 0, 9, 0, 11, 0, 0, 0, 0, 0x09, 0x4C, 2] + Array("m1".utf8) + [0xC0, 22]
         + [0xC0, 12, 0, 33, 0, 1, 0, 0, 0, 9, 0, 10, 0, 1, 0, 5, 0, 80, 2] + Array("m2".utf8) + [0]
 
-    @Test("SRV records are read with their compressed names, and others are passed over")
+    @Test("SRV records are read with their compressed names, and others are skipped")
     func records() {
         #expect(
             ServiceRecord.read(Self.result[...]) == [
@@ -32,7 +32,7 @@ import Testing
         #expect(ServiceRecord.read([0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0xC0, 12, 0, 1, 0, 1]) == nil)
     }
 
-    @Test("a socket for states is a path or an abstract name")
+    @Test("a notification socket is a path or an abstract name")
     func notifySocket() {
         #expect(NotifySocket("/run/x") != nil && NotifySocket("@x") != nil)
         for name in ["", "/", "@", "x", "vsock:2:1"] { #expect(NotifySocket(name) == nil, "\(name)") }

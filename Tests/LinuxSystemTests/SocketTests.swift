@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test(
-        "what is not an address is not taken for one",
+        "invalid addresses are rejected",
         arguments: [
             "", ":", "1.2.3.4", "1.2.3.4:", "1.2.3.4:70000", "1.2.3.4:-1", "::1:80", "[::1]", "[::1:80", "[1.2.3.4]:5",
             "1.2.3:4", "example.org:80", "127.0.0.1\u{0}:80", "a:b:1",
@@ -26,7 +26,7 @@ import Testing
         #expect(SocketAddress(text) == nil)
     }
 
-    @Test("resolving knows numbers without asking anyone, and says why a name has no address")
+    @Test("numeric addresses resolve without a lookup, and a failed lookup reports why")
     func resolving() throws {
         #expect(try SocketAddress.resolve("10.1.2.3:4").get() == [try #require(SocketAddress("10.1.2.3:4"))])
         guard case .failure(let failure) = SocketAddress.resolve("no-port") else {
@@ -36,7 +36,7 @@ import Testing
         #expect(failure.description == "no-port: not of the form host:port")
     }
 
-    @Test("bytes go through a connection, not-now is a value, and the end is 0")
+    @Test("bytes go through a connection, would-block is a value, and the end is 0")
     func connection() throws {
         let listener = try Socket.listen(on: .loopback(port: 0))
         let address = try listener.localAddress()
@@ -58,7 +58,7 @@ import Testing
         #expect(result == .done(0))
     }
 
-    @Test("two listeners on one port: the second is told that the address is in use")
+    @Test("a second listener on a port fails because the address is in use")
     func addressInUse() throws {
         let first = try Socket.listen(on: .loopback(port: 0))
         let address = try first.localAddress()

@@ -43,7 +43,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a paused member is seen to be paused, goes on when told, and ends when asked even while it is paused")
+    @Test("a paused member is detected, can be resumed, and can be stopped while paused")
     func pausing() throws {
         try withShell("exec sleep 30") { process, _ in
             #expect(process.mark.isAlive)
@@ -61,7 +61,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a member that does not listen is killed when its time is over")
+    @Test("a member that ignores the stop signal is killed after the timeout")
     func forced() throws {
         try withShell("trap '' TERM; echo ready; while :; do sleep 0.05; done") { process, _ in
             #expect(waitUntil { process.lastLogLines() == ["ready"] })

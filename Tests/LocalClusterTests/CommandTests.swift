@@ -35,7 +35,7 @@ import Testing
         #expect(try ClusterCommand(["up"] + words) == .up(options))
     }
 
-    @Test("the commands of the other terminal name a member or the leader, and may say where the cluster lies")
+    @Test("control commands take a member or the leader, and optionally the cluster's directory")
     func others() throws {
         #expect(try ClusterCommand(["status"]) == .status(data: ClusterCommand.defaultData))
         #expect(try ClusterCommand(["stop", "--data", "d"]) == .stop(data: "d"))
@@ -54,7 +54,7 @@ import Testing
     }
 
     @Test(
-        "what makes no sense is said in one line, with what is allowed, and is exit code 2",
+        "an invalid command line gives a one-line error with the allowed values, and exit code 2",
         arguments: [
             (["--memebers", "3"], "unknown flag --memebers: use --members, --data"),
             (["up", "now"], "unexpected argument now: use only flags"),

@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test("a damaged state file is said to be one")
+    @Test("a damaged state file is reported as damaged")
     func damaged() throws {
         try withTemporaryPath { path in
             let directory = try ClusterDirectory.create(path)
@@ -36,7 +36,7 @@ import Testing
         }
     }
 
-    @Test("removing the data removes members and state, and nothing that is somebody else's")
+    @Test("removing the data removes members and state, and no unrelated files")
     func fresh() throws {
         try withTemporaryPath { path in
             let directory = try ClusterDirectory.create(path)
@@ -49,7 +49,7 @@ import Testing
         }
     }
 
-    @Test("a directory that is somebody else's is not touched")
+    @Test("an unrelated directory is not changed")
     func foreign() throws {
         try withTemporaryPath { path in
             let directory = try ClusterDirectory.create(path)
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test("a request is taken once, answered to the one who asked, and can be withdrawn before")
+    @Test("a request is taken once, its sender gets the response, and it can be withdrawn before")
     func control() throws {
         try withTemporaryPath { path in
             let directory = try ClusterDirectory.create(path)
@@ -90,7 +90,7 @@ import Testing
         }
     }
 
-    @Test("where no cluster runs, the commands of the other terminal say how to start one")
+    @Test("without a running cluster, control commands print how to start one")
     func notRunning() throws {
         try withTemporaryPath { path in
             func expectNothing() {
@@ -114,7 +114,7 @@ import Testing
         }
     }
 
-    @Test("a port in use is named with its member, and with what to do")
+    @Test("a port in use is reported with its member, and with what to do")
     func portInUse() throws {
         let taken = try Socket.listen(on: .loopback(port: 0))
         let port = Int(try taken.localAddress().port)

@@ -16,7 +16,7 @@ import Testing
         #expect(layout.member(named: "m4") == nil)
     }
 
-    @Test("whatever is accepted gives every member two ports that nobody else has")
+    @Test("every valid layout gives each member two unique ports")
     func distinctPorts() {
         for members in [0, 1, 3, 9, 10] {
             for client in [-1, 0, 5, 2378, 65_400, 65_526, 65_532, 65_535, .max] {
@@ -44,7 +44,7 @@ import Testing
         #expect(layout.initialCluster == "m1=http://10.0.1.1:201,m2=http://10.0.1.2:202")
     }
 
-    @Test("a member is told everything in which members differ, or must not")
+    @Test("a member's flags contain its own settings and the shared ones")
     func flags() throws {
         let layout = try ClusterLayout(memberCount: 2, clientPortBase: 100, peerPortBase: 200)
         let flags = layout.flags(

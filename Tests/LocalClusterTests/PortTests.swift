@@ -62,7 +62,7 @@ import Testing
     }
 
     @Test(
-        "a state file with listed ports is refused when they cannot be",
+        "a state file with an invalid list of ports is rejected",
         arguments: [
             "client-ports 1 2\npeer-ports 3 4 5", "client-ports 1 3\npeer-ports 4 5", "client-ports 1 3 5",
             "client-ports 1 3 5\npeer-ports 2 4 5", "client-ports 1 3 5\npeer-ports 2 4 0",

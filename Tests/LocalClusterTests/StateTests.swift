@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test(
-        "what no supervisor writes is refused",
+        "an invalid state file is rejected",
         arguments: [
             ("members 3", "members 30"), ("members 3", "members 3 3"), ("members 3", "members x"),
             ("members 3", "members 3\nmembers 3"), ("members 3\n", ""), ("peer-port 4100", "peer-port 4001"),
@@ -45,7 +45,7 @@ import Testing
         #expect(ClusterState(decoding: Array(changed.utf8)) == nil)
     }
 
-    @Test("any bytes are answered: with one byte changed a state file is refused or is another one, and nothing traps")
+    @Test("a state file with one changed byte is rejected or differs, and never traps")
     func anyBytes() throws {
         let bytes = try sample().encoded()
         for position in bytes.indices {
@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    @Test("a mark is of this process and of no other that had or will have its number")
+    @Test("a process identity does not match another process with the same pid")
     func marks() throws {
         let mark = try #require(ProcessIdentity(of: ThisProcess.id))
         #expect(mark.isAlive)

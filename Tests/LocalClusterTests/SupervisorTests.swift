@@ -48,7 +48,7 @@ import TimeTestKit
         return try supervisor.run()
     }
 
-    @Test("members that cannot even start end the program, and the state says that nothing runs")
+    @Test("members that cannot even start end the program, and the state records that nothing runs")
     func hopeless() throws {
         let (code, state) = try supervise("echo no; exit 3", members: 2) { _ in }
         #expect(code == 1)
@@ -56,7 +56,7 @@ import TimeTestKit
         #expect(state?.processes == [nil, nil])
     }
 
-    @Test("members are killed, started, paused and resumed from elsewhere, each only where that makes sense")
+    @Test("members are killed, started, paused and resumed from elsewhere, each only where their state allows it")
     func commands() throws {
         let (code, state) = try supervise("exec sleep 60", members: 2) { path in
             func mark(_ number: Int) throws -> ProcessIdentity? {

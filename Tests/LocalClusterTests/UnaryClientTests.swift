@@ -22,7 +22,7 @@ import TimeTestKit
         return nil
     }
 
-    @Test("calls go over one connection, and each gets its own answer")
+    @Test("calls go over one connection, and each gets its own response")
     func calls() throws {
         try withServer { method, message in
             method == "Status"
@@ -79,7 +79,7 @@ import TimeTestKit
         }
     }
 
-    @Test("where nobody listens the call is refused, and was certainly not executed")
+    @Test("a call to a closed port fails with connection refused and is not executed")
     func rejected() throws {
         let unused = try Socket.listen(on: .loopback(port: 0)).localAddress()
         let client = UnaryClient(address: unused)
@@ -92,7 +92,7 @@ import TimeTestKit
         #expect(found.reach == .notProcessed)
     }
 
-    @Test("a call that is not answered ends at its deadline; the next one goes over a new connection")
+    @Test("a call without a response ends at its deadline; the next one goes over a new connection")
     func timeout() throws {
         let isSilent = Mutex(true)
         let silence = SilenceSwitch(isSilent)
@@ -146,7 +146,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an answer that makes no sense is no answer")
+    @Test("an invalid response is an error")
     func malformed() throws {
         try withServer { _, _ in
             .respond([0xFF])
@@ -160,7 +160,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a watcher reports what its member says, and that it has stopped saying it")
+    @Test("a watcher reports its member's status, and when the member stops responding")
     func watching() throws {
         let layout = try ClusterLayout(memberCount: 1)
         let query = try MemberRequest(layout.members[0], timeout: .milliseconds(100))

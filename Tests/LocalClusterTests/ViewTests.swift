@@ -16,7 +16,7 @@ import Testing
             memberNames: names, servesReads: servesReads)
     }
 
-    @Test("of two leaders the one of the higher term leads, whoever else believes in the other")
+    @Test("of two leaders the one with the higher term counts, even if members follow the other")
     func leadership() {
         let reports = [report(1, leader: 1, term: 2), report(2, leader: 3, term: 3), report(3, leader: 3, term: 3)]
         #expect(KnownLeader(in: reports)?.name == "m3")
@@ -25,7 +25,7 @@ import Testing
         #expect(KnownLeader(in: [report(1, leader: 0, term: 9), MemberReport(name: "m2", failure: "x")]) == nil)
     }
 
-    @Test("a leader that does not answer is known by the name that others have for it")
+    @Test("an unresponsive leader is identified by what its peers report")
     func silentLeader() {
         let reports = [
             report(1, leader: 2, term: 2, names: [2: "m2"]), MemberReport(name: "m2", failure: "no response"),
@@ -56,7 +56,7 @@ import Testing
         #expect(!KnownLeader.isAgreed([]))
     }
 
-    @Test("`leader` means whoever leads now; a name means a member of this cluster")
+    @Test("`leader` means the current leader; a name means a member of this cluster")
     func selection() throws {
         let layout = try ClusterLayout()
         let leadership = KnownLeader(in: [report(2, leader: 2, term: 1)])
@@ -68,7 +68,7 @@ import Testing
         #expect(throws: CommandError.self) { try MemberSelector.leader.resolve(in: layout, leadership: stranger) }
     }
 
-    @Test("the table shows what a member says only while it is up")
+    @Test("the table shows a member's status only while it is up")
     func table() throws {
         let layout = try ClusterLayout()
         var rows = zip(layout.members, [MemberCondition.up, .paused, .down(.exited(code: 3))]).map {
@@ -98,7 +98,7 @@ import Testing
         }
     }
 
-    @Test("the first sentence says whether the cluster works, and how many members it can spare")
+    @Test("the first sentence reports whether the cluster works, and how many failures it tolerates")
     func health() throws {
         func health(_ conditions: [MemberCondition], leader: UInt64 = 1) throws -> [String] {
             let rows = zip(try ClusterLayout().members, conditions).map { member, condition in

@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test(
-        "each revision from the floor on tells what it changed, while sweeping, and after a snapshot", arguments: 0..<60
+        "each revision from the floor on returns its changes, while sweeping, and after a snapshot", arguments: 0..<60
     )
     func agrees(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: [3, 12, 60][Int(seed % 3)])
@@ -69,7 +69,7 @@ import Testing
         try check(reported, #require(decoder.view), ranges, "seed \(seed), from a snapshot")
     }
 
-    @Test("a deletion at the compacted revision is told; one below it is forgotten")
+    @Test("a deletion at the compacted revision is reported; one below it is forgotten")
     func deletionAtTheFloor() {
         var reported = Reported()
         reported.apply(.put(PutOperation(key: [1], value: [1])))
@@ -88,7 +88,7 @@ import Testing
         #expect(deletions().isEmpty)
     }
 
-    @Test("many revisions: what is below the floor is let go of, what is above it is not")
+    @Test("many revisions: only those below the floor are freed")
     func forgets() {
         var reported = Reported()
         for number in 0..<2_000 { reported.apply(.put(PutOperation(key: [UInt8(number % 7)], value: []))) }

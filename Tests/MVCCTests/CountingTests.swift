@@ -12,7 +12,7 @@ import Testing
 
     private let put = Operation.put(PutOperation(key: [1], value: [1]))
 
-    @Test("operations are counted wherever they stand, and refusals and compactions are not")
+    @Test("operations are counted wherever they stand, and rejections and compactions are not")
     func operations() {
         var store = VersionedStore()
         apply(.put(PutOperation(key: [1], value: [1])), &store)
@@ -31,7 +31,7 @@ import Testing
         #expect(VersionedStore(store.view).counts == OperationCounts())
     }
 
-    @Test("a watcher lags by the revisions that it has not been told of")
+    @Test("a watcher lags by the revisions that it has not received")
     func lag() {
         var store = VersionedStore()
         var hub = WatchHub(after: store.view)

@@ -3,13 +3,13 @@ import Testing
 
 /// Follows the documentation of etcd's Range.
 @Suite struct RangeTests {
-    @Test("an empty key is refused")
+    @Test("an empty key is rejected")
     func emptyKey() {
         #expect(throws: StoreError.keyNotProvided) { try KV().range(RangeQuery(KeyRange("", "b"))) }
     }
 
     @Test(
-        "orders and targets that do not exist are refused", arguments: [(3, 0), (-1, 0), (0, 5), (0, -1), (300, 300)])
+        "orders and targets that do not exist are rejected", arguments: [(3, 0), (-1, 0), (0, 5), (0, -1), (300, 300)])
     func sortOption(_ order: Int32, _ target: Int32) {
         #expect(throws: StoreError.invalidSortOption) { try RangeQuery.ordering(order: order, target: target) }
     }
@@ -39,7 +39,7 @@ import Testing
         #expect(KeyRange.prefix([]) == .all)
     }
 
-    @Test("revision zero and less are the latest, one that is to come and one that is compacted are refused")
+    @Test("revision zero and less are the latest, one that is to come and one that is compacted are rejected")
     func revisions() throws {
         var kv = KV("a", "b", "c")
         kv.put("a", "new")
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test(
-        "the limit cuts the answer and says so, and counts for nothing when it is zero or less",
+        "the limit truncates the result and marks it, and is ignored if zero or less",
         arguments: [(0, 4, false), (-3, 4, false), (3, 3, true), (4, 4, false), (9, 4, false)] as [(Int64, Int, Bool)])
     func limit(_ limit: Int64, _ returned: Int, _ more: Bool) throws {
         for revision in [Revision.zero, Revision(5)] {

@@ -38,7 +38,7 @@ import Testing
         return (store, requests)
     }
 
-    @Test("a store that is read back is the store that was written, and goes on like it", arguments: 0..<40)
+    @Test("a store that is read back is the store that was written, and continues like it", arguments: 0..<40)
     func roundTrip(_ seed: UInt64) throws {
         let start = store(seed, steps: 20 + Int(seed) * 10)
         var (original, requests) = start
@@ -60,7 +60,7 @@ import Testing
         #expect(Self.encode(original.view) == Self.encode(copy.view))
     }
 
-    @Test("the bytes say nothing of how far the sweep has come, nor of the shape of the trees", arguments: 0..<20)
+    @Test("the bytes depend neither on sweep progress nor on the shape of the trees", arguments: 0..<20)
     func functionOfState(_ seed: UInt64) throws {
         var (store, _) = store(seed, steps: 300)
         let bytes = Self.encode(store.view)
@@ -89,7 +89,7 @@ import Testing
         #expect(bytes == expected)
     }
 
-    @Test("bytes that are cut off or changed are refused, and never trap", arguments: 0..<10)
+    @Test("bytes that are cut off or changed are rejected, and never trap", arguments: 0..<10)
     func damage(_ seed: UInt64) {
         let bytes = Self.encode(store(seed, steps: 80).0.view)
         var random = Seeded(seed)

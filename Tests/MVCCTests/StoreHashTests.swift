@@ -40,7 +40,7 @@ import Testing
         for (revision, expected) in hashes { #expect(try hash(store.view, at: revision) == expected, "\(revision)") }
     }
 
-    @Test("a revision that is compacted, or still to come, is refused")
+    @Test("a revision that is compacted, or still to come, is rejected")
     func rejected() throws {
         var store = VersionedStore()
         for value in 0..<6 as Range<UInt8> {

@@ -33,7 +33,7 @@ import Testing
         #expect(kv.holds(Comparison(KeyRange("\0holdfast/x"), .equal, .version(1))) == true)
     }
 
-    @Test("a client's write there is refused")
+    @Test("a client's write there is rejected")
     func rejected() {
         var kv = store()
         #expect(kv.rejection(.put(PutOperation(key: "\0holdfast/", value: ""))) == .reservedKey)

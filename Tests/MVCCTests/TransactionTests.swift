@@ -172,7 +172,7 @@ import Testing
         }
     }
 
-    @Test("an operation or a comparison without a key is refused, in either branch and at any depth")
+    @Test("an operation or a comparison without a key is rejected, in either branch and at any depth")
     func emptyKeys() {
         var kv = KV()
         let nested = Transaction(failure: [.get("")])

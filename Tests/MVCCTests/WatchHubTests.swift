@@ -115,7 +115,7 @@ import Testing
         }
     }
 
-    @Test("every watcher is told what it wants, once and in order, or that it is compacted", arguments: 0..<100)
+    @Test("every watcher receives its events once and in order, or a compaction error", arguments: 0..<100)
     func complete(_ seed: UInt64) throws {
         var world = World(seed: seed)
         for step in 0..<300 {
@@ -144,7 +144,7 @@ import Testing
         #expect(world.watched.values.contains { !$0.reported.isEmpty })
     }
 
-    @Test("who is synced when its history is compacted is told all of it")
+    @Test("a synced watcher receives all events even if they are compacted")
     func syncedAcrossCompaction() {
         var store = VersionedStore()
         var hub = WatchHub(after: store.view)
@@ -164,7 +164,7 @@ import Testing
         #expect(hub.syncedThrough(id) == Revision(4))
     }
 
-    @Test("who begins in compacted history hears of that, also when synced watchers have yet to be told of the same")
+    @Test("a watch from a compacted revision fails, also while synced watchers still wait for that revision")
     func compactedStartOnABusyMember() {
         var store = VersionedStore()
         var hub = WatchHub(after: store.view)
@@ -183,7 +183,7 @@ import Testing
         #expect(reported == [early: 3, at: 1])
     }
 
-    @Test("a watcher of the future is told nothing before, and is synced only then")
+    @Test("a watcher of a future revision receives nothing before it, and is synced only then")
     func future() {
         var store = VersionedStore()
         var hub = WatchHub(after: store.view)
@@ -224,7 +224,7 @@ import Testing
     }
 
     @Test(
-        "when the store comes whole from another member, watchers are told what it still knows, or that it is compacted"
+        "after a snapshot is installed, watchers receive the retained events or a compaction error"
     )
     func wholeStore() throws {
         for (compacted, isCompacted) in [(3, false), (6, true)] as [(Int64, Bool)] {

@@ -13,7 +13,7 @@ import Testing
     private final class Clients: WatchEventSink {
         var room: [WatchStreamID: Int] = [:]
         var reported: [WatchStreamID: [Int64: [Reported]]] = [:]
-        /// Streams that were full when the board tried to deliver an event.
+        /// Streams that were full when `WatchStreams` tried to deliver an event.
         var parked: [WatchStreamID] = []
         /// Revisions that do not fit into a response.
         var tooLarge: Set<Int64> = []
@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    @Test("a stream that is full is told nothing and misses nothing; others are told in the same turn")
+    @Test("a full stream is skipped without losing events; others receive them in the same turn")
     func slowStream() {
         var scene = Scene()
         let (slow, quick) = (scene.watchStreams.open(), scene.watchStreams.open())
@@ -122,7 +122,7 @@ import Testing
         #expect(next == closed && scene.clients.reported == [kept: [1: [.revisions([2, 3])]]])
     }
 
-    @Test("what has not been told is named, so that it is not swept; with nobody watching nothing is")
+    @Test("undelivered revisions are protected from the sweep; without watchers none are")
     func watchedFrom() {
         var limits = WatchLimits()
         limits.changesPerTurn = 1
@@ -141,7 +141,7 @@ import Testing
     }
 
     @Test(
-        "a revision that many want is told to so many in a turn; who comes, goes or is full meanwhile misses and repeats nothing"
+        "delivery to many watchers spans turns, without gaps or duplicates as they join, leave or fill up"
     )
     func slices() {
         var limits = WatchLimits()
@@ -179,7 +179,7 @@ import Testing
         #expect(scene.watchStreams.progress(of: many) == .ofAll(through: Revision(3)))
     }
 
-    @Test("a stream that is closed is told nothing more, and its watchers are removed a bounded number in a turn")
+    @Test("a stream that is closed receives nothing more, and its watchers are removed a bounded number in a turn")
     func closingInPieces() {
         var limits = WatchLimits()
         limits.removalsPerTurn = 2
@@ -229,7 +229,7 @@ import Testing
         #expect(scene.clients.reported[stream] == [2: [.revisions([2]), .revisions([3]), .revisions([4])]])
     }
 
-    @Test("progress comes by itself to whoever wants it and was told nothing meanwhile")
+    @Test("periodic progress goes to idle watchers that requested it")
     func idle() {
         var scene = Scene()
         let stream = scene.watchStreams.open()
@@ -243,7 +243,7 @@ import Testing
         #expect(scene.clients.reported[stream] == [1: [.revisions([2]), .progress(2)], 2: [.revisions([2])]])
     }
 
-    @Test("a stream that cannot be told of a revision is named, and its place is used again once it is closed")
+    @Test("a stream that cannot receive a revision is reported, and its slot is reused once it is closed")
     func overwhelmed() {
         var scene = Scene()
         let stream = scene.watchStreams.open()

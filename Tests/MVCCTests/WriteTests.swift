@@ -23,7 +23,7 @@ import Testing
         #expect(kv.get("a")?.created == Revision(5) && kv.get("a")?.version == 1)
     }
 
-    @Test("what a put may not say is refused")
+    @Test("invalid puts are rejected")
     func putRejections() {
         var kv = KV("a")
         var put = PutOperation(key: "", value: "")
@@ -66,7 +66,7 @@ import Testing
         #expect(kv.put("a", "3")?.result == .success(.put(PutResult())))
     }
 
-    @Test("a change says what was and what is")
+    @Test("a change contains the previous and the new version")
     func changes() {
         var kv = KV("a")
         let before = kv.get("a")
@@ -89,7 +89,7 @@ import Testing
         #expect(kv.rejection(.deleteRange(DeleteRangeOperation(KeyRange("", "z")))) == .keyNotProvided)
     }
 
-    @Test("a compaction at or below the last, and one of what is to come, are refused; none makes a revision")
+    @Test("a compaction at or below the last, and one of what is to come, are rejected; none makes a revision")
     func compaction() {
         var kv = KV("a", "b", "c")
         #expect(kv.rejection(.compact(Compaction(revision: Revision(-1)))) == .compacted)
@@ -187,7 +187,7 @@ import Testing
         }
     }
 
-    @Test("a key and value that are too large together are refused")
+    @Test("a key and value that are too large together are rejected")
     func tooLarge() {
         let put = PutOperation(key: "ab", value: "cd")
         var limits = StoreLimits.standard

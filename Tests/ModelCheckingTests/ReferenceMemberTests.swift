@@ -78,7 +78,7 @@ import Testing
         #expect(rejection(.tick) { $0.term = Term(1) } == "the term goes back")
     }
 
-    @Test("a newer term is heeded, except where it may be ignored")
+    @Test("a newer term is adopted, except where it may be ignored")
     func newerTerms() {
         let deaf = "a newer term is ignored"
         #expect(rejection(received(append(after: 2, 1, [3]), term: 3)) { _ in } == deaf)
@@ -142,7 +142,7 @@ import Testing
         #expect(rejection(request, from: voted) { $0.vote = nil } == "the vote changes without a reason")
     }
 
-    @Test("nobody leads without a majority of votes")
+    @Test("no member leads without a majority of votes")
     func leads() {
         var candidate = facts
         candidate.role = .candidate
@@ -167,7 +167,7 @@ import Testing
         #expect(!joint.isMajority([MemberID(1), MemberID(4), MemberID(5)]))
     }
 
-    @Test("a follower's log changes only as its leader's append says")
+    @Test("a follower's log changes only according to its leader's append")
     func appends() {
         #expect(rejection(received(append(after: 2, 1, [2]))) { $0.log.append(Term(2)) } == nil)
         #expect(
@@ -186,7 +186,7 @@ import Testing
                 == "the log changes without a reason")
     }
 
-    @Test("a follower commits what its leader says and what it shares with it, no more")
+    @Test("a follower commits only matching entries up to its leader's commit index")
     func learns() {
         #expect(rejection(received(append(after: 2, 1, commit: 2))) { $0.commit = LogIndex(2) } == nil)
         let tooMuch = "a follower commits more than its leader says, or than it shares with it"
@@ -215,7 +215,7 @@ import Testing
         #expect(commits(2, 2, durable: 3) == "an entry of an older term is committed by counting")
     }
 
-    @Test("a leader does not shorten its log, and nobody else makes entries")
+    @Test("a leader does not shorten its log, and no other member creates entries")
     func entries() {
         var leading = facts
         leader(&leading)
@@ -318,7 +318,7 @@ import Testing
             rejection(.tick) { $0.promised = LogEnd(Term(2), LogIndex(4)) } == "the promise changes without a reason")
     }
 
-    @Test("only who has lost entries says so, and where its log ends now")
+    @Test("only a member that lost entries reports a loss, with the current end of its log")
     func losses() {
         func reports(_ index: UInt64, from before: MemberFacts) -> String? {
             let message = Message(term: Term(2), body: .logLost(end: LogEnd(Term(1), LogIndex(index))))
@@ -329,7 +329,7 @@ import Testing
         #expect(reports(2, from: facts) == "a loss is reported that is not so")
     }
 
-    @Test("a message says only what is so")
+    @Test("a message must match its sender's state")
     func messages() {
         func reports(_ body: Message.Body, term: UInt64 = 2, leads: Bool = false) -> String? {
             var before = facts

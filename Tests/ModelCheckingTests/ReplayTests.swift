@@ -4,7 +4,7 @@ import Testing
 @testable import ModelChecking
 
 @Suite struct ReplayTests {
-    @Test("a script is carried out word by word and told in words")
+    @Test("a script is executed step by step and described as text")
     func story() {
         var lines: [String] = []
         let violation = Scope.term.replay("t1 w1 d2.0 w2 d1.0 w1") { lines.append($0) }
@@ -14,7 +14,7 @@ import Testing
     }
 
     @Test(
-        "a word that names nothing that can happen ends the script",
+        "an impossible step ends the script",
         arguments: ["x1", "d1.0", "d1", "t4", "p1", "e1.9", "m1.0", "", "d2.-1"])
     func nonsense(_ word: String) {
         var lines: [String] = []
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test("before the core runs something new, the path to it is told")
+    @Test("before the core runs something new, the path to it is reported")
     func announcement() {
         var scripts: [String] = []
         var options = SearchOptions()

@@ -17,7 +17,7 @@ import Testing
         #expect(Scope.pair.search() == Scope.pair.search())
     }
 
-    @Test("a network that forgets what came too late allows less and nothing else than one that repeats all")
+    @Test("a network that drops stale packets reaches a subset of the states of one that repeats all")
     func forgetful() {
         var scope = Scope.pair
         let forgetful = scope.search()
@@ -37,7 +37,7 @@ import Testing
         #expect(unrefined.states <= refined.states)
     }
 
-    @Test("a search ends at its bound on states, or when it is not wanted any more, and says so")
+    @Test("a search stops at its state limit or when cancelled, and reports why")
     func bounded() {
         var scope = Scope.term
         scope.statesMax = 500
@@ -49,7 +49,7 @@ import Testing
         #expect(Scope.term.search(options).conclusion == .unfinished)
     }
 
-    @Test("a scope says what may happen in it")
+    @Test("a scope describes the events that it allows")
     func explanation() {
         #expect(Scope.pair.explanation == "2 members, 2 terms, 1 crash, slow disks, votes by message")
         #expect(Scope.commands.explanation == "3 members, 2 terms, 1 command, votes by message")
@@ -60,7 +60,7 @@ import Testing
         #expect(Set(all.map(\.explanation)).count == all.count)
     }
 
-    @Test("a scope without sense is refused by name")
+    @Test("an invalid scope is rejected with the reason")
     func fault() {
         var scope = Scope("none", voters: 6, termsMax: 1)
         #expect(scope.fault != nil)

@@ -66,7 +66,7 @@ import Testing
         #expect(changed.isSuperset(of: ["randomness", "now", "ticksUntilElection", "heartbeatTicks"]))
     }
 
-    @Test("machines that are told apart differ in a stored property")
+    @Test("machines that compare as unequal differ in a stored property")
     func distinct() {
         let search = Search(.pair)
         _ = search.run { _ in true }

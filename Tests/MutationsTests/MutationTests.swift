@@ -3,7 +3,7 @@ import Mutations
 
 /// One serialized suite, because a mutation applies to the whole process.
 @Suite(.serialized) struct MutationTests {
-    @Test("every row has a name of its own, is found by it, and says what it does in a line of its own")
+    @Test("every mutation has a unique name and description, and is found by name")
     func names() {
         let rows = Mutation.allCases
         #expect(rows.map(\.id) == rows.map(\.id).sorted { ($0.count, $0) < ($1.count, $1) })
@@ -15,7 +15,7 @@ import Mutations
         #expect(rows.allSatisfy { !$0.text.contains("\n") })
     }
 
-    @Test("only the chosen mutation lives, and the times it was asked for are counted")
+    @Test("only the chosen mutation is active, and its hits are counted")
     func choice() {
         defer { MutationChoice.choose(nil) }
         MutationChoice.choose(nil)
@@ -42,7 +42,7 @@ import Mutations
         #expect(MutationChoice.hits == 0)
     }
 
-    @Test("invariants are passed over only where they are the mask that was taken away")
+    @Test("invariants are skipped only where they are the mask that was taken away")
     func passedInvariants() {
         defer { MutationChoice.choose(nil) }
         #expect(!mutationIgnoresInvariants())

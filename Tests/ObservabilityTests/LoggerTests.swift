@@ -5,13 +5,13 @@ import Testing
 @Suite struct LoggerTests {
     private let log = CapturedLog()
 
-    @Test("a line says when, how bad, who, what, and the particulars")
+    @Test("a line has the time, level, component, message and fields")
     func textLine() {
         log.logger().info("became leader", ["term": 5, "member": .identifier(0x8E9E_05C5), "voters": .count(3)])
         #expect(log.lines == ["2026-11-21T02:50:35.123Z info raft: became leader term=5 member=8e9e05c5 voters=3\n"])
     }
 
-    @Test("a JSON line says the same to a machine")
+    @Test("a JSON line has the same contents")
     func jsonLine() {
         log.logger(format: .json).warn(
             "slow disk", ["took_ms": 150, "file": "a b", "ok": false, "max": .unsigned(.max)])

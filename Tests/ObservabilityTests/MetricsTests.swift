@@ -9,7 +9,7 @@ import Testing
         return String(decoding: text.bytes, as: UTF8.self)
     }
 
-    @Test("families are told with their kind, and samples with their labels")
+    @Test("families are written with their kind, and samples with their labels")
     func samples() {
         let reported = text {
             $0.begin("a_total", .counter, "What it is.")
@@ -37,7 +37,7 @@ import Testing
                 """)
     }
 
-    @Test("a histogram is told by buckets that include those below, and times as seconds, exactly")
+    @Test("a histogram has cumulative buckets, and times in exact seconds")
     func histograms() {
         var histogram = Histogram(doublingFrom: 1_000_000, count: 3)
         for nanoseconds: UInt64 in [0, 1_000_000, 1_000_001, 4_000_000, 4_000_001, 3_000_000_000] {
@@ -57,7 +57,7 @@ import Testing
             ])
     }
 
-    @Test("sums stay at their largest instead of beginning anew")
+    @Test("sums saturate instead of wrapping")
     func overflow() {
         var histogram = Histogram(bounds: [1])
         histogram.observe(.max)

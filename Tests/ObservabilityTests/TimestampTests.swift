@@ -17,7 +17,7 @@ import Testing
         #expect(written(1_795_229_435_123) == "2026-11-21T02:50:35.123Z")
     }
 
-    @Test("a clock far off is written as the nearest moment four digits can say")
+    @Test("a clock far off is written as the nearest moment four digits can represent")
     func extremes() {
         #expect(written(.min) == "0000-01-01T00:00:00.000Z")
         #expect(written(.max) == "9999-12-31T23:59:59.999Z")

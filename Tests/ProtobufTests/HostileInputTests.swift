@@ -31,7 +31,7 @@ import Testing
         #expect(error([0x6A, 0x01, 0xA3, 0x01, 0xA4, 0x01]) == .truncated)
     }
 
-    @Test("varints of more than ten bytes or 64 bits are refused")
+    @Test("varints of more than ten bytes or 64 bits are rejected")
     func overlong() {
         let ten = [UInt8](repeating: 0x80, count: 10)
         #expect(error([0x08] + ten + [0x01]) == .malformedVarint)
@@ -40,7 +40,7 @@ import Testing
         #expect(error([0x08, 0x81, 0x00]) == nil)
     }
 
-    @Test("field number 0, numbers above 2^29 − 1 and unknown wire types are refused")
+    @Test("field number 0, numbers above 2^29 − 1 and unknown wire types are rejected")
     func tags() {
         #expect(error([0x00, 0x00]) == .malformedTag)
         #expect(error([0x02, 0x00]) == .malformedTag)
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test(
-        "text that is not UTF-8 is refused",
+        "text that is not UTF-8 is rejected",
         arguments: [[0xFF], [0xC0, 0x80], [0xED, 0xA0, 0x80], [0xE2, 0x82]] as [[UInt8]])
     func invalidText(_ text: [UInt8]) {
         #expect(error([0x3A, UInt8(text.count)] + text) == .invalidUTF8)
@@ -113,7 +113,7 @@ import Testing
         #expect(error([UInt8](repeating: 0x6A, count: 5).flatMap { [$0, 0x00] }, limits: limits) == .tooManyElements)
     }
 
-    @Test("a submessage sent in very many pieces costs what it weighs")
+    @Test("a submessage sent in very many pieces has linear cost")
     func manyPieces() throws {
         let piece: [UInt8] = [0x82, 0x01, 0x02, 0x58, 0x01]
         let bytes = [[UInt8]](repeating: piece, count: 60_000).flatMap { $0 }

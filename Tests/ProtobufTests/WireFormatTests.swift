@@ -103,7 +103,7 @@ import Testing
         #expect(try Everything(decoding: [0x28, 0x63]).color.isDefined == false)
     }
 
-    @Test("unknown fields of every wire type are passed over")
+    @Test("unknown fields of every wire type are skipped")
     func unknownFields() throws {
         let unknown: [UInt8] =
             [0xA0, 0x06, 0x05]  // 100: varint

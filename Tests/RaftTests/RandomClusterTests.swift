@@ -15,7 +15,9 @@ import Testing
     /// Seeds that have found bugs.
     static let onceFailed: [UInt64] = [17, 68, 1_075, 25_706]
 
-    @Test("whatever happens, the properties of figure 3.2 hold, reads are linearizable, and a healed cluster lives")
+    @Test(
+        "the properties of figure 3.2 always hold, reads are linearizable, and a healed cluster makes progress"
+    )
     func chaos() {
         for seed in Self.onceFailed + Self.seeds {
             var run = RandomRun(seed: seed)

@@ -12,7 +12,7 @@ import Testing
         .appendingPathComponent("Transcripts")
 
     @Test(
-        "the transcript is what happens",
+        "the events match the recorded transcript",
         arguments: ["election", "replication", "conflict", "reads", "membership", "snapshot", "transfer"])
     func transcript(_ name: String) throws {
         let file = Self.folder.appendingPathComponent(name + ".txt")

@@ -5,7 +5,7 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownTime(.seconds(60))) struct ConnectTests {
-    @Test("a port nobody listens on refuses")
+    @Test("a closed port gives connection refused")
     func refused() throws {
         let loop = try EventLoop()
         let listener = try loop.listen(on: .loopback(port: 0)) { _ in }
@@ -17,7 +17,7 @@ import TimeTestKit
         #expect(outcomes == ["refused"])
     }
 
-    @Test("an address there is no way to is unreachable, and says so only later")
+    @Test("an address without a route is reported as unreachable, asynchronously")
     func unreachable() throws {
         let loop = try EventLoop()
         var unreachable: SystemError?
@@ -51,7 +51,7 @@ import TimeTestKit
         #expect(!outcomes.contains("refused"))
     }
 
-    @Test("a cancelled attempt says nothing")
+    @Test("a cancelled attempt reports nothing")
     func cancelled() throws {
         let loop = try EventLoop()
         let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = Recorder() }

@@ -27,7 +27,7 @@ import TimeTestKit
         #expect(reads.bytes.last == 255)
     }
 
-    @Test("a connection that finishes is answered to the end, then both sides hear of it once")
+    @Test("a half-closed connection receives all responses, then both sides are notified once")
     func halfClose() throws {
         let loop = try EventLoop()
         let pair = try Pair(on: loop)
@@ -47,7 +47,7 @@ import TimeTestKit
         #expect(!pair.client.isOpen)
     }
 
-    @Test("the last words of a closing side are heard although it ignored what was still coming")
+    @Test("the last bytes of a closing side arrive although it ignored further input")
     func lingering() throws {
         let loop = try EventLoop()
         let pair = try Pair(on: loop)
@@ -74,7 +74,7 @@ import TimeTestKit
         #expect(pair.serverSide.reasons == [.local])
     }
 
-    @Test("a connection that rests is told why, is not read, and ends after its time")
+    @Test("a lingering connection is sent the reason, is not read, and closes after its timeout")
     func resting() throws {
         let loop = try EventLoop()
         var limits = ConnectionLimits()
@@ -95,7 +95,7 @@ import TimeTestKit
         #expect(try loop.turn { !pair.clientSide.reasons.isEmpty })
     }
 
-    @Test("only so many connections rest at once; the others close as usual")
+    @Test("the number of lingering connections is limited; the others close as usual")
     func restingMax() throws {
         var limits = LoopLimits()
         limits.restingMax = 1
@@ -167,7 +167,7 @@ import TimeTestKit
         #expect(!pair.client.isCongested)
     }
 
-    @Test("a loop with a paused reader whose peer is gone does not spin, and says so")
+    @Test("a loop with a paused reader whose peer is gone does not spin, and reports it")
     func pausedAndGone() throws {
         let loop = try EventLoop()
         let pair = try Pair(on: loop)
@@ -183,7 +183,7 @@ import TimeTestKit
         #expect(loop.statistics.turns == turns + 2)
     }
 
-    @Test("a peer that reads nothing is cut off at the output bound")
+    @Test("a peer that reads nothing is cut off at the output limit")
     func overflow() throws {
         let loop = try EventLoop()
         var limits = ConnectionLimits()

@@ -43,7 +43,7 @@ import TimeTestKit
         #expect(result == .success(listener.address))
     }
 
-    @Test("an address that does not answer does not hold up the next one")
+    @Test("an address that does not respond does not hold up the next one")
     func silentAddress() throws {
         let names = Names(["m": [host(2), host(1)]])
         let loop = try EventLoop(lookUpName: names.lookUp)
@@ -65,7 +65,7 @@ import TimeTestKit
         _ = full.withRaw { $0 }
     }
 
-    @Test("a failure names the host and says what each address did, in one order")
+    @Test("a failure names the host and each address's error, in one order")
     func failures() throws {
         let names = Names(["m": [host(9), host(8)]])
         let loop = try EventLoop(lookUpName: names.lookUp)
@@ -128,7 +128,7 @@ import TimeTestKit
         #expect(names.lookups.withLock { $0 } == ["fast", "slow"])
     }
 
-    @Test("more names than may wait are refused at once, with the reason")
+    @Test("more names than may wait are rejected at once, with the reason")
     func limit() throws {
         let gate = Gate()
         defer { gate.open() }
@@ -147,7 +147,7 @@ import TimeTestKit
         #expect(failures == ["m1032: more than 1024 DNS lookups are waiting"])
     }
 
-    @Test("a cancelled attempt says nothing, and a loop may go while names are looked up")
+    @Test("a cancelled attempt reports nothing, and a loop may go while names are looked up")
     func cancelled() throws {
         let gate = Gate()
         var loop: EventLoop? = try EventLoop(lookUpName: { name in

@@ -69,7 +69,7 @@ private struct Crowd {
         for round in 0..<3 { #expect(Set(crowd.reads.order[4 * round..<4 * round + 4]) == [0, 1, 2, 3]) }
     }
 
-    @Test("one that says little is read before those that have said much, whoever spoke first")
+    @Test("a light sender is read before heavy senders, in any order of arrival")
     func lightFirst() throws {
         let crowd = try Crowd(3)
         for _ in 0..<5 {
@@ -80,7 +80,7 @@ private struct Crowd {
         #expect(try crowd.readAll().first == 2)
     }
 
-    @Test("those that have said much are read one in a turn, those that have not as many as there is time for")
+    @Test("one heavy sender is read per turn, and as many light ones as time allows")
     func heavyOnesApart() throws {
         let crowd = try Crowd(6, readBytesMax: 128 << 10, inputFor: 4)
         var turns: [[Int]] = []
@@ -102,7 +102,7 @@ private struct Crowd {
         #expect(turns.dropFirst().map(\.count) == [1, 1, 1, 1])
     }
 
-    @Test("what one has said is forgotten in time")
+    @Test("a connection's debt decays over time")
     func forgiven() throws {
         let crowd = try Crowd(2)
         for _ in 0..<5 {
@@ -118,7 +118,7 @@ private struct Crowd {
         #expect(try crowd.readAll() == [0, 1])
     }
 
-    @Test("one that has just come is read after those that are there")
+    @Test("a new connection is read after existing ones")
     func newcomersLast() throws {
         var crowd = try Crowd(1)
         try crowd.join()
@@ -126,7 +126,7 @@ private struct Crowd {
         #expect(try crowd.readAll() == [0, 1])
     }
 
-    @Test("of two that have come the earlier is read first, though it has said something already")
+    @Test("the older of two new connections is read first, even if it has already sent data")
     func earlierNewcomerFirst() throws {
         var crowd = try Crowd(0)
         try crowd.join()
@@ -174,7 +174,7 @@ private struct Crowd {
         #expect(mostInATurn == 1)
     }
 
-    @Test("when many end at once and letting go of them takes long, they are told of over several turns")
+    @Test("many slow close notifications are spread over several turns")
     func endsApart() throws {
         let crowd = try Crowd(5)
         var ended = 0
@@ -192,7 +192,7 @@ private struct Crowd {
         #expect(crowd.pairs.allSatisfy { $0.serverSide.reasons == [.local] })
     }
 
-    @Test("an ordinary connection says less at a time than one with priority")
+    @Test("an ordinary connection has a smaller read size than one with priority")
     func shares() throws {
         let crowd = try Crowd(2, readBytesMax: 4096)
         crowd.pairs[1].server.isPriority = true
@@ -203,7 +203,7 @@ private struct Crowd {
     }
 
     @Test(
-        "of a connection whose words take long to do less is read at once, until they take no longer than there is time for"
+        "the read size of a connection with expensive input shrinks until it fits the time limit"
     )
     func pace() throws {
         let clock = ManualClock()
@@ -223,7 +223,7 @@ private struct Crowd {
         #expect(reads.dropFirst(5).allSatisfy { $0 <= 1 << 10 })
     }
 
-    @Test("a pause costs a connection half of what is read at once, and it has that back soon")
+    @Test("a pause halves a connection's read size, which soon recovers")
     func pause() {
         var pace = InputPace(bytesMax: 16 << 10)
         func note(_ count: Int, _ microseconds: Int) -> Int {

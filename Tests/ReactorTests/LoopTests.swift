@@ -87,7 +87,7 @@ import TimeTestKit
         #expect(ran == 4)
     }
 
-    @Test("a timer that sets another for at once does not hold up the turn")
+    @Test("a timer that sets an immediate timer does not hold up the turn")
     func timerChain() throws {
         let loop = try EventLoop(clock: .hand(ManualClock()))
         var ran = 0
@@ -100,7 +100,7 @@ import TimeTestKit
         #expect(ran == 5)
     }
 
-    @Test("a time-out set at the end of a long turn counts from there")
+    @Test("a timeout set at the end of a long turn counts from there")
     func timerAfterLongTurn() throws {
         let clock = ManualClock()
         let loop = try EventLoop(clock: .hand(clock))
@@ -136,7 +136,7 @@ import TimeTestKit
         #expect(loop.statistics.turns <= 3)
     }
 
-    @Test("before a late timer is judged, priority connections are read to the end")
+    @Test("before a late timer fires, priority connections are read to the end")
     func drainBeforeTimeout() throws {
         let clock = ManualClock()
         var limits = LoopLimits()
@@ -189,7 +189,7 @@ import TimeTestKit
         #expect(loop.statistics.turns >= 1)
     }
 
-    @Test("a worker runs what it is given in order and answers on the loop's thread")
+    @Test("a worker runs what it is given in order and returns results on the loop's thread")
     func worker() throws {
         let loop = try EventLoop()
         let worker = try WorkerThread(name: "test-worker", for: loop)

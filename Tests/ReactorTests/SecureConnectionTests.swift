@@ -33,7 +33,7 @@ struct SecureConnectionTests {
         #expect(pair.client.pendingOutputBytes == 0)
     }
 
-    @Test("a connection that finishes is answered to the end, then both sides hear of it once")
+    @Test("a half-closed connection receives all responses, then both sides are notified once")
     func halfClose() throws {
         let pair = try pair()
         pair.serverSide.onFinished = { connection in
@@ -65,7 +65,7 @@ struct SecureConnectionTests {
     }
 
     @Test(
-        "whoever is not let in hears why, and nothing that was said before counts",
+        "a rejected peer receives the reason, and its earlier data is discarded",
         arguments: [TestCertificate.mallory, nil])
     func refused(certificate: TestCertificate?) throws {
         let pair = try pair(certificate)
@@ -80,7 +80,7 @@ struct SecureConnectionTests {
         }
     }
 
-    @Test("a server that ends at once, or speaks no TLS, is told of at once")
+    @Test("a server that ends at once, or speaks no TLS, is reported at once")
     func plainServer() throws {
         let context = try TLSContext(folder.options(.client, as: nil))
         let pair = try Pair(on: loop, clientTLS: context.connect(to: "127.0.0.1"))
@@ -95,7 +95,7 @@ struct SecureConnectionTests {
         }
     }
 
-    @Test("the last word is heard that was said before both sides had agreed")
+    @Test("final data written before the handshake completes is delivered")
     func earlyEnd() throws {
         let pair = try pair()
         pair.server.write([7])
@@ -105,7 +105,7 @@ struct SecureConnectionTests {
         #expect(pair.clientSide.reasons == [.peerFinished])
     }
 
-    @Test("a client without TLS is told nothing and hears the end")
+    @Test("a client without TLS receives no data and is disconnected")
     func plainClient() throws {
         let pair = try Pair(on: loop, serverTLS: TLSContext(folder.options(.server, as: .member, trusting: nil)))
         pair.client.write(Array("GET /health HTTP/1.1\r\n\r\n".utf8))
@@ -117,7 +117,7 @@ struct SecureConnectionTests {
         #expect(failure.description == "http request")
     }
 
-    @Test("a port may take clients with TLS and without, and says to both what waited for them")
+    @Test("a port may take clients with TLS and without, and sends queued output to both")
     func eitherKind() throws {
         let server = try TLSContext(folder.options(.server, as: .member, trusting: nil))
         let client = try TLSContext(folder.options(.client, as: nil))

@@ -49,7 +49,7 @@ import Testing
         cluster[member]?.state.alarms.raised.map(\.alarm)
     }
 
-    @Test("members that are alike raise no alarm, however often they look, through snapshots and new leaders")
+    @Test("identical replicas raise no alarm in repeated checks, across snapshots and leader changes")
     func alike() throws {
         var (cluster, leader, _) = try SimulatedCluster.led(options: options)
         for round in 0..<4 {
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test(
-        "a byte that changed in one member's memory is found, whoever it is, and the others serve on",
+        "a changed byte in any one member's memory is detected, and the others keep serving",
         arguments: [0, 1, 2])
     func changedByte(_ place: Int) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(options: options)
@@ -109,7 +109,7 @@ import Testing
         #expect(cluster[member]?.raft.mayLead == true)
     }
 
-    @Test("so many entries are followed by a checkpoint, and while nothing happens there is none")
+    @Test("a checkpoint follows the configured number of entries, and none occurs while idle")
     func afterEntries() throws {
         var options = options
         options.checkpointEntries = 5
@@ -125,7 +125,7 @@ import Testing
         #expect(cluster[leader]?.appliedIndex == before, "nothing to compare, nothing compared")
     }
 
-    @Test("who is not as most of the voters is wrong, and everyone when all have spoken and no majority agrees")
+    @Test("a member that differs from the majority is corrupt; all are if all reported and no majority agrees")
     func majority() {
         var result = CheckpointResult(index: 1, voters: 3, values: [])
         for (member, hash) in [(1, 7), (2, 7), (3, 8)] as [(UInt64, UInt64)] {

@@ -19,7 +19,7 @@ import Testing
         #expect(clock.reading(at: moment(5_000)) == stamp(9_990))
     }
 
-    @Test("a follower goes back to what a leader says that was suspended, and not to what it had said before")
+    @Test("a follower goes back to the time of a leader that was suspended, but not to its older messages")
     func suspendedLeader() {
         var clock = ClusterClock(startingAt: moment(0), from: stamp(0), of: Term(1), step: 0)
         clock.observe(stamp(9_000), in: Term(1), at: moment(4_000))
@@ -29,7 +29,7 @@ import Testing
         #expect(clock.reading(at: moment(6_000)) == stamp(9_100 + 990))
     }
 
-    @Test("a higher term overwrites, even downwards; a lower one is not heard")
+    @Test("a higher term overwrites, even downwards; a lower one is ignored")
     func terms() {
         var clock = ClusterClock(startingAt: moment(0), from: stamp(9_000), of: Term(2), step: 0)
         clock.observe(stamp(100), in: Term(3), at: moment(0))
@@ -75,7 +75,7 @@ import Testing
         #expect(last.nanoseconds + 1_000 * 2 * step + passed / 100 >= passed)
     }
 
-    @Test("nobody but the leader of the term sets a member's cluster time")
+    @Test("only the leader of the term sets a member's cluster time")
     func strangers() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let node = try #require(cluster[followers[0]])
@@ -90,7 +90,7 @@ import Testing
         #expect(reading < stamp(100_000_000_000))
     }
 
-    @Test("stamps never go back and never run ahead of the time that has passed, whoever leads")
+    @Test("stamps never go back and never run ahead of the time that has passed, under any leader")
     func wholeCluster() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         for _ in 0..<4 {

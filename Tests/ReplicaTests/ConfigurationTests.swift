@@ -4,7 +4,7 @@ import Testing
 @testable import Replica
 
 @Suite struct ConfigurationTests {
-    @Test("a configuration is told when it is appended, and the one before when it is replaced")
+    @Test("a configuration is reported when it is appended, and the one before when it is replaced")
     func reported() throws {
         var cluster = SimulatedCluster(members: 3, seed: 4)
         cluster.run(milliseconds: 15)

@@ -21,7 +21,9 @@ import Testing
         }
     }
 
-    @Test("a leader whose disk is full refuses for certain, hands over, and takes part again when there is space")
+    @Test(
+        "a leader whose disk is full rejects writes as not applied, hands over, and rejoins when there is space"
+    )
     func full() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.fillDisk(leader)
@@ -61,7 +63,7 @@ import Testing
         #expect(cluster.count({ if case .diskFull = $0 { true } else { false } }, at: leader) == 0)
     }
 
-    @Test("a leader whose flush hangs hands over and says so once")
+    @Test("a leader whose flush hangs hands over and reports it once")
     func slow() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.machine(leader).diskNanoseconds = 3_000_000_000
@@ -75,7 +77,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("an I/O error stops the member, which says nothing after it, and the others go on")
+    @Test("an I/O error stops the member, which sends nothing after it, and the others continue")
     func broken() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.breakDisk(leader)

@@ -42,7 +42,7 @@ import Testing
     }
 
     @Test(
-        "what an older member does not know is refused, with its name, and done once it has been upgraded",
+        "what an older member does not know is rejected, with its name, and done once it has been upgraded",
         arguments: 1...5)
     func mixed(_ seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed, options: options(.olderInRehearsal))
@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test(
-        "a member that is older than its cluster stops by name, and comes back with the newer release",
+        "a member that is older than its cluster stops with an error, and comes back with the newer release",
         arguments: [0, 60])
     func tooOld(writes: Int) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(options: options(.newerInRehearsal))

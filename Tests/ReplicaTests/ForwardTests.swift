@@ -20,7 +20,7 @@ import Testing
         #expect(cluster[leader]?.state.revision.number == 11)
     }
 
-    @Test("a forward that a later one has overtaken is not executed, and its client is told that nothing is known")
+    @Test("a forward that a later one has overtaken is not executed, and its client gets an unknown outcome")
     func overtaken() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.network.isOrdered = false
@@ -34,7 +34,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("what a leaving leader refuses is taken by the next one")
+    @Test("what a leaving leader rejects is taken by the next one")
     func leaving() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         // The old leader continues to lead while the votes are being written to disk.
@@ -50,7 +50,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("a leaving leader asks again when the first attempt to hand over came to nothing")
+    @Test("a leaving leader retries a failed leadership transfer")
     func leavingAgain() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.network.loss = 100
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test(
-        "a forward that is for another term, from another member, damaged, or of a command that nobody knows is ignored"
+        "a forward that is for another term, from another member, damaged, or of an unknown command is ignored"
     )
     func foreign() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
@@ -86,7 +86,7 @@ import Testing
         #expect(cluster[leader]?.raft.lastIndex == node.raft.lastIndex.next)
     }
 
-    @Test("a refusal counts once, and only from the leader and in the term that the request was handed to")
+    @Test("a rejection counts once, and only from the leader and in the term that the request was handed to")
     func rejections() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.network.loss = 100
@@ -108,7 +108,7 @@ import Testing
         #expect(cluster[followers[0]]?.held.count == 1)
     }
 
-    @Test("a member's requests are known by its incarnation: a later start, or another disk, begins anew")
+    @Test("requests are identified by incarnation: a restart or another disk starts a new sequence")
     func incarnations() {
         func number(_ storeID: UInt64, _ incarnation: UInt64) -> UInt64 {
             MemberIncarnation(storeID: storeID, number: incarnation, nonce: 1).id
@@ -126,7 +126,7 @@ import Testing
         #expect(isLater(lost, 1, than: first, 5) && isLater(first, 1, than: lost, 5))
     }
 
-    @Test("messages that are cut short or changed are refused or differ, and never trap")
+    @Test("messages that are cut short or changed are rejected or differ, and never trap")
     func damaged() throws {
         let forward = PeerMessage.forward(Forward(term: Term(7), payloads: [[1, 2, 3], [], [4]]))
         let rejection = PeerMessage.forwardRejection(

@@ -46,7 +46,7 @@ import Testing
         #expect(cluster[leader]?.state.revision == .initial)
     }
 
-    @Test("a cluster does not begin before all its members have been started, and says for whom it waits")
+    @Test("a cluster does not begin before all its members have been started, and reports the missing ones")
     func bootstrapping() throws {
         var cluster = SimulatedCluster(members: 3, seed: 1)
         let three = MemberID(3)
@@ -62,7 +62,7 @@ import Testing
         #expect(cluster.run(milliseconds: 3_000) { isRecorded($0) })
     }
 
-    @Test("a cluster begins, whatever is lost and whoever restarts while it does")
+    @Test("a cluster bootstraps despite lost messages and restarts")
     func bootstrapUnderFaults() throws {
         for seed in UInt64(0)..<40 {
             var cluster = SimulatedCluster(members: 3, seed: seed)
@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    @Test("a member whose disk was emptied is told so by name, votes for nobody, and comes back under a new id")
+    @Test("a member with a wiped disk is rejected with the reason, does not vote, and rejoins under a new id")
     func wiped() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(spares: 1)
         cluster.write(5, at: leader)
@@ -106,7 +106,7 @@ import Testing
         try cluster.checkHistory(at: four)
     }
 
-    @Test("an emptied member does not help one that lacks what was acknowledged, while who has it is away")
+    @Test("a wiped member does not elect one that lacks acknowledged writes while their holder is down")
     func amnesia() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         #expect(cluster.run(milliseconds: 3_000) { isRecorded($0) })
@@ -133,7 +133,7 @@ import Testing
     }
 
     @Test(
-        "two empty directories of three do not begin anew while the third member, which is away, has what was acknowledged"
+        "two wiped members of three form no new cluster while the third, with acknowledged writes, is down"
     )
     func amnesiaOfMost() throws {
         var (cluster, _, _) = try SimulatedCluster.led(seed: 5)
@@ -163,7 +163,7 @@ import Testing
         #expect(cluster[three]?.raft.hardState.vote != nil)
     }
 
-    @Test("an older copy of a member's directory is refused by name")
+    @Test("an older copy of a member's directory is rejected with the reason")
     func olderCopy() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.run(milliseconds: 500)
@@ -180,7 +180,7 @@ import Testing
         #expect(cluster.run(milliseconds: 3_000) { isOutdated($0, followers[0]) })
     }
 
-    @Test("two processes from copies of one directory, started as often, are told apart; the first one stays")
+    @Test("two processes from copies of one directory, started as often, are distinguished; the first one stays")
     func twins() throws {
         var (cluster, _, followers) = try SimulatedCluster.led()
         let id = followers[0]
@@ -195,7 +195,7 @@ import Testing
         #expect(cluster.run(milliseconds: 3_000) { isOutdated($0, id) })
     }
 
-    @Test("a message of an earlier incarnation that arrives late is ignored, and the member it came from goes on")
+    @Test("a message of an earlier incarnation that arrives late is ignored, and the member it came from continues")
     func lateMessage() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let earlier = cluster.sender(followers[0])
@@ -211,7 +211,7 @@ import Testing
         #expect(cluster.isUp(followers[0]))
     }
 
-    @Test("a removed member that heard nothing of it is told when it speaks, and closes")
+    @Test("a member that missed its removal is notified on its next message, and closes")
     func removedWhileAway() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let away = followers[1]
@@ -233,7 +233,7 @@ import Testing
         #expect(cluster.run(milliseconds: 3_000) { $0.machine(away).isClosed })
     }
 
-    @Test("removed members, the leader among them, close their logs and disturb nobody")
+    @Test("removed members, the leader among them, close their logs and do not disrupt the cluster")
     func removed() throws {
         var (cluster, leader, _) = try SimulatedCluster.led(members: 5)
         #expect(cluster.run(milliseconds: 3_000) { isRecorded($0) })
@@ -248,7 +248,7 @@ import Testing
         cluster.write(2, at: requested)
     }
 
-    @Test("an emptied joiner is told so as well")
+    @Test("a joined member with a wiped disk is rejected too")
     func wipedJoiner() throws {
         var (cluster, leader, _) = try SimulatedCluster.led(spares: 1)
         let four = MemberID(4)
@@ -260,7 +260,7 @@ import Testing
         #expect(cluster.run(milliseconds: 1_000) { isDiskLost($0, four) })
     }
 
-    @Test("registrations and recognitions survive their encoding, and bytes that are none are nil")
+    @Test("registrations and their responses round-trip, and invalid bytes give nil")
     func damaged() throws {
         let attributes = MemberAttributes(
             id: 7, incarnation: MemberIncarnation(storeID: 1, number: 2, nonce: 3), name: "m", clientURLs: ["http://m"],

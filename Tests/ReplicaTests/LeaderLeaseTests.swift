@@ -6,7 +6,7 @@ import Testing
 
 @testable import Replica
 
-/// Reads that a leader answers with its lease. The members really withhold their votes.
+/// Reads that a leader serves with its lease. The members really withhold their votes.
 @Suite struct LeaderLeaseTests {
     private static var options: Replica.Options {
         var options = SimulatedCluster.smallOptions
@@ -25,7 +25,7 @@ import Testing
         return led
     }
 
-    @Test("once all have pledged, a leader reads alone for less than an election time-out", arguments: 1...5)
+    @Test("once all have pledged, a leader reads alone for less than an election timeout", arguments: 1...5)
     func alone(_ seed: Int) throws {
         var (cluster, leader, followers) = try leased(seed: UInt64(seed))
         cluster.isolate(leader)
@@ -43,7 +43,7 @@ import Testing
         try cluster.checkHistory(at: followers[0])
     }
 
-    @Test("while one voter has not pledged, the leader asks")
+    @Test("while one voter has not pledged, the leader confirms reads with a quorum")
     func oneMissing() throws {
         var cluster = SimulatedCluster(members: 3, seed: 4, options: Self.options)
         let other = MemberID(2)
@@ -102,7 +102,7 @@ import Testing
         #expect(cluster[leader]?.holdsLeaderLease == false)
     }
 
-    @Test("what a snapshot says of pledges holds for a member that starts from it")
+    @Test("pledges in a snapshot apply to a member that starts from it")
     func fromSnapshot() throws {
         var (cluster, leader, followers) = try leased()
         cluster.write(80, at: leader)

@@ -52,7 +52,7 @@ import Testing
     /// Two election timeouts with the small options.
     private let grace: UInt64 = 240
 
-    @Test("a lease ends with its keys, on every member at the same revision, when its time is over", arguments: 1...5)
+    @Test("a lease ends with its keys, on every member at the same revision, at its deadline", arguments: 1...5)
     func ends(_ seed: UInt64) throws {
         var (cluster, _, followers) = try SimulatedCluster.led(seed: seed)
         let requested = cluster.now
@@ -67,7 +67,7 @@ import Testing
         #expect(Set(cluster.ids.map { cluster[$0]?.state.revision }).count == 1)
     }
 
-    @Test("a lease that is renewed at any member incarnations on, without a leader change and with one")
+    @Test("a lease that is renewed at any member stays valid, without a leader change and with one")
     func renewed() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         try outcome(grant(7, seconds: 1), at: leader, &cluster)
@@ -86,7 +86,7 @@ import Testing
         _ = try ending(7, within: 2_000, &cluster)
     }
 
-    @Test("a new leader goes on where the old one stopped: no lease starts its time anew", arguments: 1...10)
+    @Test("a leader change does not restart the TTL of any lease", arguments: 1...10)
     func leaderLost(_ seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
         let requested = cluster.now
@@ -124,7 +124,7 @@ import Testing
         }
     }
 
-    @Test("a leader that stood still ends no lease that was renewed elsewhere meanwhile")
+    @Test("a leader that was paused ends no lease that was renewed elsewhere meanwhile")
     func deposedLeader() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         try outcome(grant(7, seconds: 1), at: leader, &cluster)
@@ -140,7 +140,7 @@ import Testing
         for id in cluster.ids { #expect(cluster[id]?.state.view.get(Array("a".utf8)) != nil) }
     }
 
-    @Test("a member that stood still serves what came meanwhile before it calls anything due")
+    @Test("a member that was paused handles queued requests before it expires leases")
     func stoodStill() throws {
         var (cluster, leader, _) = try SimulatedCluster.led(members: 1)
         try outcome(grant(7, seconds: 1), at: leader, &cluster)
@@ -187,7 +187,7 @@ import Testing
         #expect((5...6).contains(stamped))
     }
 
-    @Test("when all were away, time goes on from the last stamp")
+    @Test("after all members were down, cluster time continues from the last stamp")
     func allAway() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         try outcome(grant(7, seconds: 3), at: leader, &cluster)

@@ -36,7 +36,7 @@ import Testing
         if case .applied(let outcome) = reply, case .success = outcome.result { true } else { false }
     }
 
-    @Test("the cluster keeps the older level until somebody writes a long command, at any member", arguments: 0...2)
+    @Test("the cluster keeps the older level until a client writes a long command, at any member", arguments: 0...2)
     func onDemand(_ place: Int) throws {
         var (cluster, _, _) = try cluster(Self.newer, seed: UInt64(place) + 1)
         #expect(levels(cluster) == [Self.older.level])
@@ -50,7 +50,7 @@ import Testing
         #expect(levels(cluster) == [Self.newer.level])
     }
 
-    @Test("while a member runs an older release a long command is refused, with that member's name")
+    @Test("while a member runs an older release a long command is rejected, with that member's name")
     func mixed() throws {
         var (cluster, leader, followers) = try cluster(Self.older)
         for id in [followers[0], leader] {

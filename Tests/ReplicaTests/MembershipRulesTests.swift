@@ -44,7 +44,7 @@ import Testing
         #expect(cluster.change([.remove(MemberID(3))], at: leader)?.members.count == 2)
     }
 
-    @Test("while a voter is not heard nobody is added, and nobody removed but that one")
+    @Test("while a voter is unresponsive, no member can be added and only that one removed")
     func unhealthy() throws {
         var (cluster, leader, followers) = try Self.led(spares: 1)
         cluster.crash(followers[1], .keepsAll)

@@ -67,7 +67,7 @@ import Testing
         cluster.becomesLevel()
     }
 
-    @Test("what would be wrong is refused by name, and changes nothing")
+    @Test("an invalid change is rejected with the reason and has no effect")
     func rejections() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(spares: 2)
         let before = configuration(cluster)
@@ -95,7 +95,7 @@ import Testing
         #expect(configuration(cluster) == before)
     }
 
-    @Test("a change after which too few voters would be heard is refused; removing who is not heard is not")
+    @Test("a change that leaves too few active voters is rejected; removing an inactive one is not")
     func unhealthy() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.crash(followers[1], .keepsAll)
@@ -104,7 +104,7 @@ import Testing
         #expect(cluster.change([.remove(followers[1])], at: followers[0])?.voters.count == 2)
     }
 
-    @Test("a second change is refused until the first is committed and its joint phase has ended")
+    @Test("a second change is rejected until the first is committed and its joint phase has ended")
     func oneAtATime() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.run(milliseconds: 300)
@@ -158,7 +158,7 @@ import Testing
         #expect(cluster[one]?.state.members.removed == [2, 3, 4, 5])
     }
 
-    @Test("the removal of the leader is answered, and another one leads at once")
+    @Test("the removal of the leader gets a response, and another one leads at once")
     func removeLeader() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         #expect(cluster.change([.remove(leader)], at: leader)?.voters == followers)
@@ -168,7 +168,7 @@ import Testing
         try cluster.checkHistory(at: followers[1])
     }
 
-    @Test("a change that its leader loses is unknown to who asked, and whole or not at all in the cluster")
+    @Test("a change that its leader loses has an unknown outcome, and is applied completely or not at all")
     func lostLeader() throws {
         for seed in UInt64(1)...12 {
             var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
@@ -234,7 +234,7 @@ import Testing
         cluster.write(1, at: leader)
     }
 
-    @Test("leadership is not handed to a learner, a stranger or a dead member, and whoever asked is told")
+    @Test("a leadership transfer to a learner, an unknown member or a dead one returns an error")
     func transferRejected() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(spares: 1)
         _ = cluster.change([Self.learn(four)], at: leader)
@@ -258,7 +258,7 @@ import Testing
         cluster.write(1, at: followers[0])
     }
 
-    @Test("changes and refusals survive their encoding, and bytes that are none are nil")
+    @Test("membership changes and their errors round-trip, and invalid bytes give nil")
     func damaged() throws {
         let header = ProposalHeader(origin: four, incarnationID: 3, sequence: 9)
         let change = MembershipChange([Self.add(four), Self.learn(four), .promote(four), .remove(four)])

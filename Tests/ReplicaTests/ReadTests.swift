@@ -19,7 +19,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("a leader that was cut off answers no read after another has taken over")
+    @Test("a leader that was cut off serves no read after another has taken over")
     func deposed() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.isolate(leader)
@@ -74,7 +74,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("questions that nobody can answer do not pile up")
+    @Test("read requests that cannot be served do not accumulate")
     func withoutResponse() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         cluster.network.loss = 100

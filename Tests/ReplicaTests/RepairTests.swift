@@ -115,7 +115,7 @@ import Testing
         }
     }
 
-    @Test("all copies of an entry are gone: nobody leads, nobody guesses, and the members say what they wait for")
+    @Test("if all copies of an entry are lost, no leader is elected and members report what they wait for")
     func allCopies() throws {
         var (cluster, leader, _) = try written(40)
         stop(&cluster, cluster.ids)
@@ -175,7 +175,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("a peer that has another entry in the place of the lost one is not believed")
+    @Test("a peer's entry that differs from the lost one is rejected")
     func otherEntry() {
         func run(_ term: UInt64, after previous: UInt64) -> RepairReply {
             .entries(
@@ -196,7 +196,7 @@ import Testing
         #expect(repair.wanted == LogEnd(Term(1), LogIndex(4)))
     }
 
-    @Test("a member asks the next peer when one says that it has nothing, or says nothing, and rests after all")
+    @Test("repair tries the next peer after an empty response or a timeout, and pauses after the last")
     func rotation() {
         var repair = LogRepair(promised: LogEnd(Term(1), LogIndex(5)), fragments: EntryPool())
         func ask(_ tick: UInt64) -> UInt64? {
@@ -267,7 +267,7 @@ import Testing
         }
     }
 
-    @Test("requests for repair and their answers survive their bytes, and no bytes end in a trap")
+    @Test("repair requests and responses round-trip, and no input traps")
     func bytes() {
         let run = EntryRun(
             after: LogEnd(Term(3), LogIndex(9)),

@@ -6,7 +6,7 @@ import Testing
 @testable import Replica
 
 @Suite struct RequestTests {
-    @Test("a write through any member is answered by that member")
+    @Test("a write through any member gets its response from that member")
     func anyMember() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         for id in cluster.ids {
@@ -31,7 +31,7 @@ import Testing
         #expect(revisions == revisions.sorted())
     }
 
-    @Test("a client that requires a leader is refused at once while there is none")
+    @Test("a client that requires a leader is rejected at once while there is none")
     func requiresLeader() throws {
         var cluster = SimulatedCluster(members: 3, seed: 2)
         cluster.run(milliseconds: 15)
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test(
-        "what a leader had appended is unknown once it leads no more, and is answered without waiting for the deadline")
+        "an appended write ends as unknown as soon as its leader steps down")
     func leaderLost() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         cluster.isolate(leader)
@@ -78,7 +78,7 @@ import Testing
         #expect(revisions == revisions.sorted())
     }
 
-    @Test("more requests than may wait are refused, by number and by bytes")
+    @Test("more requests than may wait are rejected, by number and by bytes")
     func bounds() throws {
         var options = SimulatedCluster.smallOptions
         options.requestsPendingMax = 5
@@ -94,7 +94,7 @@ import Testing
             ])
     }
 
-    @Test("a command that no entry can hold is refused, and not followed when a peer sends one")
+    @Test("a command that no entry can hold is rejected, and not followed when a peer sends one")
     func tooLarge() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let write = cluster.put("a", at: leader, bytes: 5_000)
@@ -138,7 +138,7 @@ import Testing
         #expect(cluster[leader]?.state.view.get(Array("a".utf8)) == nil)
     }
 
-    @Test("a member that runs alone hands over to nobody, and closes")
+    @Test("a single member closes without a leadership transfer")
     func alone() throws {
         var (cluster, leader, _) = try SimulatedCluster.led(members: 1)
         cluster.write(3, at: leader)
@@ -153,7 +153,7 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("a member that closes answers everyone: what was handed over is unknown, the rest is not applied")
+    @Test("a closing member ends all requests: submitted ones as unknown, the rest as not applied")
     func closing() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         cluster.isolate(leader)

@@ -46,7 +46,7 @@ import Testing
     private func value(_ key: String, _ node: ReplicaNode?) -> KeyValue? { node?.state.view.get(Array(key.utf8)) }
 
     @Test(
-        "members that were restored from one backup begin once all are there, with all that it holds, and go on from it"
+        "members restored from one backup begin once all are there, with all that it holds, and continue from it"
     )
     func beginning() throws {
         var cluster = SimulatedCluster(members: 3, seed: 3)
@@ -102,7 +102,7 @@ import Testing
         }
     }
 
-    @Test("members of which one begins with nothing, or with another backup, never begin, and each is named")
+    @Test("members of which one begins with nothing, or with another backup, never begin, and each is reported")
     func mixed() throws {
         for other in [nil, try restoredState(keys: 5, tag: 2)] {
             var cluster = SimulatedCluster(members: 3, seed: 5)
@@ -155,7 +155,7 @@ import Testing
             })
     }
 
-    @Test("a full disk founds nothing, and says so")
+    @Test("bootstrapping on a full disk fails with an error")
     func fullDisk() throws {
         let state = try restoredState(keys: 50)
         var rejected = 0

@@ -41,7 +41,9 @@ import Testing
         try cluster.checkHistory(at: followers[0])
     }
 
-    @Test("two of three disks that were set back elect nobody who lacks what they had acknowledged", arguments: 1...12)
+    @Test(
+        "two of three disks that were set back elect no member that lacks what they had acknowledged", arguments: 1...12
+    )
     func majority(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
         cluster.write(5, at: leader)
@@ -150,7 +152,7 @@ import Testing
     /// The member's disk is reset to a state before two leaders. The first leader is reachable and reports this. The second has entries that only
     /// these two have acknowledged.
     @Test(
-        "a member that knows that its disk was set back elects nobody before the others have spoken", arguments: 1...6)
+        "a member that knows that its disk was set back does not vote before its peers have reported", arguments: 1...6)
     func silentVoter(seed: UInt64) throws {
         var (cluster, first, followers) = try SimulatedCluster.led(seed: seed)
         let (member, second) = (followers[0], followers[1])
@@ -201,7 +203,7 @@ import Testing
         #expect(cluster.violations == [])
     }
 
-    @Test("a process that hears that its member runs elsewhere stops, unless a leader talks to it")
+    @Test("a process that learns that its member runs elsewhere stops, unless a leader talks to it")
     func inUse() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let id = followers[0]

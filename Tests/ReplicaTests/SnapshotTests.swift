@@ -14,7 +14,7 @@ import Testing
         if case .restoredFromLeader = event { true } else { false }
     }
 
-    @Test("a member that has waited long for a snapshot moves once there is one: the log behind it must stay")
+    @Test("a long-stalled follower counts as progressing once its snapshot transfer starts")
     func progress() {
         var progress = FollowerProgress()
         func isMoving(_ flow: MemberStatus.Flow, at tick: UInt64) -> Bool {
@@ -31,7 +31,7 @@ import Testing
         #expect(isMoving(.snapshot(LogIndex(7), offset: 1), at: 112))
     }
 
-    @Test("a snapshot of many pieces becomes durable while writes go on, and the log in memory stays short")
+    @Test("a snapshot of many pieces becomes durable while writes continue, and the log in memory stays short")
     func taken() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         cluster.write(200, at: leader, bytes: 200)
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test("a member far behind gets a snapshot and then the log, while writes go on")
+    @Test("a member far behind gets a snapshot and then the log, while writes continue")
     func lagging() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let behind = followers[0]
@@ -139,7 +139,7 @@ import Testing
         }
     }
 
-    @Test("executed entries are let go of although new ones keep coming")
+    @Test("executed entries are freed although new ones keep coming")
     func applyQueue() {
         var queue = ApplyQueue()
         let entry = Entry(index: LogIndex(1), term: Term(1), stamp: .zero, kind: .noOperation, payload: [])

@@ -67,7 +67,7 @@ import Testing
         #expect(bootstrapping.appliedIndex == 1)
     }
 
-    @Test("a log that has lost an entry is refused, by name; one that lost nothing is taken")
+    @Test("a log that has lost an entry is rejected with the reason; one that lost nothing is taken")
     func damage() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(options: Self.options)
         cluster.write(60, at: leader, bytes: 600)
@@ -86,7 +86,7 @@ import Testing
         #expect(try SurvivingState(whole, found).last.position == end)
     }
 
-    @Test("a directory without a log, and a member that was removed, are nothing to go on from")
+    @Test("recovery rejects a directory without a log, and a removed member")
     func nothing() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(options: Self.options)
         #expect(cluster.change([.remove(followers[0])], at: leader) != nil)

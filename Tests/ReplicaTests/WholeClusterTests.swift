@@ -11,7 +11,7 @@ import Testing
     private static let lanes: UInt64 = 4
 
     @Test(
-        "acknowledged writes stay, reads are linearizable, refusals are true, and the cluster serves again",
+        "acknowledged writes stay, reads are linearizable, rejected writes have no effect, and the cluster recovers",
         arguments: 0..<Self.lanes)
     func randomRuns(_ lane: UInt64) throws {
         for seed in chosen(lane) {

@@ -22,7 +22,7 @@ import Testing
         #expect(String(decoding: read.text, as: UTF8.self) == hash)
     }
 
-    @Test("a hash that is made is the hash that is read, and differs with its salt")
+    @Test("a hash round-trips and depends on its salt")
     func making() throws {
         let cost = try #require(BcryptCost(4))
         let password = Array("correct horse".utf8)
@@ -53,7 +53,7 @@ import Testing
         }
     }
 
-    @Test("everything else is no hash")
+    @Test("malformed hashes are rejected")
     func rejections() {
         let good = Array(Self.vectors[1].hash.utf8)
         for (index, letter) in [

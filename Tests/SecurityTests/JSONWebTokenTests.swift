@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test(
-        "a token that is made is the token that is read, until it ends",
+        "a token round-trips until it expires",
         arguments: ["root", "", "a\"\\\u{1}\n", "käse 🔑"])
     func roundTrip(name: String) {
         let token = JSONWebToken(username: name, revision: .max, expiry: 100)
@@ -36,7 +36,7 @@ import Testing
                 + "1c2VybmFtZSI6ImFsaWNlIn0.umKbpf3oYXfQd_vVtEDysUHkozIWQo7dp06Ts1VYqU4")
     }
 
-    @Test("any change of any letter is refused")
+    @Test("any change of any letter is rejected")
     func changes() {
         let text = JSONWebToken(username: "root", revision: 3, expiry: 100).text(sealedWith: Self.key)
         for index in text.indices {
@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test(
-        "only what the seal was configured for is believed, whatever the header says",
+        "only the configured algorithm is accepted, regardless of the header",
         arguments: ["none", "HS512", "RS256", "hs256", ""])
     func algorithms(name: String) {
         let claims = "{\"username\":\"root\",\"revision\":1,\"exp\":100}"
@@ -59,7 +59,7 @@ import Testing
         #expect(Self.read(unsealed + [0x2E]) == nil)
     }
 
-    @Test("claims of other issuers are read, and those that could be read in two ways refused")
+    @Test("claims of other issuers are read, and those that could be read in two ways rejected")
     func claims() {
         func read(_ claims: String) -> JSONWebToken? { Self.read(Self.sealed("{\"alg\":\"HS256\"}", claims)) }
         let good = JSONWebToken(username: "root", revision: 1, expiry: 100)

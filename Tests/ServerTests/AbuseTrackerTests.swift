@@ -15,7 +15,7 @@ import Testing
         return tracker
     }
 
-    @Test("the first offences cost nothing, each further one 10 ms more, up to a second, and no other address anything")
+    @Test("the first violations are free; each further one delays only that address 10 ms more, up to a second")
     func waitsGrow() {
         for (abuses, expected) in [
             (0, AbuseTracker.Decision.welcome), (16, .welcome), (17, .waits(.milliseconds(10))),
@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test("half is forgotten every two seconds, and all in the end")
+    @Test("the score halves every two seconds and reaches zero")
     func forgets() {
         var tracker = after(116)
         let moments = [1_999, 2_000, 4_000, 6_000, 60_000]
@@ -42,7 +42,7 @@ import Testing
             ])
     }
 
-    @Test("few wait at once, and who has waited makes room")
+    @Test("the number of delayed connections is limited, and a finished delay frees a slot")
     func waitingRoom() {
         var tracker = after(50)
         for _ in 0..<AbuseTracker.waitingMax { #expect(tracker.evaluate(hostile, now: start) != .rejected) }
@@ -52,7 +52,7 @@ import Testing
         #expect(tracker.evaluate(hostile, now: start) == .rejected)
     }
 
-    @Test("who leaves just before the bound counts by what was used up, and who asks for nothing by a sixteenth")
+    @Test("a connection closed just below the limit counts by its used budget, one without requests by a sixteenth")
     func parts() {
         var near = AbuseTracker()
         for _ in 0..<17 { near.note(.end(percentUsed: 95, hasRequested: true), of: hostile, now: start) }
@@ -79,7 +79,7 @@ import Testing
         #expect(tracker.evaluate(SocketAddress(.v6(high: 8, low: 99, scope: 0), port: 1), now: start) == .welcome)
     }
 
-    @Test("who offends from ever new addresses does not wash away those that offend much, nor those that wait")
+    @Test("abuse from many new addresses evicts neither high scores nor addresses that wait")
     func manyAddresses() {
         var tracker = after(50)
         let waiting = tracker.evaluate(hostile, now: start)

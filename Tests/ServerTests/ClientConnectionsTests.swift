@@ -4,7 +4,7 @@ import Testing
 @testable import Server
 
 @Suite struct ClientConnectionsTests {
-    @Test("one address gets its share, the others the rest, and what ends makes room")
+    @Test("connections are limited per address and in total, and closing one frees a slot")
     func shares() {
         var connections = ClientConnections()
         let wild = SocketAddress(.v4(0x7F00_0001), port: 1)

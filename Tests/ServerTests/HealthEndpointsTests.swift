@@ -135,7 +135,7 @@ import Testing
         #expect(HealthEndpoints.reads(for: request(target, "POST"), given: facts) == [])
     }
 
-    @Test("other methods are refused with those that are allowed, and other paths are not found")
+    @Test("other methods are rejected with those that are allowed, and other paths are not found")
     func others() {
         for path in ["/health", "/livez", "/readyz", "/readyz/non_learner", "/version"] {
             let response = HealthEndpoints.respond(request(path, "POST"), given: Self.well, versions: Self.versions)
@@ -146,7 +146,7 @@ import Testing
         #expect(respond("/nothing", method: "POST") == (404, "404 page not found\n"))
     }
 
-    @Test("/version tells three versions, and says which are not known yet")
+    @Test("/version reports three versions and marks those not known yet")
     func version() {
         #expect(respond("/version") == (200, #"{"etcdserver":"3.6.0","etcdcluster":"3.6.0","storage":"3.6.0"}"#))
         let young = VersionFacts(server: "3.6.0", cluster: nil, storage: nil)

@@ -6,7 +6,7 @@ import Testing
 @testable import Services
 
 @Suite struct MemberExitTests {
-    @Test("a member that may not go on says which member it is, what happened, and the way back; exit code 1")
+    @Test("a member that must stop prints its identity, the cause and the recovery steps; exit code 1")
     func wayBack() {
         let member = MemberID(0xabc)
         for (exit, words) in [
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    @Test("a refused change of the members is told in etcd's words, and had no effect")
+    @Test("a rejected membership change has etcd's error text and no effect")
     func membership() {
         let member = MemberID(1)
         for (rejection, message) in [

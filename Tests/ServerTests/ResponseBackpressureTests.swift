@@ -2,9 +2,9 @@ import Testing
 
 @testable import Server
 
-@Suite("What waits for clients that do not read")
+@Suite("Backpressure for clients that do not read")
 struct ResponseBackpressureTests {
-    @Test("nothing is postponed while little waits, however much of it is one client's")
+    @Test("nothing is postponed while little output is pending, even if it is all for one client")
     func little() {
         var backlog = ResponseBackpressure()
         backlog.replace(0, with: ResponseBackpressure.bytesMax)
@@ -12,7 +12,7 @@ struct ResponseBackpressureTests {
         #expect(backlog.postponement(forSessionWith: ResponseBackpressure.bytesMax) == nil)
     }
 
-    @Test("when much was made in one turn, clients over their share wait for the next and others do not")
+    @Test("after much output in one turn, clients over their share wait for the next and others do not")
     func muchInATurn() {
         var backlog = ResponseBackpressure()
         backlog.replace(0, with: ResponseBackpressure.bytesPerTurnMax)
@@ -25,7 +25,7 @@ struct ResponseBackpressureTests {
         #expect(backlog.postponement(forSessionWith: ResponseBackpressure.sessionShareBytes + 1) == nil)
     }
 
-    @Test("when much waits, clients over their share are postponed and others are not")
+    @Test("when much output is pending, clients over their share are postponed and others are not")
     func much() {
         var backlog = ResponseBackpressure()
         backlog.replace(0, with: ResponseBackpressure.bytesMax)
@@ -36,7 +36,7 @@ struct ResponseBackpressureTests {
         #expect(backlog.postponement(forSessionWith: 0) == nil)
     }
 
-    @Test("what a client has taken no longer counts")
+    @Test("output that a client has read no longer counts")
     func taken() {
         var backlog = ResponseBackpressure()
         backlog.replace(0, with: 2 * ResponseBackpressure.bytesMax)

@@ -32,7 +32,7 @@ import Testing
         #expect(AutoCompactionMode(mode, retention: retention) == expected)
     }
 
-    @Test("by revision: so many stay, and a tenth more before anything is done")
+    @Test("by revision: keeps the configured number, and compacts once there are a tenth more")
     func byRevision() {
         var compaction = AutoCompaction(.revision(50))
         #expect(compaction.target(view(40), now: at(1)) == nil)
@@ -42,7 +42,7 @@ import Testing
         #expect(compaction.target(view(63, compacted: 7), now: at(5)) == Revision(13))
     }
 
-    @Test("by time: nothing before the time is over, and then what was the latest when it began")
+    @Test("by time: after each period, compacts to the revision at its start")
     func byTime() {
         var compaction = AutoCompaction(.periodic(100_000))
         #expect(compaction.target(view(5), now: at(0)) == nil)
@@ -55,7 +55,7 @@ import Testing
         #expect(compaction.target(view(30, compacted: 30), now: at(400)) == nil)
     }
 
-    @Test("off is off")
+    @Test("nothing is compacted when disabled")
     func off() {
         var compaction = AutoCompaction(.off)
         for second in 0..<10 as Range<UInt64> { #expect(compaction.target(view(20), now: at(second * 10_000)) == nil) }

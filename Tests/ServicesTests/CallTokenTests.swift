@@ -22,13 +22,13 @@ import Testing
         ])
     func others(_ text: String) { #expect(CallToken(text: Array(text.utf8)) == nil) }
 
-    @Test("the letters are drawn evenly: bytes beyond the last whole alphabet are passed over")
+    @Test("the letters are drawn evenly: bytes beyond the last whole alphabet are skipped")
     func even() {
         #expect(CallToken.letters(from: [UInt8](208...255)) == [])
         #expect(CallToken.letters(from: [0, 51, 52, 103, 207]) == Array("AzAzz".utf8))
     }
 
-    @Test("what only root may do is only root's, and what needs no user is little")
+    @Test("administrative methods require root, and few methods need no user")
     func rules() {
         let root: Set<EtcdMethod> = [
             .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .defragment, .hash, .hashKV, .snapshot,
@@ -42,7 +42,7 @@ import Testing
         #expect(Set(EtcdMethod.allCases.filter { $0.rule == .everybody }) == everybody)
     }
 
-    @Test("every refusal has etcd's words, or ours that name the limit")
+    @Test("every error has etcd's text, or our own that names the limit")
     func rejections() {
         for rejection in AuthError.allCases {
             let reported = RequestError(rejection)

@@ -7,7 +7,7 @@ import Testing
 @testable import Services
 
 @Suite struct ClaimReaderTests {
-    @Test("a list looks at a limited number of claims that have ended, and goes on behind them")
+    @Test("a list looks at a limited number of claims that have ended, and continues behind them")
     func ended() throws {
         var state = CoordinationState()
         let names = Array("names".utf8)

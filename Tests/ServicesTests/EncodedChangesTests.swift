@@ -12,7 +12,7 @@ import Testing
         return Change(kind: .put, current: current, previous: previous)
     }
 
-    @Test("each change is told as itself, with what was before only to those who want it, and others' are not reused")
+    @Test("each event has its own encoding, with the previous value only on request")
     func events() {
         var encoded = EncodedChanges()
         // Two lists of the same revision and length, one from each keyspace.

@@ -32,7 +32,7 @@ import Testing
         #expect(order == [job(1, 1), job(2, 1), job(1, 2), job(1, 3)].map(\.id))
     }
 
-    @Test("bounds are for each connection and for all, and the refusal names them")
+    @Test("bounds are for each connection and for all, and the error names them")
     func bounds() {
         var queue = PasswordQueue()
         for number in 0..<PasswordQueue.jobsPerSessionMax { #expect(queue.append(job(1, UInt64(number))) == nil) }
@@ -49,7 +49,7 @@ import Testing
         #expect(queue.append(job(9, 1)) == nil)
     }
 
-    @Test("what nobody waits for any more is not begun, and what was begun keeps its place to the end")
+    @Test("a cancelled job is not started, and a running one keeps its slot until it ends")
     func cancelling() {
         var queue = PasswordQueue()
         for number in 1...3 { _ = queue.append(job(1, UInt64(number))) }
@@ -63,7 +63,7 @@ import Testing
         #expect(next?.id == job(1, 3).id)
     }
 
-    @Test("wrong passwords of one address are slowed down, and forgiven with time; other addresses do not notice")
+    @Test("wrong passwords slow down only their own address, and the delay decays")
     func failures() throws {
         var failures = LoginFailures()
         let (one, other) = (SocketAddress.Host.v4(1), SocketAddress.Host.v4(2))

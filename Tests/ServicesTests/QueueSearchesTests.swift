@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    @Test("thousands that begin to wait in one turn are answered by one reading of the queue")
+    @Test("thousands that begin to wait in one turn are served by one scan of the queue")
     func oneReading() throws {
         var scene = Scene()
         for number in 1...3_000 { scene.enter(number) }
@@ -45,7 +45,7 @@ import Testing
         #expect((3_000...3_100).contains(scene.searches.keysRead))
     }
 
-    @Test("who asks while a queue is being read is answered by the next reading, in which its own key is")
+    @Test("a waiter that arrives during a scan is served by the next scan, which includes its key")
     func joining() throws {
         var scene = Scene()
         for number in 1...10 { scene.enter(number) }

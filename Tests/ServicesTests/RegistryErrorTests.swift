@@ -18,7 +18,7 @@ import Testing
         return RequestError(first)
     }
 
-    @Test("a refusal of very many long values fits into trailers, with the code of each")
+    @Test("an error about very many long values fits into trailers, with the code of each")
     func large() throws {
         for letter in ["a", "ä"] {
             let rejection = rejection(
@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    @Test("a few conflicts are all told")
+    @Test("a few conflicts are all reported")
     func small() {
         #expect(rejection(["a", "b"]).message == "holdfast: POLICY_REJECTED: a; POLICY_REJECTED: b")
     }

@@ -86,7 +86,7 @@ import Testing
         bytes.indices.filter { bytes[$0] != 0 || $0 % 97 == 0 }
     }
 
-    @Test("a flipped bit is harmless or named", arguments: closedMember().disk.listing)
+    @Test("a flipped bit is tolerated or reported", arguments: closedMember().disk.listing)
     func flip(_ file: FileName) throws {
         let member = Self.closedMember()
         let bytes = try #require(member.disk.contents(file))
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test(
-        "a file that is cut off, emptied, or longer than it was is harmless or named",
+        "a file that is cut off, emptied, or longer than it was is tolerated or reported",
         arguments: closedMember().disk.listing)
     func truncate(_ file: FileName) throws {
         let member = Self.closedMember()
@@ -132,7 +132,7 @@ import Testing
         }
     }
 
-    @Test("a sector that is zeroed, or holds what another sector held, is harmless or named")
+    @Test("a sector that is zeroed, or holds what another sector held, is tolerated or reported")
     func sectors() throws {
         let member = Self.closedMember()
         let image = member.disk.image
@@ -168,7 +168,7 @@ import Testing
         #expect(named > 5 && repaired > 50, "\(named) \(repaired)")
     }
 
-    @Test("a missing, duplicated, renamed or exchanged file is harmless or named")
+    @Test("a missing, duplicated, renamed or exchanged file is tolerated or reported")
     func wholeFiles() {
         let member = Self.closedMember()
         let names = member.disk.listing
@@ -233,7 +233,7 @@ import Testing
         #expect(failure.reason == .logMissing && failure.file == nil && failure.firstLostIndex == LogIndex(13))
     }
 
-    @Test("files that are not the log's, and temporary ones, do no harm; the latter are removed")
+    @Test("unrelated files are ignored, and temporary ones removed")
     func leftovers() {
         var member = Self.closedMember()
         for name in ["lost+found", "wal-zz", "snapshot-", "snapshot-1-1", "wal-1", "notes.txt"] {
@@ -248,7 +248,7 @@ import Testing
         #expect(member.disk.listing.contains(FileName("notes.txt")))
     }
 
-    @Test("damage before the end is named exactly: the record's offset and the first entry it takes away")
+    @Test("damage before the end is reported exactly: the record's offset and the first entry it takes away")
     func exactPlace() throws {
         var member = Member()
         #expect(member.restart() == nil)

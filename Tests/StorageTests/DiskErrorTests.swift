@@ -37,7 +37,7 @@ import Testing
     static let ioError = DiskError(kind: .ioError, errno: 5, call: "fdatasync")
 
     @Test(
-        "after an I/O error on any operation the log fails by name and acknowledges nothing more",
+        "after an I/O error on any operation the log fails with that error and acknowledges nothing more",
         arguments: CrashTests.Story.allCases)
     func ioError(_ story: CrashTests.Story) {
         var position = 0
@@ -125,7 +125,7 @@ import Testing
         #expect(degradations > 0)
     }
 
-    @Test("a snapshot for which there is no space is given up, its file removed, and the log goes on")
+    @Test("a snapshot for which there is no space is given up, its file removed, and the log continues")
     func snapshotWithoutSpace() {
         var member = Member()
         #expect(member.restart() == nil)

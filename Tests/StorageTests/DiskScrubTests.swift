@@ -29,7 +29,7 @@ import Testing
         member.disk.replace(file, with: bytes)
     }
 
-    @Test("whatever byte of whatever file is damaged: if a start would miss something, it is found and mended before")
+    @Test("the scrub finds and repairs any corrupt byte that would lose data at the next start")
     func everywhere() throws {
         let whole = member()
         #expect(whole.disk.listing.count { $0.rawValue.hasPrefix("wal-") } >= 3)
@@ -123,7 +123,7 @@ import Testing
         #expect(rounds > 5)
     }
 
-    @Test("what only a damaged snapshot says besides the log is not given up")
+    @Test("the log is kept where a corrupt snapshot is the only other copy")
     func damagedCover() throws {
         var endsOfSegments = 0
         for last in 21...40 as ClosedRange<UInt64> {
@@ -154,7 +154,7 @@ import Testing
     }
 
     @Test(
-        "a crash at any moment of the mending costs no more than the damage did",
+        "a crash at any moment of the repair costs no more than the damage did",
         arguments: ["wal-0000000000000003", "wal-0000000000000006", "snapshot-0000000000000021-0000000000000001"])
     func crashes(_ name: String) throws {
         var member = member()
@@ -179,7 +179,7 @@ import Testing
         #expect(member.repairedFiles == [FileName(name)])
     }
 
-    @Test("a sector that the disk refuses to read is damage; the log goes on")
+    @Test("an unreadable sector counts as corruption, and the log continues")
     func unreadable() {
         var member = member()
         let file = FileName("wal-0000000000000003")
@@ -194,7 +194,7 @@ import Testing
         #expect(member.failure == nil)
     }
 
-    @Test("without room for another segment the log goes on in the damaged one, and leaves it when there is room")
+    @Test("without room for another segment the log continues in the damaged one, and leaves it when there is room")
     func noSpace() throws {
         // Without an older snapshot, there is no old log that could be removed to free space.
         var member = member(snapshotsKept: 1)

@@ -18,7 +18,7 @@ import Testing
         return (failure, member.disk.image != before)
     }
 
-    @Test("a directory of another cluster, member or group is refused by name and left as it is")
+    @Test("a directory of another cluster, member or group is rejected with the reason and left as it is")
     func foreign() {
         let own = Member.identity
         var others: [Identity] = [own, own, own]
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test("a directory is unused until it says whose it is, unless there is a log in it that nobody made now")
+    @Test("a directory without an identity is unused, unless it contains an existing log")
     func unused() {
         let segment = FileName("wal-0000000000000001")
         for (names, isUnused) in [

@@ -72,7 +72,7 @@ import Testing
         #expect(crashes > 20)
     }
 
-    @Test("the first record that older releases cannot read waits until the directory says so")
+    @Test("the first record that older releases cannot read waits until the directory's format is raised")
     func newerFormat() throws {
         var member = Self.started()
         member.persist(Persist(hardState: hardState(1), append: [entry(1, 1)]))
@@ -131,7 +131,7 @@ import Testing
         }
     }
 
-    @Test("without space for the identity nothing is lost, and the log goes on once there is some")
+    @Test("without space for the identity nothing is lost, and the log continues once there is some")
     func noSpace() {
         var member = Self.started()
         member.disk.fault = { operation in

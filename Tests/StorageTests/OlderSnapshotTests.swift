@@ -63,7 +63,7 @@ struct OlderSnapshotTests {
         #expect(member.log.repairIndex == LogIndex(200))
     }
 
-    @Test("where the log began anew with a received snapshot, nothing before it is kept")
+    @Test("where the log restarted from a received snapshot, nothing before it is kept")
     func receivedSnapshot() {
         var member = member(restartingBehind: [])
         let last = segments(of: member).last

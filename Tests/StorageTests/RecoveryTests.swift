@@ -35,7 +35,7 @@ import Testing
         #expect(member.persisted.map(\.rawValue) == Array(1...10))
     }
 
-    @Test("a snapshot lets go of the segments it covers, and is what the next start begins with")
+    @Test("a snapshot releases the segments it covers, and is what the next start begins with")
     func snapshot() throws {
         var member = Member()
         #expect(member.restart() == nil)

@@ -97,7 +97,7 @@ import Testing
         #expect(member.recovered?.entries.map(\.term.number) == Array(repeating: 1, count: 11) + [2, 2])
     }
 
-    @Test("a hole and a torn tail: the tail is cut, the hole is named")
+    @Test("a hole and a torn tail: the tail is cut, the hole is reported")
     func holeAndTornTail() throws {
         var member = member(isClosed: false)
         let hole = try place(20, member)
@@ -117,7 +117,7 @@ import Testing
     }
 
     @Test(
-        "a segment that is missing, emptied or cut off, but the last, is a hole; the last one cannot be told to end where it did"
+        "a missing, emptied or truncated segment is a hole, except the last, whose end is then unknown"
     )
     func segments() throws {
         let whole = member()
@@ -256,7 +256,7 @@ import Testing
         #expect(repaired > 0, "most entries are there twice by now")
     }
 
-    @Test("the format of an older release is refused by its number, and nothing is changed")
+    @Test("the format of an older release is rejected by its number, and nothing is changed")
     func olderFormat() throws {
         var member = member(3)
         var bytes = try #require(member.disk.contents(FileName("identity")))

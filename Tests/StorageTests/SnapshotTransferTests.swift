@@ -68,7 +68,7 @@ import Testing
         #expect(failure?.file == name)
     }
 
-    @Test("pieces that come twice, early or late are answered with the offset that is wanted")
+    @Test("the response to a duplicate, early or late piece has the expected offset")
     func repeatedPieces() {
         var member = memberWithSnapshot()
         let incoming = metadata(9, 2)
@@ -119,7 +119,7 @@ import Testing
         #expect(member.recovered?.entries == (term == 1 ? (7...9).map { entry($0, 1) } : []))
     }
 
-    @Test("the writer is told when to wait and when to go on")
+    @Test("the writer is notified when to pause and when to resume")
     func backPressure() {
         var member = memberWithSnapshot()
         member.input(.beginSnapshot(metadata(5, 1)))
@@ -207,7 +207,7 @@ import Testing
         #expect(recovered.entries.map(\.index.position) == Array(9...15))
     }
 
-    @Test("the last piece is answered by the installation alone, and so is one that comes again meanwhile")
+    @Test("the last piece and its duplicates are acknowledged only by the installation")
     func lastPiece() {
         var member = Member()
         member.start()

@@ -53,7 +53,7 @@ import Testing
         #expect(found == nil)
     }
 
-    @Test("a key with a passphrase is refused with the command that removes it")
+    @Test("a key with a passphrase is rejected with the command that removes it")
     func passphrase() throws {
         for text in [
             "-----BEGIN ENCRYPTED PRIVATE KEY-----\nMIHs\n-----END ENCRYPTED PRIVATE KEY-----\n",
@@ -79,7 +79,7 @@ import Testing
         }
     }
 
-    @Test("what is wrong with a file is said in words, with its name")
+    @Test("the error for an invalid file has its name and the reason")
     func mistakes() throws {
         let binary = try write("der", [0x30, 0x82, 1, 2, 3])
         let empty = try write("empty", [10, 32, 10])
@@ -238,7 +238,7 @@ import Testing
         #expect(try (contents("cert.pem"), contents("key.pem")) == before)
     }
 
-    @Test("a certificate that ends within a day is made anew, others are not")
+    @Test("a certificate that expires within a day is regenerated, others are not")
     func renewal() throws {
         let context = try TLSContext(options)
         let first = try contents("cert.pem")

@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test(
-        "both sides agree, hear each other in order, know who the other is, and when it ends",
+        "both sides complete the handshake, receive data in order, identify the peer and detect the close",
         arguments: TLSOptions.Version.allCases)
     func agreement(version: TLSOptions.Version) throws {
         var options = folder.options(.client, as: .ann)
@@ -44,7 +44,7 @@ import Testing
         #expect(try meet(server, folder.options(.client, as: nil), at: name).client.isEstablished)
     }
 
-    @Test("a client goes on with nobody else than it meant, and nobody whom it does not believe")
+    @Test("a client rejects a server with the wrong name or an untrusted certificate")
     func wrongServers() throws {
         let client = folder.options(.client, as: nil)
         let elsewhere = folder.options(.server, as: .elsewhere, trusting: nil)
@@ -58,7 +58,7 @@ import Testing
     }
 
     @Test(
-        "a server that wants certificates lets in nobody without one, or with one of a stranger",
+        "a server that requires certificates rejects a missing or untrusted one",
         arguments: [TestCertificate.mallory, nil])
     func wrongClients(certificate: TestCertificate?) throws {
         let server = try TLSContext(folder.options(.server, as: .member)).accept()
@@ -73,7 +73,7 @@ import Testing
         } throws: { "\($0)".contains("alert") }
     }
 
-    @Test("what is no TLS is refused")
+    @Test("input that is not TLS is rejected")
     func rubbish() throws {
         let server = try TLSContext(folder.options(.server, as: .member)).accept()
         #expect(throws: TLSError.self) {
@@ -82,7 +82,7 @@ import Testing
         #expect(server.peerName == nil)
     }
 
-    @Test("a context names the file that is missing or no good, and a suite that does not exist")
+    @Test("a context names the file that is missing or invalid, and a suite that does not exist")
     func mistakes() throws {
         func problem(_ change: (inout TLSOptions) -> Void) -> String {
             var options = folder.options(.server, as: .member)
@@ -100,7 +100,7 @@ import Testing
         #expect(problem { $0.cipherSuites = ["TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305"] } == "")
     }
 
-    @Test("a new certificate counts for connections that begin later; one that is no good changes nothing")
+    @Test("a new certificate applies to later connections; an invalid one changes nothing")
     func renewal() throws {
         let context = try TLSContext(folder.options(.server, as: .member, trusting: nil))
         #expect(try !context.refresh())

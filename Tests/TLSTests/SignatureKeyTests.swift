@@ -25,7 +25,7 @@ import Testing
         #expect(key.verifies(Array(expected), of: Self.text))
     }
 
-    @Test("a signature of openssl's with a curve is good, also with the public key alone, which signs nothing")
+    @Test("a signature of openssl's with a curve verifies, also with the public key alone, which signs nothing")
     func curve() throws {
         let der = try #require(Data(base64Encoded: Self.curveSignature))
         let joined = try #require(CurveSignature(der: Array(der), bytesPerNumber: 32)).joined
@@ -84,7 +84,7 @@ import Testing
         #expect(problem(nil, rsa, .rsa, .sha256).hasSuffix("holds no public key and no certificate in PEM"))
     }
 
-    @Test("numbers with leading zeros and with a high first bit keep their value in DER, and malformed DER is refused")
+    @Test("numbers with leading zeros and with a high first bit keep their value in DER, and malformed DER is rejected")
     func numbers() throws {
         for bytes: [UInt8] in [
             [0, 0, 0, 1], [0x80, 0, 0, 0xFF], [0, 0x80, 0x7F, 1], [0, 0, 0, 0], [UInt8](repeating: 0xFF, count: 132),

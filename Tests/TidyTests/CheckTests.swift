@@ -5,7 +5,7 @@ import Testing
     // MARK: Imports
 
     @Test(
-        "a core that imports something worldly is found, however it is imported",
+        "a core that imports a system module is found, however it is imported",
         arguments: [
             "import Foundation", "public import Glibc", "@preconcurrency internal import Dispatch",
             "import struct Foundation.URL", "import Synchronization", "internal import LinuxSystem",
@@ -19,7 +19,7 @@ import Testing
         #expect(ImportCheck.violations(in: comment) == [])
     }
 
-    @Test("an import that goes up or sideways in the floor plan is found")
+    @Test("an import that goes up or sideways in the module layers is found")
     func planImport() {
         let files = ["Sources/MVCC/A.swift": "import Raft\n", "Sources/Raft/B.swift": "public import Bytes\n"]
         #expect(
@@ -115,7 +115,7 @@ import Testing
     // MARK: Clocks and random numbers
 
     @Test(
-        "a core that reaches for a clock or for chance is found",
+        "a core that uses a system clock or randomness is found",
         arguments: [
             "let now = ContinuousClock.now", "var g = SystemRandomNumberGenerator()", "Task { await go() }",
             "let x = Int.random(in: 0..<5)", "order.shuffled()",
@@ -126,7 +126,7 @@ import Testing
         #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Raft/A.swift": "/// \(line)"])) == [])
     }
 
-    @Test("chance that was handed in is no violation")
+    @Test("an injected random generator is no violation")
     func handedIn() {
         let text = "let x = Int.random(in: 0..<5, using: &randomness)\n"
         #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Raft/A.swift": text])) == [])

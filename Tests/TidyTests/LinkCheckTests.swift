@@ -12,7 +12,7 @@ import Testing
     }
 
     @Test(
-        "a broken link is found, and a good one is not",
+        "a broken link is found, and a valid one is not",
         arguments: [
             ("[a](locks.md)", 0), ("[a](locks.md#fencing-tokens)", 0), ("[a](#here-1)", 0), ("[a](../Raft)", 0),
             ("[a](https://example.org/none.md)", 0), ("`[a](none.md)`", 0), ("```\n[a](none.md)\n```", 0),

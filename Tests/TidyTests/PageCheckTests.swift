@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test(
-        "what is not there is named",
+        "missing links, files and symbols are reported",
         arguments: [
             "[a](nowhere.md)", "[a](other.md#nothing)", "[a](#nothing)", "`A/Three.swift`", "``One/finish()``",
             "| Function | File |\n|---|---|\n| `end` | `A/One.swift` |",

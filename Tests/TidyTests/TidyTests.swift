@@ -15,19 +15,19 @@ import Testing
         #expect(Manifest(repository.manifest).targets.contains { $0.name == "EtcdAPI" && !$0.dependencies.isEmpty })
     }
 
-    @Test("cores import nothing worldly, and no module more than the floor plan allows")
+    @Test("cores import no system modules, and all imports follow the module layers")
     func imports() { #expect(ImportCheck.violations(in: repository) == []) }
 
-    @Test("cores name no clock and no chance that was not handed in")
+    @Test("cores use only injected clocks and randomness")
     func ambient() { #expect(AmbientCheck.violations(in: repository) == []) }
 
-    @Test("nothing half-done is left behind")
+    @Test("the sources contain no leftovers of unfinished work")
     func leftovers() { #expect(LeftoverCheck.violations(in: repository) == []) }
 
     @Test("no file is longer than 500 lines")
     func sizes() { #expect(SizeCheck.violations(in: repository) == []) }
 
-    @Test("every module has a page that says what it is and what it may never do, and something refers to every file")
+    @Test("every module has a page with an overview and constraints, and every file is referenced")
     func pagesAndReferences() {
         let violations =
             DocumentationCheck.violations(in: repository) + ReferenceCheck.violations(in: repository)

@@ -14,7 +14,7 @@ import Testing
         return outcome
     }
 
-    @Test("a member tells a stranger what it has to tell, however long, and is not linked to it")
+    @Test("a member sends cluster info of any length to a non-member, without creating a link")
     func reported() throws {
         let loop = try EventLoop()
         let member = try TestMember(1, on: loop)
@@ -26,7 +26,7 @@ import Testing
         member.links.close()
     }
 
-    @Test("a member that has nothing to tell says so")
+    @Test("a member without cluster info reports that")
     func notReady() throws {
         let loop = try EventLoop()
         let member = try TestMember(1, on: loop)
@@ -34,7 +34,7 @@ import Testing
         member.links.close()
     }
 
-    @Test("where nobody listens, and where somebody listens who says nothing, there is no answer")
+    @Test("a closed port and a silent listener give no response")
     func silence() throws {
         let loop = try EventLoop()
         let silent = Script()
@@ -45,7 +45,7 @@ import Testing
         #expect(try ask(address, on: loop) == .failed("connection refused"))
     }
 
-    @Test("an inquiry that was cancelled says nothing any more")
+    @Test("a cancelled request reports nothing")
     func cancelled() throws {
         let loop = try EventLoop()
         let member = try TestMember(1, on: loop)
@@ -60,7 +60,7 @@ import Testing
         member.links.close()
     }
 
-    @Test("an answer that is longer than an account may be is not read")
+    @Test("a response over the size limit for cluster info is not read")
     func tooLong() throws {
         let loop = try EventLoop()
         let script = Script()

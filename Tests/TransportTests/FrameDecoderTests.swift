@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test(
-        "a payload that claims more than its bound is refused when its header is complete",
+        "a payload that claims more than its limit is rejected when its header is complete",
         arguments: [
             (0, TransportLimits.greetingBytesMax, true), (0, TransportLimits.greetingBytesMax + 1, false),
             (1, TransportLimits.payloadBytesMax, true), (1, TransportLimits.payloadBytesMax + 1, false),
@@ -100,14 +100,15 @@ import Testing
         #expect(failure == (isAccepted ? nil : .payloadTooLong(claimed)))
     }
 
-    @Test("another protocol is told from its first byte", arguments: ["G", "PRI * HTTP/2.0\r\n\r\n", "\u{16}\u{03}"])
+    @Test(
+        "another protocol is detected from its first byte", arguments: ["G", "PRI * HTTP/2.0\r\n\r\n", "\u{16}\u{03}"])
     func otherProtocols(text: String) {
         var decoder = FrameDecoder()
         var seen: [Seen] = []
         #expect(throws: FrameError.notAPeer) { try Self.decode(Array(text.utf8)[...], with: &decoder, into: &seen) }
     }
 
-    @Test("and also when its first bytes are those of a preface and come one by one")
+    @Test("another protocol is detected also if it starts like a preface and arrives byte by byte")
     func otherProtocolInPieces() throws {
         var decoder = FrameDecoder()
         var seen: [Seen] = []
@@ -115,7 +116,7 @@ import Testing
         #expect(throws: FrameError.notAPeer) { try Self.decode([0x08], with: &decoder, into: &seen) }
     }
 
-    @Test("a callback that has had enough is not called again")
+    @Test("a callback that stops the decoder is not called again")
     func stopping() throws {
         var random = SplitMix64(seed: 9)
         let (stream, _) = Self.stream(frames: 5, using: &random)

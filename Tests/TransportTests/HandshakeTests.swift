@@ -39,14 +39,14 @@ import Testing
         #expect(bytes.withUnsafeBytes { Hello(parsing: $0) } == nil)
     }
 
-    @Test("a refusal this version does not know is still a refusal")
+    @Test("a rejection with an unknown reason is still a rejection")
     func unknownRejection() {
         #expect([UInt8(2)].withUnsafeBytes { HandshakeError(parsing: $0) } == .wrongCluster)
         #expect([UInt8(99)].withUnsafeBytes { HandshakeError(parsing: $0) } == .unknown)
         #expect([UInt8]().withUnsafeBytes { HandshakeError(parsing: $0) } == .unknown)
     }
 
-    @Test("back-offs double up to the bound, vary, and start over")
+    @Test("back-offs double up to the limit, vary, and start over")
     func backoff() {
         var random = SplitMix64(seed: 3)
         var backoff = Backoff(first: .milliseconds(10), last: .seconds(1))

@@ -58,7 +58,7 @@ import TimeTestKit
         #expect(try loop.turn { new.member.frames.count == 1 })
     }
 
-    @Test("a name that nobody knows yet is waited for, and logged once with the reason")
+    @Test("a name that does not resolve yet is retried, and logged once with the reason")
     func comesLater() throws {
         let (two, port) = try member(at: 2)
         dial(port)
@@ -72,7 +72,7 @@ import TimeTestKit
         withExtendedLifetime(two) {}
     }
 
-    @Test("only the address of the lost link can tell that the process is gone")
+    @Test("only the address of the lost link can show that the process is gone")
     func severalAddresses() throws {
         let (two, port) = try member(at: 2)
         // No process ever listens on the first address.
@@ -87,7 +87,7 @@ import TimeTestKit
         #expect(one.events[3...] == ["unlinked 2", "refused 2"])
     }
 
-    @Test("a name that leads to several members is dialled until the right one answers")
+    @Test("a name that leads to several members is dialled until the right one responds")
     func sharedName() throws {
         let (two, port) = try member(at: 4)
         var others: [TestMember] = []
@@ -117,7 +117,7 @@ import TimeTestKit
         withExtendedLifetime(again) {}
     }
 
-    @Test("an inquiry looks its member's name up as well")
+    @Test("a cluster info request looks its member's name up as well")
     func infoRequest() throws {
         let (two, port) = try member(at: 2)
         two.links.account = { [1, 2, 3] }

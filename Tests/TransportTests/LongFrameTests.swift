@@ -22,7 +22,7 @@ import TimeTestKit
         return bytes
     }
 
-    @Test("what may overtake does not wait for a long frame, and everything else keeps its order")
+    @Test("priority frames overtake a long frame, and all others keep their order")
     func overtaking() throws {
         let loop = try EventLoop()
         let (one, two) = try linkedPair(on: loop)
@@ -41,7 +41,7 @@ import TimeTestKit
         #expect(two.links.counters(of: MemberID(1)).framesReceived == 4)
     }
 
-    @Test("what waits for a peer is bounded, and what may overtake is sent all the same")
+    @Test("a peer's queue is limited, and priority frames are still sent")
     func full() throws {
         let loop = try EventLoop()
         let (one, two) = try linkedPair(on: loop)
@@ -52,7 +52,7 @@ import TimeTestKit
         #expect(try loop.turn { two.frames.first?.group == 4 })
     }
 
-    @Test("a link that is lost in the middle of a long frame begins anew")
+    @Test("a link that is lost in the middle of a long frame reconnects with a clean state")
     func lost() throws {
         let loop = try EventLoop()
         let (one, two) = try linkedPair(on: loop)

@@ -28,7 +28,7 @@ import TimeTestKit
         #expect(counters.bytesSent == two.links.counters(of: MemberID(1)).bytesReceived)
     }
 
-    @Test("a frame to nobody, or to a peer that is not linked yet, is dropped and counted")
+    @Test("a frame to an unknown peer, or to a peer that is not linked yet, is dropped and counted")
     func unlinked() throws {
         let loop = try EventLoop()
         let one = try TestMember(1, on: loop)
@@ -88,7 +88,7 @@ import TimeTestKit
     }
 
     @Test(
-        "who does not belong here is turned away by name",
+        "a peer that does not belong to the cluster is rejected with the reason",
         arguments: [
             (cluster: 78 as UInt64, as: 2 as UInt64, HandshakeError.wrongCluster), (77, 3, .wrongAddressee),
             (77, 2, .removed),
@@ -104,7 +104,7 @@ import TimeTestKit
         #expect(two.events.isEmpty)
     }
 
-    @Test("a later incarnation takes the place of an earlier one, which is then turned away")
+    @Test("a later incarnation takes the place of an earlier one, which is then rejected")
     func incarnations() throws {
         let loop = try EventLoop()
         let two = try TestMember(2, on: loop)
@@ -138,7 +138,7 @@ import TimeTestKit
         #expect(restarted.events == ["linked 2"])
     }
 
-    @Test("a copy that was let in while the member could not be reached is dropped once the member answers")
+    @Test("a copy that was let in while the member could not be reached is dropped once the member responds")
     func copyLetIn() throws {
         let loop = try EventLoop()
         let two = try TestMember(2, on: loop)
@@ -153,7 +153,7 @@ import TimeTestKit
         #expect(try loop.turn { one.events.contains("linked 2") })
     }
 
-    @Test("a dialled side that is another member than meant, or answers another greeting, is left")
+    @Test("a dialled peer is dropped if it is the wrong member or responds to another hello")
     func wrongResponse() throws {
         for wrong in ["member", "cluster", "nonce", "for another"] {
             let loop = try EventLoop()
@@ -184,7 +184,7 @@ import TimeTestKit
         }
     }
 
-    @Test("versions that have none in common are told so, in words every version understands")
+    @Test("peers without a common version get an error that every version can decode")
     func noCommonVersion() throws {
         let loop = try EventLoop()
         let two = try TestMember(2, on: loop)
@@ -195,7 +195,7 @@ import TimeTestKit
         #expect(script.items == [.preface(.current), .frame(kind: 3, group: 0, payload: [1])])
     }
 
-    @Test("a stranger on the peer port is hung up on")
+    @Test("a non-peer connection to the peer port is closed")
     func stranger() throws {
         let loop = try EventLoop()
         let two = try TestMember(2, on: loop)
@@ -204,7 +204,7 @@ import TimeTestKit
         #expect(script.items.isEmpty)
     }
 
-    @Test("one who dials and says nothing is not waited for, and too many of them are told to come back")
+    @Test("silent inbound connections time out, and those over the limit are rejected as busy")
     func silentDiallers() throws {
         let loop = try EventLoop()
         var limits = TransportLimits.quick
@@ -244,7 +244,7 @@ import TimeTestKit
         #expect(two.frames.map(\.bytes) == [[1], [1]])
     }
 
-    @Test("frames for a peer that does not read are dropped at the bound, and flow again when it does")
+    @Test("frames for a peer that does not read are dropped at the limit, and flow again when it does")
     func fullQueue() throws {
         let loop = try EventLoop()
         var limits = TransportLimits.quick
@@ -295,7 +295,7 @@ import TimeTestKit
         #expect(one.events.count == 4)
     }
 
-    @Test("of several addresses each is tried until one answers, and a lost link is made again where it was")
+    @Test("of several addresses each is tried until one responds, and a lost link is made again where it was")
     func severalAddresses() throws {
         let loop = try EventLoop()
         let nobody = try TestMember(3, on: loop)

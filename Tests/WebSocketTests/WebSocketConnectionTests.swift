@@ -37,7 +37,7 @@ import Testing
         }
     }
 
-    @Test("the handshake of RFC 6455 §1.3; a token comes as a protocol; what is missing or wrong is named")
+    @Test("the handshake of RFC 6455 §1.3; a token comes as a protocol; what is missing or wrong is reported")
     func handshake() throws {
         var fields = [
             "connection": ["keep-alive, Upgrade"], "upgrade": ["WebSocket"], "sec-websocket-version": ["13"],
@@ -136,7 +136,7 @@ import Testing
         #expect(step(ClientFrame.bytes(2, [0xFF])).messages == [[0xFF]], "binary messages are any bytes")
     }
 
-    @Test("control frames come between fragments; of several pings the last is answered")
+    @Test("control frames come between fragments; of several pings the last gets a pong")
     func controls() {
         let seen = step(
             ClientFrame.text("a", isLast: false), ClientFrame.bytes(9, [1]), ClientFrame.bytes(10, [9]),
@@ -144,7 +144,7 @@ import Testing
         #expect(seen.messages == [Array("abc".utf8)] && seen.pong == [0x8A, 1, 2] && !seen.isOver)
     }
 
-    @Test("a close is answered with its code; one that this end began is over with the client's answer")
+    @Test("a close is echoed with its code; a local close completes with the client's response")
     func closing() {
         for close in [ClientFrame.close(1000), ClientFrame.close(4999, Array("käse".utf8))] {
             let seen = step(ClientFrame.text("a"), close, ClientFrame.text("b"))

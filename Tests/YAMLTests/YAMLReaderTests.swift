@@ -90,7 +90,7 @@ private func failure(_ text: String) -> String? {
     }
 
     @Test(
-        "what is not read is refused with its line and the reason",
+        "unsupported syntax is rejected with its line and the reason",
         arguments: [
             ("a: 1\n\tb: 2", "line 2: is indented with a tab; use spaces"),
             ("a:\n\t- b", "line 2: is indented with a tab; use spaces"),
@@ -127,7 +127,7 @@ private func failure(_ text: String) -> String? {
         ])
     func rejections(text: String, line: String) { #expect(failure(text) == line) }
 
-    @Test("size and depth are bounded, and what is not UTF-8 is named")
+    @Test("size and depth are bounded, and what is not UTF-8 is reported")
     func bounds() {
         #expect(failure(String(repeating: "[", count: 33))?.contains("more than 32 levels deep") == true)
         #expect(failure(String(repeating: "[", count: 32) + String(repeating: "]", count: 32)) == nil)

@@ -8,7 +8,7 @@ import Testing
         .decide(PartitionDecision(verdict, plan: plan, note: Array("because".utf8)))
     }
 
-    @Test("failures are dealt with at once, and moves between the living wait for somebody to approve exactly them")
+    @Test("failover is immediate, and moves between live members wait for approval of the exact plan")
     func rebalancing() throws {
         var log = try PartitionLog(12) { $0.approval = .rebalancing }
         let first = try log.join(1)
@@ -31,7 +31,7 @@ import Testing
         #expect(log.counts == [6, 6])
     }
 
-    @Test("a plan that was begun can be given up, and one that was carried out can be taken back")
+    @Test("a started plan can be aborted, and a completed one reverted")
     func rollingBack() throws {
         var log = try PartitionLog(8) {
             $0.approval = .rebalancing
@@ -56,7 +56,7 @@ import Testing
         #expect(log.partitions.allSatisfy { $0.next == .zero && !$0.isRecalled })
     }
 
-    @Test("where everything needs approval, nobody gets anything without it")
+    @Test("if all moves need approval, no partition is assigned without it")
     func everything() throws {
         var log = try PartitionLog(4) { $0.approval = .everything }
         _ = try log.join(1)

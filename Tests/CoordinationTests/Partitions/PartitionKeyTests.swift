@@ -38,7 +38,7 @@ import Testing
         #expect(PartitionSettings(settings.encoded) == nil)
     }
 
-    @Test("commands are read as they were written, and what is no command is refused")
+    @Test("commands round-trip, and what is no command is rejected")
     func coding() throws {
         var settings = PartitionSettings(partitions: 9)
         settings.assignor = .manual

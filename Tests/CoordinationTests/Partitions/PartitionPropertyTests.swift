@@ -46,7 +46,7 @@ import Testing
         return try #require(decoder.state)
     }
 
-    @Test("members come, go, fail and answer at random, and every rule holds after every entry", arguments: 0..<12)
+    @Test("members join, leave, fail and respond at random, and every rule holds after every entry", arguments: 0..<12)
     func incarnations(_ seed: UInt64) throws {
         var random = Seeded(seed)
         let weights = random.oneIn(2) ? [1] : [1, 2, 5]
@@ -136,7 +136,7 @@ import Testing
         expectBalance(of: log.group)
     }
 
-    @Test("with rendezvous a member wins as often as its weight says, and takes from the others only what it wins")
+    @Test("rendezvous hashing assigns in proportion to weight, and moves only the partitions that a member wins")
     func rendezvous() throws {
         var log = try PartitionLog(1_200) { $0.assignor = .rendezvous }
         for lease in 1...3 as ClosedRange<Int64> { _ = try log.join(lease, weight: Int(lease)) }

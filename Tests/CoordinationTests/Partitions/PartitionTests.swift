@@ -34,7 +34,7 @@ import Testing
         #expect(log.counts == [3, 3])
     }
 
-    @Test("when a lease ends, its member's partitions are others' in the same entry")
+    @Test("when a lease ends, its member's partitions are reassigned in the same entry")
     func ends() throws {
         var log = try PartitionLog(10)
         let members = try (1...3).map { try log.join($0) }
@@ -71,7 +71,7 @@ import Testing
         #expect(try log.ask(.join(PartitionMember(name: [65]), LeaseID(99))) != .success(.zero))
     }
 
-    @Test("so many partitions move at a time as the settings allow, and none while the group is paused")
+    @Test("as many partitions move at a time as the settings allow, and none while the group is paused")
     func throttle() throws {
         var log = try PartitionLog(20) { $0.movesMax = 2 }
         _ = try log.join(1)
@@ -128,7 +128,7 @@ import Testing
     }
 
     @Test(
-        "a cordoned member does not get what was on its way to it, whoever else there is", arguments: [2, 3] as [Int64])
+        "a cordoned member does not get partitions that were moving to it", arguments: [2, 3] as [Int64])
     func cordonedOnTheWay(_ members: Int64) throws {
         var log = try PartitionLog(12)
         for lease in 1...members { _ = try log.join(lease) }
@@ -138,7 +138,7 @@ import Testing
         #expect(log.counts[1] == 0 && log.counts.reduce(0, +) == 12)
     }
 
-    @Test("nobody is asked for partitions of which the next owner is gone")
+    @Test("partitions are not revoked if their next owner has left")
     func nextIsGone() throws {
         var log = try PartitionLog(6) { $0.movesMax = 1 }
         _ = try log.join(1)
@@ -152,7 +152,7 @@ import Testing
         #expect(try log.settle() == 3)
     }
 
-    @Test("one lease is that of a limited number of members, which can all be told again who they are")
+    @Test("a lease has a limited number of members, and all of them can join again")
     func leaseLimit() throws {
         var log = try PartitionLog(1)
         let members = try (0..<PartitionLimits.membersPerLeaseMax).map { try log.join(1, name: "a\($0)") }
@@ -186,7 +186,7 @@ import Testing
         #expect(try log.ask(.remove) != .success(.zero))
     }
 
-    @Test("what was granted before a backup does not hold after it, and epochs go on above it")
+    @Test("what was granted before a backup does not hold after it, and epochs continue above it")
     func restoring() throws {
         var log = try PartitionLog(4)
         _ = try log.join(1)

@@ -4,7 +4,7 @@ import Testing
 // The test data is not in the repository. Without it, these tests are skipped.
 @Suite("Recorded histories", .enabled(if: RecordedHistory.arePresent, "the recorded histories are not on this machine"))
 struct RecordedHistoryTests {
-    @Test("All 102 histories of a register in etcd get their known verdict")
+    @Test("All 102 histories of a register in etcd get their known result")
     func registers() throws {
         let checker = LinearizabilityChecker(model: RecordedHistory.Register())
         let histories = try RecordedHistory.all(in: "jepsen-etcd")
@@ -14,7 +14,7 @@ struct RecordedHistoryTests {
         }
     }
 
-    @Test("All 6 histories of a map of texts get their known verdict")
+    @Test("All 6 histories of a map of texts get their known result")
     func texts() throws {
         let checker = LinearizabilityChecker(model: TextModel())
         let histories = try RecordedHistory.all(in: "kv")

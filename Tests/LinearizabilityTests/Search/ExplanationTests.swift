@@ -14,7 +14,7 @@ import Testing
         return story
     }
 
-    @Test("The text tells the longest order, and what it cannot get past")
+    @Test("The text shows the longest order and the operation that blocks it")
     func text() throws {
         let explanation = try #require(Self.lostUpdate.explanation)
         #expect(
@@ -43,7 +43,7 @@ import Testing
         #expect(explanation.svg(placementsMax: 5).contains("95 placed before these are not shown"))
     }
 
-    @Test("The picture has every operation and every placement, is the same each time, and needs nothing beside itself")
+    @Test("The diagram has every operation and every placement, is the same each time, and needs nothing beside itself")
     func picture() throws {
         let explanation = try #require(Self.lostUpdate.explanation)
         let svg = explanation.svg()
@@ -56,7 +56,7 @@ import Testing
         #expect(!svg.contains("href"))
     }
 
-    @Test("Text in a picture cannot break out of it")
+    @Test("Text in a diagram cannot break out of it")
     func escaping() throws {
         func text(_ string: String) -> TextModel.Text { TextModel.Text(Array(string.utf8)) }
         let key = Array("<k>".utf8)

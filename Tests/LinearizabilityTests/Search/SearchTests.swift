@@ -2,7 +2,7 @@ import Linearizability
 import Testing
 
 @Suite("Search") struct SearchTests {
-    @Test("Nothing at all is linearizable")
+    @Test("An empty history is linearizable")
     func empty() { #expect(RegisterStory().evaluate() == .linearizable) }
 
     @Test("Overlapping writes may take effect in either order, but only in one")
@@ -16,7 +16,7 @@ import Testing
         #expect(story.explanation != nil)
     }
 
-    @Test("A read that began after a write was answered shows it")
+    @Test("A read that began after a write was acknowledged shows it")
     func staleRead() {
         var story = RegisterStory()
         story.write(1, by: 1, 0...1)
@@ -24,7 +24,7 @@ import Testing
         #expect(story.explanation?.text().contains("read → nil") == true)
     }
 
-    @Test("What touches in one moment counts as concurrent")
+    @Test("Operations that touch at one instant count as concurrent")
     func equalTimes() {
         var story = RegisterStory()
         story.write(1, by: 1, 0...5)
@@ -64,7 +64,7 @@ import Testing
         #expect(story.explanation != nil)
     }
 
-    @Test("Keys are judged apart, and the one that cannot be explained is named")
+    @Test("Keys are checked separately, and the one that cannot be explained is reported")
     func parts() {
         var story = RegisterStory()
         story.write(1, by: 1, 0...1, key: "good")
@@ -74,7 +74,7 @@ import Testing
         #expect(story.explanation?.part == "register bad")
     }
 
-    @Test("A search that used up its budget says unknown, and a violation elsewhere is still found")
+    @Test("A search that used up its budget returns unknown, and a violation elsewhere is still found")
     func budget() {
         var story = RegisterStory()
         for client in 0..<12 { story.write(client, by: UInt64(client), 0...100) }

@@ -23,7 +23,7 @@ import Testing
         return story
     }
 
-    @Test("A good history passes with and without what the members kept")
+    @Test("A valid history passes with and without what the members kept")
     func good() {
         #expect(StoreChecker().check(Self.story.history) == .consistent)
         #expect(StoreChecker().check(Self.story.complete) == .consistent)
@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test(
-        "Every part of an answer is checked against the state at its revision", arguments: [1, 3, 4, 5, 6],
+        "Every part of a response is checked against the state at its revision", arguments: [1, 3, 4, 5, 6],
         Field.allCases)
     func wrongKeyValue(position: Int, field: Field) {
         func corrupted(_ shown: [StoreKeyValue]) -> [StoreKeyValue] {
@@ -108,7 +108,7 @@ import Testing
 
     // MARK: Real time (K1)
 
-    @Test("An answer is of no earlier revision than one that was told before it was asked for")
+    @Test("A response has no earlier revision than one returned before its request")
     func staleRead() {
         var story = StoreStory()
         story.put("a", "1")
@@ -126,7 +126,7 @@ import Testing
         #expect(history.violation == nil)
     }
 
-    @Test("A write that began after another was answered gets a later revision")
+    @Test("A write that began after another was acknowledged gets a later revision")
     func writeOrder() {
         var story = StoreStory()
         story.put("a", "1")
@@ -162,7 +162,7 @@ import Testing
         #expect(history.violation?.rule == .revisions)
     }
 
-    @Test("The log has every revision, and nothing that nobody asked for")
+    @Test("The log has every revision, and no unrequested write")
     func log() throws {
         var history = Self.story.complete
         history.log?.entries.append(StoreLog.Entry(revision: 8, changes: [.put(key: [1], value: [2])]))
@@ -207,7 +207,7 @@ import Testing
         #expect(story.complete.violation?.operations == [4, 8])
     }
 
-    @Test("A late read shows nothing that was written after it was answered")
+    @Test("A late read shows nothing that was written after its response")
     func readOfTheFuture() {
         var story = StoreStory()
         story.put("a", "1")
@@ -262,7 +262,7 @@ import Testing
 
     // MARK: Rejected and unknown operations (K5)
 
-    @Test("What was refused had no effect")
+    @Test("A rejected operation had no effect")
     func rejected() {
         for position in [0, 2, 4] {
             var history = Self.story.complete
@@ -276,7 +276,7 @@ import Testing
         #expect(StoreChecker().check(story.complete) == .consistent)
     }
 
-    @Test("What is unknown took effect once, or never, and not before it was called")
+    @Test("An operation with an unknown outcome took effect once, or never, and not before it was called")
     func unknown() {
         var story = StoreStory()
         story.put("a", "1", isKnown: false)
@@ -344,7 +344,7 @@ import Testing
 
     // MARK: Compaction (K7)
 
-    @Test("What was compacted is refused, and nothing else is")
+    @Test("What was compacted is rejected, and nothing else is")
     func compaction() {
         var story = StoreStory()
         story.put("a", "1")
@@ -391,7 +391,7 @@ import Testing
                 + " [a = 2 of revision 3, created at 2, version 2] (#3)")
     }
 
-    @Test("The check ends at its bound")
+    @Test("The check ends at its limit")
     func bound() {
         var history = Self.story.history
         for position in 0..<10 { history.change(position) { result, _ in result = .compacted } }

@@ -5,7 +5,7 @@ import Testing
 @Suite("Check by revisions against the search") struct StorePropertyTests {
     private let search = LinearizabilityChecker(model: ReferenceStoreModel(), stepsMax: 200_000)
 
-    @Test("A good history passes, with its log or without", arguments: 0..<10)
+    @Test("A valid history passes, with its log or without", arguments: 0..<10)
     func good(seed: UInt64) {
         var source = RandomStore(seed: seed)
         for number in 0..<60 {
@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test("Without a log, 6,000 small histories are judged as the search judges them", arguments: 0..<10)
+    @Test("Without a log, the checker agrees with the search on 6,000 small histories", arguments: 0..<10)
     func corrupted(seed: UInt64) {
         var source = RandomStore(seed: 100 + seed)
         var (violated, undecided) = (0, 0)

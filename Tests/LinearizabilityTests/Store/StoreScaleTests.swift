@@ -49,7 +49,7 @@ import Testing
         return history
     }
 
-    @Test("A long history is judged whole, and one wrong byte in its middle is found")
+    @Test("A long history is checked whole, and one wrong byte in its middle is found")
     func long() throws {
         var history = Self.history()
         #expect(StoreChecker().check(history) == .consistent)

@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test("bytes that are no well-formed configuration are nil, and never end the process")
+    @Test("bytes that are not a valid configuration are nil, and never end the process")
     func damage() {
         let configuration = Configuration(
             voters: [MemberID(1), MemberID(3)], outgoing: [MemberID(1), MemberID(2)], learners: [MemberID(4)],
@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test("an entry gives back its configuration and its tag, and refuses a tag past its bound")
+    @Test("an entry gives back its configuration and its tag, and rejects a tag past its limit")
     func tag() {
         let configuration = Configuration(voters: [MemberID(1)], pendingVoters: [MemberID(2)])
         let entry = ConfigurationEntry(configuration, tag: [7, 8, 9])
@@ -84,7 +84,7 @@ import Testing
         #expect(ConfigurationEntry(decoding: []) == nil)
     }
 
-    @Test("changes past the bounds are refused")
+    @Test("changes past the bounds are rejected")
     func bounds() {
         let one = Configuration(voters: [MemberID(1)])
         let long = String(repeating: "x", count: Configuration.addressBytesMax + 1)

@@ -4,7 +4,7 @@ import Testing
 @testable import Raft
 
 @Suite struct MessageCodecTests {
-    @Test("every message survives its bytes, whatever numbers it carries")
+    @Test("every message round-trips, whatever numbers it carries")
     func roundTrip() {
         var random = SplitMix64(seed: 3)
         for round in 0..<3_000 {

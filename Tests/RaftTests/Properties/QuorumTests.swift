@@ -16,7 +16,7 @@ import Testing
         #expect(Majority.reached([]) == .max)
     }
 
-    @Test("a vote result is what it would be in every way the missing answers may turn out")
+    @Test("a vote result is what it would be in every way the missing responses may turn out")
     func resultAgainstAllOutcomes() {
         var random = SplitMix64(seed: 11)
         for _ in 0..<400 {
@@ -51,7 +51,7 @@ import Testing
         return Configuration(voters: voters, outgoing: some(Int.random(in: 0...4, using: &random)))
     }
 
-    @Test("a vote is counted once, and the first answer stands")
+    @Test("a vote is counted once, and the first response stands")
     func repeatedResponses() {
         let configuration = Configuration(voters: (1...3).map { MemberID($0) })
         var tally = Tally()

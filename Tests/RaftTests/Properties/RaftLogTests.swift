@@ -75,7 +75,7 @@ import Testing
         #expect(log.entries(from: LogIndex(6), bytesMax: 1_000).isEmpty)
     }
 
-    @Test("a log that is none of ours is not taken up, and the fault is named")
+    @Test("an invalid log is rejected with the reason")
     func recoveryFaults() {
         func recover(_ entries: [Entry], term: UInt64 = 9) throws -> RecoveredState {
             try RecoveredState(

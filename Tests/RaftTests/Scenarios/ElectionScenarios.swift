@@ -13,7 +13,7 @@ import Testing
         #expect(cluster.safetyHistory.committed.map(\.kind) == [.noOperation])
     }
 
-    @Test("figure 3.1, RequestVote: one vote per term, and the same candidate may be told twice")
+    @Test("figure 3.1, RequestVote: one vote per term, and the same candidate may be granted it twice")
     func oneVotePerTerm() {
         var cluster = Cluster()
         let request = Message(
@@ -26,7 +26,7 @@ import Testing
             ])
     }
 
-    @Test("§3.4: a split vote is resolved by the next time-out")
+    @Test("§3.4: a split vote is resolved by the next timeout")
     func splitVote() throws {
         var cluster = Cluster(voters: 1...2)
         // Both win a pre-vote from the other before either starts an election.
@@ -39,7 +39,7 @@ import Testing
         #expect(cluster.term(leader.rawValue) > 1)
     }
 
-    @Test("figure 3.1, rules for all servers: whoever hears of a later term follows it")
+    @Test("figure 3.1, rules for all servers: a member adopts any later term that it sees")
     func higherTerm() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -48,7 +48,7 @@ import Testing
         #expect(cluster.term(1) == 9)
     }
 
-    @Test("a candidate, and who asks for pre-votes, follows the leader of its own term when it hears it")
+    @Test("a candidate or pre-candidate follows the leader of its own term on its first message")
     func candidateStepsDown() {
         for isCandidate in [false, true] {
             var cluster = Cluster()
@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test("refusing a vote or a pre-vote does not reset the election timer")
+    @Test("rejecting a vote or a pre-vote does not reset the election timer")
     func rejectedVote() throws {
         var cluster = Cluster()
         cluster.elect(1)
@@ -106,7 +106,7 @@ import Testing
         #expect(cluster.role(1) == .leader)
     }
 
-    @Test("alone, a voter elects itself at the first tick and answers everything at once")
+    @Test("alone, a voter elects itself at the first tick and completes all requests at once")
     func soleVoter() {
         var cluster = Cluster(voters: 1...1)
         cluster.tick(1)
@@ -158,7 +158,7 @@ import Testing
         #expect(cluster.isCommitted("a"))
     }
 
-    @Test("§9.6: a member that was cut off comes back without a higher term and disturbs nobody")
+    @Test("§9.6: an isolated member rejoins without a higher term or an election")
     func preVote() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -172,7 +172,7 @@ import Testing
         #expect(cluster.term(1) == 1)
     }
 
-    @Test("§6.2: a leader that hears no majority steps down within two election time-outs")
+    @Test("§6.2: a leader without contact to a quorum steps down within two election timeouts")
     func checkQuorum() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -182,7 +182,7 @@ import Testing
         #expect(cluster.node(MemberID(1))?.leader == nil)
     }
 
-    @Test("§4.2.3: members that hear a leader ignore a vote request, whatever its term")
+    @Test("§4.2.3: members with an active leader ignore a vote request, whatever its term")
     func stickiness() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -222,7 +222,7 @@ import Testing
         cluster.step(MemberID(2), .leaderConnectionRefused(MemberID(1)))
         cluster.tick(2, 3)
         cluster.settle()
-        // 3 still follows 1, so it ignores what 2 says about the leader.
+        // 3 still follows 1, so it ignores what 2 reports about the leader.
         #expect(cluster.role(2) != .leader)
         #expect(cluster.term(2) == 1)
         cluster.step(MemberID(3), .leaderConnectionRefused(MemberID(1)))
@@ -233,7 +233,7 @@ import Testing
         #expect(cluster.role(3) == .leader)
     }
 
-    @Test("the hint about somebody else than the leader changes nothing")
+    @Test("the hint about a member other than the leader changes nothing")
     func refusedConnectionOfAnother() {
         var cluster = Cluster()
         cluster.elect(1)

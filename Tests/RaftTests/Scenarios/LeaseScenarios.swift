@@ -30,7 +30,7 @@ import Testing
             from: MemberID(id))
     }
 
-    @Test("§6.4.1: with a lease a read is answered at once, and nobody is asked")
+    @Test("§6.4.1: with a lease a read is served at once, without messages")
     func held() {
         var cluster = led()
         cluster.partition([1])
@@ -64,7 +64,7 @@ import Testing
         #expect(cluster.safetyHistory.ready[read] != nil)
     }
 
-    @Test("who has been asked to take over may do so at any time: in that term no lease counts any more")
+    @Test("a leadership transfer disables the lease for the rest of the term")
     func surrendered() {
         var cluster = led()
         cluster.report(1, Self.rules(isHeld: true))
@@ -78,7 +78,7 @@ import Testing
         #expect(cluster.safetyHistory.ready[read] == nil)
     }
 
-    @Test("a vote that is kept is not given, also when a higher term has made the member forget its leader")
+    @Test("a withheld vote is not granted, also when a higher term has made the member forget its leader")
     func keptVote() {
         var cluster = led()
         cluster.step(MemberID(3), .received(Message(term: Term(9), body: .heartbeatReply(round: 0)), from: MemberID(2)))
@@ -93,14 +93,14 @@ import Testing
         #expect(cluster.node(MemberID(3))?.vote == MemberID(2))
     }
 
-    @Test("but it is given to whom the leader has asked to take over")
+    @Test("a withheld vote is granted to the target of a leadership transfer")
     func transfer() {
         var cluster = led()
         cluster.step(MemberID(3), vote(for: 2, in: 2, isTransfer: true))
         #expect(cluster.node(MemberID(3))?.vote == MemberID(2))
     }
 
-    @Test("a member that was started keeps its vote as if it had heard a leader just before, and does not campaign")
+    @Test("a member that has just started withholds its vote and does not campaign")
     func restarted() {
         var cluster = led()
         cluster.crash(MemberID(1))
@@ -117,14 +117,14 @@ import Testing
         #expect(cluster.node(MemberID(3))?.vote == MemberID(2))
     }
 
-    @Test("a refused connection to the leader says nothing while votes are kept")
+    @Test("a refused connection to the leader is ignored while votes are withheld")
     func refusedConnection() {
         var cluster = led()
         cluster.step(MemberID(2), .leaderConnectionRefused(MemberID(1)))
         #expect(cluster.node(MemberID(2))?.leader == MemberID(1))
     }
 
-    @Test("heartbeats that are numbered are rounds of their own, and who lacks the entry does not count")
+    @Test("numbered heartbeats are separate rounds, and a member without the entry does not count")
     func rounds() {
         var cluster = led()
         var rules = Self.rules()

@@ -81,7 +81,7 @@ import Testing
         #expect(leader?.committedConfiguration.isJoint == false)
     }
 
-    @Test("§4.1: a second change is refused while the first is not committed, or joint")
+    @Test("§4.1: a second change is rejected while the first is not committed, or joint")
     func oneAtATime() {
         var cluster = Cluster(joiners: [4])
         cluster.elect(1)
@@ -163,7 +163,7 @@ import Testing
         #expect(cluster.safetyHistory.rejected[ProposalID(2)] == .tagTooLong)
     }
 
-    @Test("who keeps up is told: not who never started, nor who has fallen silent or behind")
+    @Test("members that never started, are unresponsive or lag are not reported as keeping up")
     func caughtUp() {
         var cluster = Cluster(joiners: [4])
         cluster.elect(1)
@@ -182,7 +182,7 @@ import Testing
         #expect(ready == [2, 3])
     }
 
-    @Test("who abstains gives no vote in that term or any before, and votes in the next")
+    @Test("a member that abstains gives no vote in that term or any before, and votes in the next")
     func abstention() {
         var cluster = Cluster()
         cluster.step(MemberID(3), .abstain(through: Term(4)))
@@ -233,7 +233,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("§4.2.2: a leader that is removed leads until that is committed, and somebody takes over at once")
+    @Test("§4.2.2: a leader that is removed leads until that is committed, and another member takes over at once")
     func removedLeader() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -270,7 +270,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("§4.2.2: a removed member is told so, for one election time-out")
+    @Test("§4.2.2: a removed member is notified, for one election timeout")
     func removedMemberIsReported() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -311,7 +311,7 @@ import Testing
         #expect(cluster.role(3) == .follower && cluster.term(3) == term)
     }
 
-    @Test("§3.10: a transfer to a member that does not answer is given up after an election time-out")
+    @Test("§3.10: a transfer to a member that does not respond is aborted after an election timeout")
     func transferAborts() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -324,7 +324,7 @@ import Testing
         #expect(cluster.isCommitted("a"))
     }
 
-    @Test("a leader whose disk has stopped answering hands over")
+    @Test("a leader whose disk has stopped responding hands over")
     func stuckDisk() {
         var cluster = Cluster()
         cluster.elect(1)

@@ -49,7 +49,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("§6.4: a deposed leader that does not know it yet answers no read")
+    @Test("§6.4: a deposed leader that does not know it yet serves no read")
     func deposedLeader() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -85,7 +85,7 @@ import Testing
         #expect(cluster.safetyHistory.ready[read] == nil)
     }
 
-    @Test("a follower asks the leader for many reads at once and answers them itself")
+    @Test("a follower asks the leader for many reads at once and serves them itself")
     func followerReads() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -97,7 +97,7 @@ import Testing
         #expect(reads.allSatisfy { cluster.safetyHistory.ready[$0] == LogIndex(2) })
     }
 
-    @Test("a follower's question or answer that is lost is asked again")
+    @Test("a follower retries a read if the request or response is lost")
     func lostQuery() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -119,7 +119,7 @@ import Testing
         #expect(cluster.safetyHistory.droppedReads == [early, read])
     }
 
-    @Test("reads past the bound are dropped")
+    @Test("reads past the limit are dropped")
     func bound() {
         var cluster = Cluster()
         cluster.elect(1)

@@ -16,7 +16,7 @@ import Testing
 
     private func promise(_ cluster: Cluster, _ id: UInt64) -> LogEnd? { cluster.node(MemberID(id))?.promisedEnd }
 
-    @Test("a member that lost entries refuses its vote to whoever lacks them, and does not campaign itself")
+    @Test("a member that lost entries does not vote for a candidate that lacks them, and does not campaign")
     func votes() {
         var cluster = Cluster(logs: [[1, 1, 1], [1, 1, 1], [1]])
         cluster.crash(MemberID(1))
@@ -35,7 +35,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("members that each lost another entry elect nobody until one of them has its log back")
+    @Test("members that each lost another entry elect no leader until one of them has its log back")
     func everyone() {
         var cluster = stopped([1, 2, 3])
         for (id, index) in [(1, 1), (2, 2), (3, 3)] as [(UInt64, UInt64)] {
@@ -79,7 +79,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("the promise stays until what was recalled is on the disk")
+    @Test("the promise stays until the restored entries are durable")
     func durability() {
         var cluster = stopped([1, 2, 3])
         cluster.lose(MemberID(2), after: 1)
@@ -116,7 +116,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("what was recalled and differs from what a leader sent meanwhile is not taken")
+    @Test("restored entries that conflict with what a leader sent meanwhile are ignored")
     func contradicted() {
         // A leader of term 4 has sent an old entry where the lost entry had term 3, as in figure 3.7.
         var cluster = Cluster(logs: [[1, 3], [1, 2], [1, 2]])
@@ -159,7 +159,7 @@ import Testing
         #expect(promise(cluster, 1) == LogEnd(Term(1), LogIndex(4)))
     }
 
-    @Test("a member with a hole ignores the wish that it take over")
+    @Test("a member with a hole ignores a leadership transfer")
     func transfer() {
         var cluster = stopped([3])
         cluster.lose(MemberID(3), after: 1)
@@ -170,7 +170,7 @@ import Testing
         #expect(cluster.role(3) == .follower && cluster.term(3) == term)
     }
 
-    @Test("runs are followed downwards by name, across whatever pieces they lie in")
+    @Test("entry runs are joined backwards by term and index, across pieces")
     func pool() {
         func run(_ from: UInt64, _ terms: [UInt64], after term: UInt64) -> EntryRun {
             EntryRun(

@@ -175,7 +175,7 @@ import Testing
         #expect(cluster.isCommitted("a"))
     }
 
-    @Test("§3.7: appends are repeated until a crashed follower is back, and a repeated append does no harm")
+    @Test("§3.7: appends are repeated until a crashed follower is back, and a repeated append has no effect")
     func followerCrash() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -284,7 +284,7 @@ import Testing
         #expect(cluster.commit(3) == 2)
     }
 
-    @Test("a follower that answers nothing is sent a window of appends and no more")
+    @Test("an unresponsive follower is sent a window of appends and no more")
     func window() {
         var cluster = Cluster()
         cluster.elect(1)
@@ -314,7 +314,7 @@ import Testing
         #expect(cluster.commands(3).count == 60)
     }
 
-    @Test("proposals past the bound are dropped, and so are those of a member that does not lead")
+    @Test("proposals past the limit are dropped, and so are those of a member that does not lead")
     func bounds() {
         var cluster = Cluster()
         let early = cluster.put(1, "early")

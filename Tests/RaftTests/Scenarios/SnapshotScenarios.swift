@@ -38,7 +38,7 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("figure 5.3: an interrupted transfer goes on where the follower says that it stopped")
+    @Test("figure 5.3: an interrupted transfer resumes at the follower's offset")
     func resume() {
         var cluster = behind()
         cluster.start(MemberID(3))
@@ -60,7 +60,7 @@ import Testing
         #expect(cluster.story?.filter { $0.contains("offset=0 bytes") }.isEmpty == true)
     }
 
-    @Test("an answer that the network repeats does not have its chunk sent once more, so that copies die out")
+    @Test("a duplicate response does not resend its chunk")
     func repeatedResponse() {
         var cluster = behind()
         cluster.start(MemberID(3))
@@ -110,7 +110,7 @@ import Testing
         #expect(cluster.commands(2) == ["a", "behind it"])
     }
 
-    @Test("an older snapshot than what is committed is answered and ignored, at its first chunk and at its last")
+    @Test("an older snapshot than what is committed is acknowledged and ignored, at its first chunk and at its last")
     func olderSnapshot() {
         var cluster = behind()
         let old = SnapshotMetadata(
@@ -125,7 +125,7 @@ import Testing
         #expect(cluster.commit(2) == 5)
     }
 
-    @Test("a refused snapshot is sent again from its beginning")
+    @Test("a rejected snapshot is sent again from its beginning")
     func rejected() {
         var cluster = behind()
         cluster.start(MemberID(3))

@@ -104,7 +104,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a password gives a token, a token gives what its user may, and nothing else does")
+    @Test("a password gives a token, and only a token grants its user's permissions")
     func tokens() throws {
         try Self.with { member in
             let client = try Client(member)
@@ -138,7 +138,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a right that is taken away is gone with the next request, and tokens end with their password")
+    @Test("a revoked permission is gone with the next request, and tokens end with their password")
     func changes() throws {
         try Self.with { member in
             let (root, user) = (try Client(member), try Client(member))
@@ -160,7 +160,7 @@ import TimeTestKit
     }
 
     @Test(
-        "who may not write a lease's keys does not renew it, who may not read them lists no leases, and answers come in order"
+        "renewing a lease needs write permission on its keys, listing needs read, and responses stay in order"
     )
     func leases() throws {
         try Self.with { member in
@@ -203,7 +203,7 @@ import TimeTestKit
         }
     }
 
-    @Test("watchers are refused, and ended when their right is lost; the stream and its other watchers go on")
+    @Test("watchers are rejected, and ended when their permission is lost; the stream and its other watchers continue")
     func watches() throws {
         try Self.with { member in
             let (root, user) = (try Client(member), try Client(member))
@@ -236,7 +236,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a stream with a token from ahead waits for it, keeps what was said meanwhile, and is answered in order")
+    @Test("a stream waits until its token is applied, buffers its requests, and responds in order")
     func early() throws {
         try Self.with { member in
             let user = try Client(member)
@@ -292,7 +292,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a token outlives a restart, and a sealed one tells its own revision")
+    @Test("a token outlives a restart, and a signed one carries its own revision")
     func restart() throws {
         try ServedMember.withDirectory { directory in
             let member = try ServedMember(in: directory)
@@ -324,7 +324,7 @@ import TimeTestKit
     }
 
     @Test(
-        "signed tokens carry the revision that they were made at, and are refused after any change of users",
+        "signed tokens carry the revision that they were made at, and are rejected after any change of users",
         arguments: [JSONWebToken.Algorithm.hs256, .hs512, .es256])
     func signed(algorithm: JSONWebToken.Algorithm) throws {
         try ServedMember.withDirectory { directory in
@@ -368,7 +368,7 @@ import TimeTestKit
         try wide.write([1], at: 0)
     }
 
-    @Test("a key that others may read, that is too short or not there is refused at the start")
+    @Test("a key that others may read, that is too short or not there is rejected at the start")
     func keys() throws {
         try ServedMember.withDirectory { directory in
             try Self.writeKey(in: directory)
@@ -417,7 +417,7 @@ import TimeTestKit
         }
     }
 
-    @Test("wrong passwords of one address are slowed down, on whatever connection; who has a token does not notice")
+    @Test("wrong passwords of one address are slowed down, on whatever connection; token holders are unaffected")
     func guessing() throws {
         try Self.with { member in
             let user = try Client(member)
@@ -437,7 +437,7 @@ import TimeTestKit
     }
 
     @Test(
-        "thousands of logins of one connection are refused with the limit, and another client is served meanwhile"
+        "thousands of logins of one connection are rejected with the limit, and another client is served meanwhile"
     )
     func floods() throws {
         try Self.with { member in

@@ -51,7 +51,7 @@ import TimeTestKit
         while try self.count(client) != count { try #require(!deadline.hasPassed) }
     }
 
-    @Test("locks, elections and observers need the rights of the entries and reads that they are made of")
+    @Test("locks, elections and observers need the permissions of the entries and reads that they are made of")
     func permissions() throws {
         try ServedMember.with { member in
             _ = try prepare(member)
@@ -70,7 +70,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a user's cancelled call gives its place up; one whose right is lost is not told that it holds")
+    @Test("a cancelled call leaves the queue; a waiter that lost its permission gets an error")
     func waiting() throws {
         try ServedMember.with { member in
             let root = try prepare(member)
@@ -90,7 +90,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an observer ends when its right is lost, before it is told anything more")
+    @Test("an observer that loses its permission ends before it receives anything more")
     func observing() throws {
         try ServedMember.with { member in
             let root = try prepare(member)

@@ -46,7 +46,7 @@ import TimeTestKit
         return request
     }
 
-    @Test("whoever may not claim learns nothing of namespaces, and whoever may is told why a value is refused")
+    @Test("only a user who may claim learns about namespaces and why a value is rejected")
     func probing() throws {
         try ServedMember.with { member in
             let root = try prepare(member)
@@ -69,7 +69,7 @@ import TimeTestKit
         }
     }
 
-    @Test("the right to read the key of one namespace is enough to be told of it")
+    @Test("read permission on a namespace's key is enough to describe it")
     func oneNamespace() throws {
         try ServedMember.with { member in
             let root = try prepare(member)

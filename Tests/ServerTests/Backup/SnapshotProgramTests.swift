@@ -43,7 +43,7 @@ import Testing
 
     private func names(_ directory: String) throws -> [String] { try Directory.open(directory).items().map(\.name) }
 
-    @Test("a command line that makes no sense ends with 2")
+    @Test("an invalid command line exits with code 2")
     func usage() {
         for arguments in [
             [], ["grow"], ["status"], ["status", "a", "b"], ["status", "a", "--write-out", "yaml"],
@@ -80,7 +80,7 @@ import Testing
         #expect(try SnapshotCommand(["status", "f", "-w", "json"]) == .status(file: "f", .json))
     }
 
-    @Test("a backup is asked for as everything else is: with TLS, and by a user")
+    @Test("a backup request supports TLS and authentication")
     func source() throws {
         func source(_ flags: String..., environment: [String: String] = [:]) throws -> BackupSource? {
             guard case .save(file: "f", let sources) = try SnapshotCommand(["save", "f"] + flags, environment) else {
@@ -159,7 +159,7 @@ import Testing
         }
     }
 
-    @Test("a file that is no whole backup is refused, and nothing is made")
+    @Test("a file that is no whole backup is rejected, and nothing is made")
     func damaged() throws {
         try withBackup { directory, path in
             let file = try File.open(path, .readWrite)
@@ -178,7 +178,7 @@ import Testing
         }
     }
 
-    @Test("status tells hash, revision, keys and size, as a table and as JSON")
+    @Test("status prints hash, revision, keys and size, as a table and as JSON")
     func summary() throws {
         try withBackup { _, file in
             let summary = BackupSummary(try BackupFile.read(file))

@@ -56,7 +56,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a client that takes nothing holds neither others nor the state up, and is given the state of its beginning")
+    @Test("a client that does not read blocks nothing, and gets the state from the start of its backup")
     func slowClient() throws {
         try ServedMember.with { member in
             let client = UnaryClient(address: member.address)
@@ -76,7 +76,7 @@ import TimeTestKit
         }
     }
 
-    @Test("only a few backups are sent at a time; one more is refused with the limit, until one has ended")
+    @Test("only a few backups are sent at a time; one more is rejected with the limit, until one has ended")
     func limit() throws {
         try ServedMember.with { member in
             try fill(UnaryClient(address: member.address), keys: 20, bytes: 100_000)

@@ -10,7 +10,7 @@ import TimeTestKit
 @testable import ServerConfiguration
 
 /// `--force-new-cluster` with real members.
-@Suite("A survivor begins anew", .ownTime(.seconds(120))) struct ForceNewClusterTests {
+@Suite("Forcing a new cluster from a surviving member", .ownTime(.seconds(120))) struct ForceNewClusterTests {
     private static let timeLimit = ServedCluster.timeLimit
 
     private func put(_ key: String, at number: Int, _ cluster: ServedCluster) throws -> Int64 {
@@ -22,7 +22,7 @@ import TimeTestKit
         try cluster.client(number).range(RangeRequest(key: Array(key.utf8)), timeout: Self.timeLimit).count == 1
     }
 
-    @Test("one of three goes on alone with everything, once; an old member is turned away; new ones are added")
+    @Test("one of three continues alone with everything, once; an old member is rejected; new ones are added")
     func survivingState() throws {
         try ServedCluster.with(places: 4) { cluster in
             for number in 0..<3 { try cluster.start(number, among: [0, 1, 2]) }
@@ -69,7 +69,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an empty directory is refused, and so is a log that lost entries; nothing is changed")
+    @Test("an empty directory is rejected, and so is a log that lost entries; nothing is changed")
     func rejections() throws {
         try ServedCluster.with(places: 3) { cluster in
             let empty = #expect(throws: StartError.self) { try cluster.start(0, among: [0], forcing: true) }

@@ -86,7 +86,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a client reaches the members that live, with long answers, and a gateway without any ends its connection")
+    @Test("a client reaches live members, with long responses, and a gateway without any ends its connection")
     func forwarding() throws {
         try ServedMember.with { member in
             // No process listens on port 1.

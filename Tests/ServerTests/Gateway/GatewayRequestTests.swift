@@ -33,13 +33,13 @@ import Testing
         #expect(made.timeoutNanoseconds == nil)
     }
 
-    @Test("a time-out is taken in gRPC's form only")
+    @Test("a timeout is taken in gRPC's form only")
     func timeouts() throws {
         #expect(try request([HTTP1Field("grpc-timeout", "5S")]).timeoutNanoseconds == 5_000_000_000)
         #expect(throws: GatewayError.self) { try request([HTTP1Field("grpc-timeout", "5 seconds")]) }
     }
 
-    @Test("what metadata cannot carry is refused, by its bytes or their number")
+    @Test("what metadata cannot carry is rejected, by its bytes or their number")
     func rejected() {
         #expect(throws: GatewayError.self) { try request([HTTP1Field("authorization", "é")]) }
         #expect(throws: GatewayError.self) { try request([HTTP1Field("grpc-metadata-a-bin", "?")]) }

@@ -50,7 +50,7 @@ import TimeTestKit
         }
     }
 
-    @Test("values as large as gRPC takes go in and come out, and larger ones are refused as there")
+    @Test("values as large as gRPC takes go in and come out, and larger ones are rejected as there")
     func large() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -93,7 +93,7 @@ import TimeTestKit
         }
     }
 
-    @Test("refusals have the status, the code and the text that gRPC has")
+    @Test("errors have the status, the code and the text that gRPC has")
     func rejections() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -117,7 +117,7 @@ import TimeTestKit
         }
     }
 
-    @Test("requests sent ahead are answered in their order, and the last one ends the connection if it says so")
+    @Test("pipelined requests get responses in order, and the last one can close the connection")
     func pipelined() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -132,7 +132,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a watch is a stream of lines, and goes on while its client reads")
+    @Test("a watch is a stream of lines, and continues while its client reads")
     func watching() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -198,7 +198,7 @@ import TimeTestKit
     }
 
     @Test(
-        "a client that asks ahead and takes no answers is answered as far as a buffer goes, and gets the rest once it reads"
+        "responses to a pipelining client that does not read stop at the buffer limit, and resume when it reads"
     )
     func greedy() throws {
         try ServedMember.with { member in
@@ -236,7 +236,7 @@ import TimeTestKit
     }
 
     @Test(
-        "whoever asks by a name that is not allowed is refused everything over HTTP/1.1, and gRPC is not asked for one")
+        "a host name that is not allowed is rejected over HTTP/1.1, and not checked for gRPC")
     func hosts() throws {
         try ServedMember.with(adjusting: { $0.hosts = .only(["good"]) }) { member in
             var web = try WebCaller(member.address)
@@ -252,7 +252,7 @@ import TimeTestKit
         }
     }
 
-    @Test("pages of other origins are told what they may do, with every answer")
+    @Test("every response to another origin has CORS headers")
     func origins() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -265,7 +265,7 @@ import TimeTestKit
         }
     }
 
-    @Test("only the pages that are named are told so, and without the gateway its paths are nothing")
+    @Test("only listed origins get CORS headers, and a disabled gateway's paths are not found")
     func settings() throws {
         try ServedMember.with(adjusting: {
             $0.origins = .only(["https://a"])

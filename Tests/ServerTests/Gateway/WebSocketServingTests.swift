@@ -80,7 +80,7 @@ import TimeTestKit
         }
     }
 
-    @Test("keep-alives over the older path; a call with one answer ends the connection; errors come as messages")
+    @Test("keepalives over the older path; a call with one response ends the connection; errors come as messages")
     func others() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -124,7 +124,7 @@ import TimeTestKit
         }
     }
 
-    @Test("pages of other origins are refused unless --cors names them; other refusals of a handshake")
+    @Test("pages of other origins are rejected unless --cors names them; other handshake errors")
     func rejections() throws {
         func status(_ member: ServedMember, _ fields: [String], path: String = "/v3/watch") throws -> Int {
             var web = try WebCaller(member.address)

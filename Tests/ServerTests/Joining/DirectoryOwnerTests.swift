@@ -48,7 +48,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a directory without an origin, as earlier releases left it, needs its first flags once")
+    @Test("a directory without a member identity, as earlier releases left it, needs its first flags once")
     func withoutOrigin() throws {
         try ServedCluster.with(places: 2) { cluster in
             try cluster.start(0, among: [0])
@@ -65,7 +65,7 @@ import TimeTestKit
         }
     }
 
-    @Test("the directory of another member of the cluster is refused by name")
+    @Test("the directory of another member of the cluster is rejected with the reason")
     func otherMember() throws {
         try ServedCluster.with(places: 3) { cluster in
             for number in 0..<3 { try cluster.start(number, among: [0, 1, 2]) }
@@ -85,7 +85,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an etcd member's directory is refused as it is, and a first start needs flags that fit")
+    @Test("an etcd member's directory is rejected as it is, and a first start needs flags that fit")
     func firstStarts() throws {
         try ServedCluster.with(places: 2) { cluster in
             let path = cluster.settings(0, among: [0]).dataDirectory

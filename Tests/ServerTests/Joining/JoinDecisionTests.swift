@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test("a peer that may lag behind is asked again; a member that has another directory never comes in")
+    @Test("a lagging peer is queried again; a member recorded with another directory cannot join")
     func rejections() {
         func words(_ decision: JoinDecision) -> (isFinal: Bool, text: String) {
             switch decision {
@@ -71,7 +71,7 @@ import Testing
         #expect(again.isFinal && again.text.contains("member 66 was started before"))
     }
 
-    @Test("an account is read back, and nothing else is read as one")
+    @Test("cluster info round-trips, and other bytes are rejected")
     func accountRoundTrip() {
         let reported = account([1, 2, 3], started: [1, 2])
         #expect(ClusterInfo(decoding: reported.encoded) == reported)
@@ -80,7 +80,7 @@ import Testing
         #expect(ClusterInfo(decoding: Array(repeating: 0xFF, count: 40)) == nil)
     }
 
-    @Test("an origin is read back; damage anywhere in it is known, and a newer format told from damage")
+    @Test("a member identity round-trips; any corruption is detected and distinguished from a newer format")
     func originRoundTrip() throws {
         for way in [MemberIdentity.Way.bootstrapping, .joining] {
             let origin = MemberIdentity(
@@ -100,7 +100,7 @@ import Testing
         }
     }
 
-    @Test("an origin is kept in its directory, and a damaged one is refused by name")
+    @Test("a member identity is stored in its directory, and a damaged one is rejected with the reason")
     func originFile() throws {
         try ServedMember.withDirectory { path in
             let directory = try Directory.create(path)

@@ -14,7 +14,7 @@ import TimeTestKit
         return try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
     }
 
-    @Test("a disk that was set back is counted once, however many peers say so")
+    @Test("a disk that was set back is counted once, however many peers report it")
     func setBack() throws {
         var metrics = MemberMetrics()
         let (end, before) = (LogEnd(Term(2), LogIndex(7)), LogEnd(Term(2), LogIndex(9)))

@@ -32,7 +32,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a stream that its client gives up has ended, and one that goes on has not")
+    @Test("a stream that its client gives up has ended, and one that continues has not")
     func streams() throws {
         try ServedMember.with { member in
             func isBegun(_ count: Double) throws -> Bool {
@@ -79,7 +79,7 @@ import TimeTestKit
         }
     }
 
-    @Test("what the store holds and what was done to it is told")
+    @Test("the store's contents and operations are reported")
     func store() throws {
         try ServedMember.with { member in
             let client = UnaryClient(address: member.address)
@@ -134,7 +134,7 @@ import TimeTestKit
         }
     }
 
-    @Test("answers about health are counted, check by check")
+    @Test("health responses are counted per check")
     func health() throws {
         try ServedMember.with(others: 2) { member in
             var web = try WebCaller(member.address)

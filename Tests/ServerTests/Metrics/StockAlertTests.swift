@@ -69,7 +69,7 @@ import TimeTestKit
         }
     }
 
-    @Test("MemberCommunicationSlow: an answer of another member that takes long")
+    @Test("MemberCommunicationSlow: a response of another member that takes long")
     func communication() throws {
         var probes = PeerProbes()
         let peer = MemberID(7)
@@ -92,7 +92,7 @@ import TimeTestKit
         probe.withUnsafeBytes { PeerProbes.respond(to: $0, realtime: realtime) } ?? []
     }
 
-    @Test("answers that nobody asked for, or that are none, are dropped")
+    @Test("unrequested and malformed responses are dropped")
     func forgedResponses() throws {
         var probes = PeerProbes()
         let (peer, stranger) = (MemberID(1), MemberID(2))

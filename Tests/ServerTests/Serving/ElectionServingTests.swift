@@ -84,7 +84,7 @@ import TimeTestKit
         }
     }
 
-    @Test("observers are told of the leader there is, of what it proclaims, and of the next one")
+    @Test("observers receive the current leader, its proclamations, and the next leader")
     func observing() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -119,7 +119,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an observer that does not read costs nothing, and is told how things are once it reads")
+    @Test("an observer that does not read costs nothing, and receives the current state once it reads")
     func slowObserver() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)

@@ -8,7 +8,7 @@ import TimeTestKit
 
 /// Reads on a real cluster in which two of three members do not respond.
 @Suite("Reads by a leader's lease", .ownTime(.seconds(120))) struct LeaderLeaseServingTests {
-    /// Returns whether a leader answers a read while all others are paused.
+    /// Returns whether a leader serves a read while all others are paused.
     private func readsAlone(_ hasLeases: Bool, sleeping duration: Duration) throws -> Bool {
         var isAlone = false
         try ServedCluster.with(places: 3) { cluster in
@@ -36,9 +36,9 @@ import TimeTestKit
         return isAlone
     }
 
-    @Test("a leader with a lease answers reads while nobody answers it")
+    @Test("a leader with a lease serves reads while no peer responds")
     func leased() throws { #expect(try readsAlone(true, sleeping: .seconds(3))) }
 
-    @Test("without one it waits for the others")
+    @Test("a leader without a lease waits for its peers")
     func unleased() throws { #expect(try !readsAlone(false, sleeping: .seconds(1))) }
 }

@@ -26,7 +26,7 @@ import TimeTestKit
     }
 
     @Test(
-        "keep-alives of many leases on one stream are all answered, in order, and the stream ends when its client has ended it"
+        "keepalives of many leases on one stream all get responses in order, and the stream ends when its client ends it"
     )
     func manyOnOneStream() throws {
         try ServedMember.with { member in
@@ -44,7 +44,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a lease that nobody renews ends with its keys, and one that is renewed does not")
+    @Test("a lease that is not renewed expires with its keys, and one that is renewed does not")
     func ends() throws {
         try ServedMember.with(adjusting: { $0.leaseMinMilliseconds = 100 }) { member in
             var caller = try Caller(member.address)
@@ -68,7 +68,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a client that keeps alive on and takes no answers waits for them, and gets them all once it reads")
+    @Test("a client that sends keepalives without reading is paused, and gets all responses once it reads")
     func deaf() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)

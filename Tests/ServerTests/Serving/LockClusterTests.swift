@@ -41,7 +41,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a client that goes to another member with the same lease has kept its place")
+    @Test("a client that goes to another member with the same lease has kept its queue position")
     func movingOn() throws {
         try ServedCluster.with(places: 3) { cluster in
             let all = [0, 1, 2]

@@ -61,7 +61,7 @@ import TimeTestKit
         }
     }
 
-    @Test("who comes later waits until the lock is given back, and holds a higher token")
+    @Test("a later client waits until the lock is released, and gets a higher token")
     func waiting() throws {
         try ServedMember.with { member in
             var one = try Caller(member.address)
@@ -117,7 +117,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a holder whose lease ends has lost the lock; a waiter whose lease ends is told at once")
+    @Test("a holder whose lease ends has lost the lock; a waiter whose lease ends is notified at once")
     func expiry() throws {
         try ServedMember.with(adjusting: { $0.leaseMinMilliseconds = 100 }) { member in
             var caller = try Caller(member.address)
@@ -132,7 +132,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a call that is cancelled, whose connection ends or whose time is over gives its place up")
+    @Test("a call leaves the queue when it is cancelled, disconnected or timed out")
     func givingUp() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -191,7 +191,7 @@ import TimeTestKit
         }
     }
 
-    @Test("refusals: an unknown lease, keys of registries, a request that is too large")
+    @Test("errors: an unknown lease, keys of registries, a request that is too large")
     func rejections() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)

@@ -58,7 +58,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a member that joined comes back by its directory, whatever the list says, and not as a founder")
+    @Test("a joined member restarts from its directory, ignores the list, and does not bootstrap")
     func comingBack() throws {
         try ServedCluster.with(places: 3) { cluster in
             try grow(cluster, to: 2)
@@ -77,7 +77,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a founder comes back with the state existing as well")
+    @Test("an initial member also restarts with the cluster state existing")
     func initialMember() throws {
         try ServedCluster.with(places: 2) { cluster in
             try cluster.start(0, among: [0])
@@ -100,7 +100,7 @@ import TimeTestKit
         }
     }
 
-    @Test("who was not added, and who lists other members, is not let in, by name")
+    @Test("a member that was not added, or that lists other members, is rejected with the reason")
     func rejectedJoins() throws {
         try ServedCluster.with(places: 3) { cluster in
             try cluster.start(0, among: [0])
@@ -156,7 +156,7 @@ import TimeTestKit
         }
     }
 
-    @Test("the leader is removed: it says so and ends, the others go on, and its directory is of no use")
+    @Test("the leader is removed: it reports it and exits, the others continue, and its directory is of no use")
     func removedLeader() throws {
         try ServedCluster.with(places: 4) { cluster in
             try grow(cluster, to: 3)
@@ -247,7 +247,7 @@ import TimeTestKit
         }
     }
 
-    @Test("what cannot be is refused in etcd's words, and changes nothing")
+    @Test("an invalid change is rejected with etcd's error text and has no effect")
     func rejections() throws {
         try ServedCluster.with(places: 3) { cluster in
             try grow(cluster, to: 1)

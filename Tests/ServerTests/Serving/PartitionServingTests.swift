@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import Server
 
 @Suite("Partitions of one member, over its sockets", .ownTime(.seconds(60))) struct PartitionServingTests {
-    @Test("a release of more partitions than there can be is refused before it is logged")
+    @Test("a release of more partitions than there can be is rejected before it is logged")
     func tooManyReleased() throws {
         try ServedMember.with { member in
             let client = try AuthServingTests.Client(member)

@@ -74,7 +74,7 @@ import TimeTestKit
         }
     }
 
-    @Test("health, versions, metrics and JSON are answered over HTTP/2 as over HTTP/1.1") func plain() throws {
+    @Test("health, versions, metrics and JSON are served over HTTP/2 as over HTTP/1.1") func plain() throws {
         try ServedMember.with { member in
             var requester = try Requester(member.address)
             // The member responds once there is a leader.
@@ -96,7 +96,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a body that is too large is refused") func tooLarge() throws {
+    @Test("a body that is too large is rejected") func tooLarge() throws {
         try ServedMember.with { member in
             var requester = try Requester(member.address)
             let large = [UInt8](repeating: 0x20, count: 4 << 20)
@@ -122,7 +122,7 @@ import TimeTestKit
         }
     }
 
-    @Test("gzip and deflate are undone, as far as the limit") func inflating() throws {
+    @Test("gzip and deflate are decompressed, up to the limit") func inflating() throws {
         // "hello" compressed with gzip and with zlib.
         let zipped: [UInt8] = [
             0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 2, 0xFF, 0xCB, 0x48, 0xCD, 0xC9, 0xC9, 7, 0, 0x86, 0xA6, 0x10, 0x36, 5, 0, 0,

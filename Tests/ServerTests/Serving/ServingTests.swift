@@ -63,7 +63,7 @@ import TimeTestKit
         }
     }
 
-    @Test("health is told over gRPC and over HTTP/1.1, on the same port")
+    @Test("health is reported over gRPC and over HTTP/1.1, on the same port")
     func health() throws {
         try withMember { member, client in
             // The response to a write shows that there is a leader.
@@ -77,7 +77,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a request that is too large is refused, nothing of it is applied, and the next is served")
+    @Test("a request that is too large is rejected, nothing of it is applied, and the next is served")
     func oversize() throws {
         try withMember { member, client in
             var caller = try Caller(member.address)
@@ -91,7 +91,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a call whose time is over when it comes does not wait for a leader")
+    @Test("a call that arrives after its deadline does not wait for a leader")
     func late() throws {
         try withMember(others: 2) { member, _ in
             var caller = try Caller(member.address)
@@ -104,7 +104,7 @@ import TimeTestKit
         }
     }
 
-    @Test("requests that wait for a leader when the member stops are answered: not applied")
+    @Test("requests that wait for a leader when the member stops fail as not applied")
     func stopWhileWaiting() throws {
         try withMember(others: 2) { member, _ in
             var caller = try Caller(member.address)
@@ -121,7 +121,7 @@ import TimeTestKit
         }
     }
 
-    @Test("what was acknowledged before a stop is there after a restart, what was refused is not")
+    @Test("what was acknowledged before a stop is there after a restart, what was rejected is not")
     func restart() throws {
         try ServedMember.withDirectory { directory in
             let member = try ServedMember(in: directory)

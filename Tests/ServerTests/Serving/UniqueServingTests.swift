@@ -45,7 +45,7 @@ import TimeTestKit
         return request
     }
 
-    @Test("values are found in each of their states, and refusals hide owners where the namespace says so")
+    @Test("values are found in each of their states, and errors hide owners if the namespace requires it")
     func finding() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -101,7 +101,7 @@ import TimeTestKit
         }
     }
 
-    @Test("all namespaces are told, page by page")
+    @Test("all namespaces are listed, page by page")
     func manyNamespaces() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -118,7 +118,7 @@ import TimeTestKit
         }
     }
 
-    @Test("when a policy would move more than one entry holds, it is refused, and claims go on at once")
+    @Test("when a policy would move more than one entry holds, it is rejected, and claims continue at once")
     func tooLargeMoves() throws {
         try ServedMember.with(adjusting: { $0.requestBytesMax = 40_000 }) { member in
             var caller = try Caller(member.address)
@@ -133,7 +133,7 @@ import TimeTestKit
         }
     }
 
-    @Test("namespaces are told as they were defined, and what cannot be kept to is refused")
+    @Test("namespaces are returned as defined, and invalid definitions are rejected")
     func namespaces() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)

@@ -50,7 +50,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an idle watcher that wants it hears how far it has come, one that was told something does not")
+    @Test("an idle watcher gets the progress notifications it requested, and an active one does not")
     func progress() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -62,7 +62,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a request that is none ends the stream")
+    @Test("an invalid request ends the stream")
     func malformed() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -73,7 +73,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a client that asks on and takes no answers is not read any more, and goes on when it reads")
+    @Test("reading from a client stops while it does not read its responses, and then resumes")
     func deaf() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -95,7 +95,7 @@ import TimeTestKit
         }
     }
 
-    @Test("thousands of watch streams share a connection with other calls, and each hears of its key")
+    @Test("thousands of watch streams share a connection with other calls, and each receives its key's events")
     func manyStreams() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -134,7 +134,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a client that asks no more keeps its watchers; a stream without any ends")
+    @Test("a client that half-closes keeps its watchers; a stream without any ends")
     func halfClosed() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)

@@ -21,7 +21,7 @@ import Testing
         #expect(rejection(["--host-whitelist=\(many)"])?.hasPrefix("--host-whitelist: at most 64 hosts") == true)
     }
 
-    @Test("who asks by another name is refused, with or without a port")
+    @Test("another host name is rejected, with or without a port")
     func rejecting() {
         let hosts = AllowedHosts.only(["good.example", "::1"])
         for host in ["good.example", "good.example:2379", "[::1]:2379"] { #expect(isAllowed(hosts, host), "\(host)") }
@@ -31,7 +31,7 @@ import Testing
         #expect(isAllowed(.all, "bad.example") && isAllowed(.all, nil) && isAllowed(.only([""]), nil))
     }
 
-    @Test("a host is told from its port as Go does it")
+    @Test("a host is split from its port as Go does it")
     func ports() {
         for (text, host) in [
             ("a:1", "a"), ("a:", "a"), ("a", "a"), ("a:b:1", "a:b:1"), ("[a]:1", "a"), ("[a]", "[a]"),

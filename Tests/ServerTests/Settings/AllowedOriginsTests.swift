@@ -11,7 +11,7 @@ import Testing
             .first { $0.name == "Access-Control-Allow-Origin" }?.value
     }
 
-    @Test("all pages are allowed by default, or those that are named")
+    @Test("all origins are allowed by default, or those that are named")
     func reading() throws {
         #expect(try accepted([]).settings.origins == .all)
         #expect(try accepted(["--cors="]).settings.origins == .all)
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test("a page that is named is told so, and another hears nothing")
+    @Test("only a listed origin gets CORS headers")
     func reporting() {
         #expect(allowed(.all, "https://x") == "*")
         #expect(allowed(.all, nil) == "*")

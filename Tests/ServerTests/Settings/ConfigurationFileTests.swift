@@ -164,7 +164,7 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         #expect(settings.initialCluster.token == "7")
     }
 
-    @Test("with a file nothing else counts, and what is ignored is named")
+    @Test("with a file nothing else counts, and what is ignored is reported")
     func alone() throws {
         let (settings, notes) = try read(
             "name: f\ndata-dir: d", ["--config-file=e.yml", "--name=a", "--pre-vote=false"],
@@ -186,7 +186,7 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
     }
 
     @Test(
-        "what is wrong is told with its line, its key and what is expected",
+        "an error is reported with its line, its key and what is expected",
         arguments: [
             ("name: a\nnmae: b", "e.yml, line 2: nmae: is not known; did you mean name?"),
             (
@@ -224,7 +224,7 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         ])
     func mistakes(text: String, line: String) { #expect(rejected(text) == line) }
 
-    @Test("a program that reads flags by itself is told that it cannot have a file")
+    @Test("a program that parses its own flags rejects a configuration file")
     func flagsAlone() {
         #expect(rejection(["--config-file=/x"]) == "--config-file: only holdfast serve reads a configuration file")
         #expect(rejection(["--config-file="]) == nil)

@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test(
-        "a text that is not http, a host and a port is refused",
+        "a text that is not http, a host and a port is rejected",
         arguments: [
             "", "127.0.0.1:2379", "http://127.0.0.1", "http://127.0.0.1:", "http://127.0.0.1:0",
             "http://127.0.0.1:65536",
@@ -44,7 +44,7 @@ import Testing
         #expect(throws: Endpoint.Malformed.self) { try Endpoint.read(text[...], hosts: .anyName) }
     }
 
-    @Test("a name is refused where only addresses can be used, and an address with TLS where there is no certificate")
+    @Test("a name is rejected where only addresses can be used, and an address with TLS where there is no certificate")
     func reasons() {
         #expect(
             rejection(["--listen-client-urls=http://example.org:1"])

@@ -54,7 +54,7 @@ import Testing
         for name in names { #expect(FlagTable.rule(named: name) != nil, "\(name)") }
     }
 
-    @Test("no name stands twice, and every honoured flag has its rule and a line of the usage")
+    @Test("names are unique, and every supported flag has a rule and a usage line")
     func consistent() {
         #expect(Set(FlagTable.rules.map(\.name)).count == FlagTable.rules.count)
         for flag in SupportedFlag.allCases {
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test("a flag without meaning is accepted with a line, and only with a value of its kind")
+    @Test("an ignored flag is accepted with a note, and only with a value of its type")
     func meaningless() throws {
         for rule in FlagTable.rules {
             guard case .withoutMeaning(let reason) = rule.treatment else { continue }
@@ -78,7 +78,7 @@ import Testing
         }
     }
 
-    @Test("a flag that says what is so anyway is accepted without a line, and refused with any other value")
+    @Test("a flag with a fixed value accepts that value silently and rejects any other")
     func neutral() throws {
         for rule in FlagTable.rules {
             guard case .only(let allowed, let reason) = rule.treatment else { continue }

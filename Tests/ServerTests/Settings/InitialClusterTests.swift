@@ -27,7 +27,7 @@ import Testing
         #expect(!configuration.voters.contains(MemberID(0)))
     }
 
-    @Test("ids are those of every release: a change would make members strangers to each other")
+    @Test("ids are stable across releases, so that members recognize each other")
     func pinnedIDs() throws {
         let (settings, _) = try accepted([
             "--name=a", "--listen-peer-urls=http://10.0.0.1:2380", "--initial-cluster", three,
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test(
-        "a cluster that does not fit together is refused",
+        "a cluster that does not fit together is rejected",
         arguments: [
             ("", "--initial-cluster: \"\" is not of the form name=http://host:port"),
             ("a", "--initial-cluster: \"a\" is not of the form name=http://host:port"),
@@ -124,7 +124,7 @@ import Testing
         #expect(named.statedPeerURLs?.map(\.description) == ["http://10.0.0.1:2380"])
     }
 
-    @Test("more members than the bound are refused")
+    @Test("more members than the limit are rejected")
     func bound() throws {
         let list = (1...65).map { "m\($0)=http://10.0.0.1:\($0)" }.joined(separator: ",")
         #expect(rejection(["--initial-cluster", list])?.contains("at most 64 members") == true)

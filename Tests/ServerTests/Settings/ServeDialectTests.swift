@@ -4,7 +4,7 @@ import Testing
 @testable import ServerConfiguration
 
 @Suite("A member that is started as etcd") struct ServeDialectTests {
-    @Test("the last part of the path decides")
+    @Test("the last component of the program's path selects the dialect")
     func names() {
         for (program, dialect) in [
             ("etcd", ServeDialect.etcd), ("/usr/local/bin/etcd", .etcd), ("./holdfast", .holdfast),

@@ -19,7 +19,7 @@ import Testing
         #expect(notes == ["information: --data-dir is not given; the data is kept in default.holdfast"])
     }
 
-    @Test("a member of three is told everything")
+    @Test("a member of three takes all its settings from flags")
     func member() throws {
         let (settings, notes) = try accepted([
             "--name", "b", "--data-dir=/var/lib/holdfast", "-listen-client-urls",
@@ -51,7 +51,7 @@ import Testing
         #expect(notes.allSatisfy { $0.hasPrefix("warning: --listen-") && $0.contains("without TLS") })
     }
 
-    @Test("addresses that are told to others default to the listening ones, unless these are wildcards")
+    @Test("advertised addresses default to the listening ones, unless these are wildcards")
     func advertisedAddresses() throws {
         let (settings, _) = try accepted([
             "--listen-peer-urls=http://127.0.0.1:7001", "--listen-client-urls=http://127.0.0.1:7000",
@@ -109,7 +109,7 @@ import Testing
             ])
     }
 
-    @Test("etcd's variables count after ours and the flags, and where values differ both places are named")
+    @Test("etcd's variables count after ours and the flags, and where values differ both places are reported")
     func etcdVariables() throws {
         let (settings, notes) = try accepted(
             ["--name=a", "--heartbeat-interval=50"],
@@ -141,7 +141,7 @@ import Testing
         )
     }
 
-    @Test("a wildcard is told to clients with a warning, and to other members only while there are none")
+    @Test("a wildcard is advertised to clients with a warning, and to other members only while there are none")
     func wildcards() throws {
         let (clients, notes) = try accepted(["--advertise-client-urls=http://0.0.0.0:2379", "--data-dir=d"])
         #expect(clients.advertiseClientURLs.map(\.description) == ["http://0.0.0.0:2379"])
@@ -153,7 +153,7 @@ import Testing
         #expect(warnings.contains { $0.contains("holdfast member update") })
     }
 
-    @Test("ports may be left to the system, as many as there are, where nobody has to be told them")
+    @Test("the system may choose any ports that need not be advertised")
     func anyPort() throws {
         let nowhere = "http://127.0.0.1:0"
         let (settings, notes) = try accepted([
@@ -170,7 +170,7 @@ import Testing
                 .contains("cannot be reached by other members") == true)
     }
 
-    @Test("help and version are answered wherever they stand before a mistake")
+    @Test("help and version are printed wherever they stand before a mistake")
     func help() {
         #expect(ServerSettings.parse(arguments: ["--name=x", "-h", "--nonsense"]) == .usage)
         #expect(ServerSettings.parse(arguments: ["--help"]) == .usage)
@@ -180,7 +180,7 @@ import Testing
     }
 
     @Test(
-        "what is not allowed is refused in one line that says what is",
+        "an invalid setting gives a one-line error with the allowed values",
         arguments: [
             (["serve"], "\"serve\": only flags are allowed; see holdfast serve --help"),
             (["--name=a", "--", "b"], "\"--\": only flags are allowed; see holdfast serve --help"),

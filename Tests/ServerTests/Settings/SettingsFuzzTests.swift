@@ -14,7 +14,7 @@ import Testing
     ]
 
     @Test(
-        "any arguments and any environment give an answer, twice the same, and a refusal is one line", arguments: 1...4)
+        "any arguments and environment give a deterministic result, and an error is one line", arguments: 1...4)
     func total(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         func text() -> String {

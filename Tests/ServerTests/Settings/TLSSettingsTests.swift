@@ -28,7 +28,7 @@ import Testing
         #expect(try accepted(Self.files + Self.urls + ["--client-cert-auth"]).0.authenticatesByCertificate)
     }
 
-    @Test("it is told when nothing keeps strangers from the port for members")
+    @Test("an unprotected peer port causes a warning")
     func openPeerPort() throws {
         let flags = ["--peer-cert-file=/c", "--peer-key-file=/k", "--listen-peer-urls=https://10.0.0.1:2380"]
         for more in [[], ["--peer-client-cert-auth"]] {
@@ -37,14 +37,14 @@ import Testing
         }
     }
 
-    @Test("certificates that no URL needs are told of")
+    @Test("certificates that no URL needs are reported")
     func unused() throws {
         let (_, notes) = try accepted(Self.files + ["--listen-client-urls=http://127.0.0.1:2379"])
         #expect(notes.contains { $0.hasPrefix("warning: --listen-client-urls") && $0.contains("not used there") })
     }
 
     @Test(
-        "what does not go together is refused in one line",
+        "conflicting settings give a one-line error",
         arguments: [
             (
                 urls,
@@ -107,7 +107,7 @@ import Testing
         #expect(others.contains("warning: --auto-tls has no effect: no URL to listen on is https"), "\(others)")
     }
 
-    @Test("revocation lists and names count where certificates are asked for, and it is told where they do not")
+    @Test("revocation lists and allowed names apply where certificates are required, and cause a note elsewhere")
     func restrictions() throws {
         let flags = [
             "--client-crl-file=/r", "--client-cert-allowed-hostname=a.example,10.0.0.1", "--peer-cert-file=/p",

@@ -5,7 +5,7 @@ import Testing
 @testable import ServerConfiguration
 
 @Suite struct TokenSettingsTests {
-    @Test("tokens are simple and last five minutes, unless it is said otherwise")
+    @Test("tokens are simple and last five minutes by default")
     func simple() throws {
         #expect(try accepted([]).settings.tokens == .simple(seconds: 300))
         #expect(try accepted([]).settings.bcryptCost == 10)
@@ -13,7 +13,7 @@ import Testing
         #expect(settings.tokens == .simple(seconds: 7) && settings.bcryptCost == 4)
     }
 
-    @Test("sealed tokens need a key and the method that there is")
+    @Test("signed tokens need a key and a supported method")
     func sealed() throws {
         let (settings, _) = try accepted(["--auth-token=jwt,sign-method=HS256,priv-key=/k,ttl=1h30m"])
         #expect(settings.tokens == .sealed(keyFile: "/k", seconds: 5_400))
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test(
-        "what is not understood is refused by name",
+        "an invalid option is rejected with its name",
         arguments: [
             ("--auth-token=none", "must be simple, or jwt"), ("--auth-token=simple,ttl=5m", "no options"),
             ("--auth-token=jwt", "HS256"), ("--auth-token=jwt,sign-method=none,priv-key=k", "RS256"),

@@ -6,7 +6,7 @@ import TimeTestKit
 @testable import ServerConfiguration
 
 @Suite("Service managers", .ownTime(.seconds(60))) struct ServiceManagerTests {
-    @Test("the variables say where the manager listens, and whether this process has a watchdog")
+    @Test("the variables specify where the manager listens, and whether this process has a watchdog")
     func variables() {
         #expect(ServiceManager([:], pid: 7) == nil)
         #expect(ServiceManager(["NOTIFY_SOCKET": "vsock:2:1"], pid: 7) == nil)
@@ -21,7 +21,8 @@ import TimeTestKit
     }
 
     @Test(
-        "a waiting member asks for patience when the reason changes and every ten seconds; it is ready and stops once")
+        "a waiting member extends its timeout when the reason changes and every ten seconds; it is ready and stops once"
+    )
     func report() {
         var report = ServiceReport()
         #expect(report.check(obstacle: "a") == "STATUS=a\nEXTEND_TIMEOUT_USEC=30000000")
@@ -34,7 +35,7 @@ import TimeTestKit
         #expect(report.stop() == nil && report.check(obstacle: nil) == nil)
     }
 
-    @Test("a member tells its manager that it serves, incarnations and stops", arguments: [false, true])
+    @Test("a member sends ready, watchdog and stopping notifications to its manager", arguments: [false, true])
     func member(isAbstract: Bool) throws {
         try ServedMember.withDirectory { path in
             _ = try Directory.create(path)
@@ -54,7 +55,7 @@ import TimeTestKit
         }
     }
 
-    @Test("the log tells with etcd's words that a member serves, for programs that wait for them")
+    @Test("the log has etcd's readiness message, for programs that wait for it")
     func log() throws {
         try ServedMember.with { member in
             let lines = [
@@ -66,7 +67,7 @@ import TimeTestKit
         }
     }
 
-    @Test("a member without the others says what it waits for")
+    @Test("a member without the others reports what it waits for")
     func waiting() throws {
         try ServedMember.withDirectory { path in
             _ = try Directory.create(path)

@@ -110,7 +110,7 @@ import Testing
         #expect(campaign.statistics.comparedRuns == 1 && campaign.statistics.runs == 1)
     }
 
-    @Test("what is over hands out nothing and wants no more of its workers")
+    @Test("a finished campaign assigns no seeds and needs no more workers")
     func over() throws {
         var campaign = Campaign(CampaignOptions(seeds: 0..<100), jobs: 1)
         let order = try takeOrder(of: &campaign)

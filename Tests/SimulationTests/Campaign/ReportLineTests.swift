@@ -19,14 +19,14 @@ import Testing
             livenessSkipReason: "no \r majority")
     }
 
-    @Test("a report survives its line, whatever its texts hold")
+    @Test("a report round-trips as a line, whatever its texts hold")
     func roundTrip() {
         let line = ReportLine.text(Self.report)
         #expect(!line.contains("\n"))
         #expect(ReportLine.report(line) == Self.report)
     }
 
-    @Test("a worker's lines survive, the report with what it took and how often a mutation's line ran")
+    @Test("a worker's lines round-trip, the report with what it took and how often a mutation's line ran")
     func workerLines() throws {
         let lines: [WorkerLine] = [
             .began(seed: 0), .began(seed: .max),

@@ -47,7 +47,7 @@ import Testing
         #expect(readings == [0, 750, 1_500, 1_750, 2_000, 3_500, 4_000, 1_000_000])
     }
 
-    @Test("while the machine is suspended MONOTONIC stands still and BOOTTIME goes on")
+    @Test("while the machine is suspended MONOTONIC stands still and BOOTTIME continues")
     func suspension() {
         var clock = MemberClock(reading: Self.seconds(10))
         clock.suspend(at: Self.seconds(1))

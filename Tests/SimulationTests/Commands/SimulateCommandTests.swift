@@ -34,7 +34,7 @@ import Testing
         #expect(try SimulateCommand(words) == .run(request))
     }
 
-    @Test("a worker understands its order")
+    @Test("a worker parses its command line")
     func work() throws {
         var order = WorkerOrder(SeedSlice(from: 3, below: 100, stride: 4), profile: .light)
         #expect(try SimulateCommand(SimulateCommand.arguments(for: order, parent: 12)) == .work(order, parent: 12))
@@ -58,7 +58,7 @@ import Testing
         #expect(try parse("mutations --fast") == .mutations(options))
     }
 
-    @Test("what is to be made smaller, and where the picture goes")
+    @Test("arguments for shrinking, and the path of the diagram")
     func shrink() throws {
         var options = ShrinkOptions(run: RunRequest(seed: 3))
         #expect(try parse("shrink --seed 3") == .shrink(options))

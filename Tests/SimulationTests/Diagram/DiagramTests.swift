@@ -23,7 +23,7 @@ import Testing
         Diagram(events, title: "S5 <&>", finding: "one\ntwo <three> & 'four'", command: "simulate --seed 1")
     }
 
-    @Test("the picture is well-formed, whatever the texts hold")
+    @Test("the diagram is well-formed, whatever the texts hold")
     func wellFormed() throws {
         let parser = XMLParser(data: Data(Self.diagram().svg.utf8))
         #expect(parser.parse(), "\(String(describing: parser.parserError))")
@@ -45,10 +45,10 @@ import Testing
             diagram.bands == [Diagram.Band(number: 4, text: "network: cut minority", begin: 2_000_000, end: 3_100_000)])
     }
 
-    @Test("the same events give the same picture")
+    @Test("the same events give the same diagram")
     func same() { #expect(Self.diagram().svg == Self.diagram().svg) }
 
-    @Test("a picture holds so many arrows at most, and what was before it is the state that it begins with")
+    @Test("a diagram has a limited number of arrows, and earlier events form its initial state")
     func window() {
         var events = [
             TraceEvent(1, .started, 0), TraceEvent(2, .started, 1), TraceEvent(3, .ended, 1), TraceEvent(4, .paused, 0),
@@ -83,7 +83,7 @@ import Testing
         #expect(scale.x(0) == 60 && scale.width == places[3] && scale.width < 60 + 3 * 49)
     }
 
-    @Test("an event survives its line", arguments: TraceEvent.Kind.allCases)
+    @Test("an event round-trips as a line", arguments: TraceEvent.Kind.allCases)
     func lines(_ kind: TraceEvent.Kind) throws {
         let event = TraceEvent(7, kind, 3, other: 12, since: 5, "a\tb=\n\\")
         #expect(try WorkerLine(WorkerLine.happened(event).text) == .happened(event))

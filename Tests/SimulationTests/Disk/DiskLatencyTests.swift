@@ -45,7 +45,7 @@ import Testing
         #expect(latency.draw(for: Self.flush, at: Instant(nanoseconds: 6_000), using: &random) == 700)
     }
 
-    @Test("odds are met")
+    @Test("random events occur with their configured probability")
     func odds() {
         var random = SplitMix64(seed: 3)
         let hits = (0..<100_000).count { _ in random.happens(Odds(perMillion: 250_000)) }

@@ -19,7 +19,7 @@ import Testing
         #expect(table.rows[0].line.contains("detected by S5 at seed 2, mutated line executed 7 times: found"))
     }
 
-    @Test("a failure of a run in which the mutated line did not run is no catch, and the row goes on")
+    @Test("a failure of a run in which the mutated line did not run is no catch, and the row continues")
     func withoutHits() throws {
         var table = table(["Z01"])
         let order = try takeOrder(of: &table)

@@ -16,7 +16,7 @@ import Testing
         #expect(results == [.new, .known, .contradicts(term: 1), .gap])
     }
 
-    @Test("a leader owes what was committed in terms before its own, and no more")
+    @Test("a leader must have what was committed in terms before its own, and no more")
     func owed() {
         var oracle = CommitOracle()
         for (index, term) in [(1, 1), (2, 1), (3, 4)] as [(UInt64, UInt64)] {

@@ -106,6 +106,6 @@ import Testing
         #expect(try SimulateCommand(SimulateCommand.arguments(for: order, parent: 1)) == .work(order, parent: 1))
     }
 
-    @Test("no list of faults", arguments: ["", ",", "a", "1,", "1/0", "1/2/3", "-1", "/2"])
+    @Test("an invalid list of faults is rejected", arguments: ["", ",", "a", "1,", "1/0", "1/2/3", "-1", "/2"])
     func noList(_ text: String) { #expect(Cut.faults(text) == nil) }
 }
