@@ -4,10 +4,10 @@ internal import ChaosCore
 
 /// Runs the cases of the corruption matrix one after the other, on a cluster with active clients.
 ///
-///     resting ─► watching ─► resting ─► … ─► over
-///                   └► mending ─┘
+///     resting ─► watching ───► resting ─► … ─► over
+///                   └► repairing ─┘
 ///
-/// A member that refuses to start has not voted or acknowledged anything since it was killed. So its original file can be restored, and the member is
+/// A member that fails to start has not voted or acknowledged anything since it was killed. So its original file can be restored, and the member is
 /// available for later cases.
 final class CorruptionDriver: DamageInjector {
     private struct Victim {
@@ -34,14 +34,14 @@ final class CorruptionDriver: DamageInjector {
     private enum State {
         case resting(until: UInt64)
         case watching(Watch)
-        /// Waits for members that had refused to start and now have their original files.
+        /// Waits for members that had failed to start and now have their original files.
         case repairing(Watch)
         case over
     }
 
     private enum Step { case plannedFault, copy, wait }
 
-    /// The time limit in nanoseconds until a member has recovered and caught up, or refused to start.
+    /// The time limit in nanoseconds until a member has recovered and caught up, or failed to start.
     private static let timeLimit: UInt64 = 60_000_000_000
     /// The time limit in nanoseconds until a file exists that a case needs.
     private static let fileTimeout: UInt64 = 120_000_000_000

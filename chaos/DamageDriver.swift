@@ -28,9 +28,9 @@ final class DamageDriver {
         case over
     }
 
-    /// The time limit in nanoseconds until a member has recovered and caught up, or refused to start.
+    /// The time limit in nanoseconds until a member has recovered and caught up, or failed to start.
     private static let timeLimit: UInt64 = 30_000_000_000
-    /// Nanoseconds at the end of the fault phase in which no optional repair is started, and the time reserved for each member that must refuse to
+    /// Nanoseconds at the end of the fault phase in which no optional repair is started, and the time reserved for each member that must fail to
     /// start.
     private static let repairReserve: UInt64 = 5_000_000_000
     private static let rejectionReserve: UInt64 = 3_000_000_000

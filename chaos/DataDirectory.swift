@@ -44,7 +44,7 @@ struct DataDirectory: ~Copyable {
         }
     }
 
-    /// Restores the original file after the member has refused to start.
+    /// Restores the original file after the member has failed to start.
     borrowing func restore(_ name: String, _ bytes: [UInt8]) throws(SystemError) {
         try replace(name, with: bytes)
         for item in try directory.items() where item.name == Self.outdatedMark { try directory.remove(item.name) }

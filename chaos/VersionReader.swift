@@ -2,7 +2,7 @@ internal import EtcdAPI
 internal import LocalCluster
 internal import ChaosCore
 
-/// Reads the data of one member with serializable reads, which the member answers from its own store.
+/// Reads the data of one member with serializable reads, which the member serves from its own store.
 struct VersionReader {
     /// The number of revisions per transaction; members allow 128 operations.
     private static let revisionsPerCall: Int64 = 100

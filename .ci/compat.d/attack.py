@@ -1,6 +1,6 @@
 """Bad input against one running member: `attack.py --address HOST:PORT --pid PID --decoy HOST:PORT`.
 
-After each mistake a good request must be answered. Then floods: each goes, in turns, against the decoy and against the
+After each mistake a valid request must succeed. Then floods: each goes, in turns, against the decoy and against the
 member, while a good client talks to the member. The decoy is a server of the same kind that has nothing to do with the
 cluster, so that the machine is as busy in both turns and only what the flood does to the member makes a difference.
 
@@ -70,7 +70,7 @@ def told(what, rounds):
 
 
 def compare(flood, options, number):
-    """One flood against both, which of them first in turns. Answers the round and how many connections the member ended."""
+    """One flood against both, which of them first in turns. Returns the round and how many connections the member ended."""
     compared, ended, source = Round(), 0, options.attacker or next(SOURCES)
     for address in [options.decoy, options.address][:: 1 if number % 2 else -1]:
         times, closed = while_running(options.address, lambda: flood.run(address, options.seconds, source))

@@ -66,7 +66,7 @@ class Pair:
         return mine
 
     def otherwise(self, reason, expected, method, request, user=None, **how):
-        """Answers that differ as the list says, of which ours is this."""
+        """Responses that differ as listed, with the one expected from Holdfast."""
         mine = self.same(method, request, user, allowed=reason, **how)
         self.ledger.holds(f"{method} {request} as {user} {how}: {mine}", expected in (mine, mine[0]))
 
@@ -84,7 +84,7 @@ class Pair:
 
 
 def management(pair):
-    """While authentication is off: users, roles and permissions, and every refusal."""
+    """While authentication is off: users, roles and permissions, and every rejection."""
     same = pair.same
     # How often users and roles have changed is each server's own.
     states = [(kind, [{**one, "authRevision": 0} for one in body] if kind == "ok" else body) for kind, body in pair.answers(AUTH + "AuthStatus", {})]
@@ -169,7 +169,7 @@ def tokens(pair):
             same("RoleGet", {"role": name}, user)
     for server_tokens in pair.tokens:
         server_tokens["bearer"] = "Bearer " + server_tokens[b"u"]
-    # etcd waits until it has as many entries as the token says; we do not believe in more than the leader has.
+    # etcd waits until it has as many entries as the token says; we do not accept more than the leader has.
     longer = pair.servers[0].call(*get, metadata=[("token", pair.tokens[0][b"u"] + "0")])
     pair.ledger.holds("a token of an entry that is not there", longer == INVALID, longer)
     pair.otherwise("bearer", "ok", *get, "bearer", field="authorization")
@@ -199,7 +199,7 @@ def tokens(pair):
 
 
 def entitled(pair):
-    """Leases, alarms and what only root may, asked by nobody, by a user who lacks the right, and by those who have it. etcd before 3.5.28
+    """Leases, alarms and root-only calls, requested anonymously, by a user without the permission, and by users with it. etcd before 3.5.28
     asks for less."""
     for method, request in (("RoleAdd", {"name": b"own"}), ("UserAdd", {"name": b"l", "password": b"p"}),
                             ("RoleGrantPermission", {"name": b"own", "perm": {"permType": 2, "key": b"l/", "range_end": b"l0"}}),
@@ -318,12 +318,12 @@ def drawn(pair, seed, count):
         if kind == 0:
             return {"range": {**span(False), "count_only": dice.randrange(2)}}
         if kind == 1:
-            # Nor are previous values of puts judged within transactions.
+            # Nor are previous values of puts authorized within transactions.
             previous = dice.randrange(2) if depth == ALONE else 0
             return {"put": {"key": dice.choice(keys), "value": b"v", "prev_kv": previous}}
         if kind == 2:
             return {"delete": {**span(False), "prev_kv": dice.randrange(2)}}
-        # Of nested transactions etcd 3.4 does not judge what is in them: those are compared as root, who may all.
+        # Of nested transactions etcd 3.4 does not authorize what is in them: those are compared as root, who has all permissions.
         return {"txn": transaction(depth + 1)}
 
     def transaction(depth=0):
@@ -361,7 +361,7 @@ def drawn(pair, seed, count):
 
 
 def finish(pair):
-    """Ends authentication and takes everybody away."""
+    """Disables authentication and deletes all users."""
     pair.same("UserChangePassword", {"name": b"e", "password": b"other"}, b"root")
     pair.same(KV + "Range", {"key": b"k"}, b"e")
     pair.same("UserDelete", {"name": b"u"}, b"root")
@@ -393,7 +393,7 @@ def resident(pid):
 
 
 def flood(server, pid, count, ledger):
-    """Logins of one connection, hundreds at a time: most are refused with the limit, and the memory stays what it was."""
+    """Logins of one connection, hundreds at a time: most are rejected with the limit, and the memory stays what it was."""
     login = server.channel.unary_unary(AUTH + "Authenticate")
     body = encode(METHODS[AUTH + "Authenticate"][0], {"name": b"u", "password": b"secret of u"})
     before, told = resident(pid), collections.Counter()

@@ -1,4 +1,4 @@
-"""Calls over gRPC with requests built by `messages`, and answers in a form that two servers can be compared by."""
+"""Calls over gRPC with requests built by `messages`, and responses in a form that two servers can be compared by."""
 
 import grpc
 
@@ -14,7 +14,7 @@ def short(value, limit=500):
 
 
 class Server:
-    """One server under test: raw bytes in, `(code, message)` or decoded answers out."""
+    """One server under test: raw bytes in, `(code, message)` or decoded responses out."""
 
     def __init__(self, address):
         self.address = address
@@ -26,7 +26,7 @@ class Server:
         return list(call) if streams else [call]
 
     def call(self, path, request, **options):
-        """`("ok", [answers])` or `(code, message)`."""
+        """`("ok", [responses])` or `(code, message)`."""
         return self.call_bytes(path, encode(METHODS[path][0], request), **options)
 
     def call_bytes(self, path, body, **options):

@@ -1,4 +1,4 @@
-"""Changes of the members, of the leader and their refusals: the same steps with Holdfast and with etcd, compared.
+"""Changes of the members, of the leader and their rejections: the same steps with Holdfast and with etcd, compared.
 `cluster.py --binary PATH --port FIRST [--etcd PATH]`; uses 40 ports from FIRST on and directories of its own."""
 
 import argparse
@@ -16,7 +16,7 @@ ETCD_PATIENCE = 6
 
 
 def told(server, method, request):
-    """What a server answers. etcd from 3.5 on says nothing about a change that comes just after one that it refused."""
+    """What a server returns. etcd from 3.5 on says nothing about a change that comes just after one that it rejected."""
     for _ in range(3):
         answer = server.call(method, request, timeout=8)
         if answer[0] != "DEADLINE_EXCEEDED":
@@ -71,7 +71,7 @@ class Both:
         return (kind, [message(one) for one in body])
 
     def ask(self, at, method, request, allowed=None, what=""):
-        """`request` makes the request from the side and its ids. Answers what each side said."""
+        """`request` makes the request from the side and its ids. Returns what each side sent."""
         answers = [told(side[at].server, method, request(side, self.ids[place])) for place, side in enumerate(self.sides)]
         normal = [self.normal(place, answer) for place, answer in enumerate(answers)]
         name = f"{what or method} at m{at}"
@@ -245,7 +245,7 @@ def voters(both):
 
 
 def joining(ours, ledger):
-    """What a member that wants to join is refused for: ours alone, after `voters`."""
+    """What a member that wants to join is rejected for: ours alone, after `voters`."""
     def refused(what, number, members, words):
         ours[number].forget()
         ours[number].start([ours[n] for n in members], "existing")

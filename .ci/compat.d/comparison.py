@@ -1,5 +1,5 @@
-"""The same random requests to a cluster of ours and to an etcd, each answer compared field by field, codes and texts included;
-then all that a watcher was told on both sides. By hand:
+"""The same random requests to a cluster of ours and to an etcd, each response compared field by field, codes and texts included;
+then all that a watcher received on both sides. By hand:
 
     comparison.py --binary PATH --etcd PATH --port FIRST --requests 200000 [--seed N] [--by-key]
 
@@ -112,7 +112,7 @@ class Run:
         self.write(KV + "Put", {"key": b"last", "value": b"%d" % self.number})
         stories = []
         for stream in streams:
-            # What the block before put last may have been deleted since, and that is told as well.
+            # What the block before put last may have been deleted since, and that is reported as well.
             stream.wait_for(lambda heard: any(event["kv"]["mod_revision"] == self.now for one in heard for event in one["events"]))
             stories.append([event for one in stream.heard for event in one["events"]])
             stream.close()

@@ -70,11 +70,11 @@ class ComparisonDraw(Draw):
             return KV + "Put", self.random.choice([
                 {"key": b"a", "value": b"x", "ignore_value": 1}, {"key": b"a", "lease": 7001, "ignore_lease": 1}, {},
                 {"key": b"absent", "ignore_value": 1}, {"key": b"absent", "ignore_lease": 1, "value": b"x"}])
-        # Refused: what is compacted already and what is not there yet.
+        # Rejected: compacted and future revisions.
         return KV + "Compact", {"revision": self.random.choice([-1, 0, 1, now + 1, now + 1000])}
 
     def wrong(self, now):
-        """A transaction that is refused for its form."""
+        """A transaction that is rejected for its form."""
         kind = self.random.randrange(4)
         put = {"put": {"key": b"a", "value": b"1"}}
         if kind == 0:
@@ -100,6 +100,6 @@ class ComparisonDraw(Draw):
 
 
 def is_serializable(request):
-    """Whether any part may be answered from the state of the member that is asked, and so only by the one that wrote last."""
+    """Whether any part may be served from the state of the member that is asked, and so only by the one that wrote last."""
     parts = request.get("success", []) + request.get("failure", [])
     return bool(request.get("serializable")) or any(part.get("range", {}).get("serializable") for part in parts)

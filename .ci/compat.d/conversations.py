@@ -1,4 +1,4 @@
-"""Streams in both directions: what is said on one, and everything that was heard."""
+"""Bidirectional streams: sends requests and records all responses."""
 
 import queue
 import threading
@@ -10,7 +10,7 @@ from messages import METHODS, decode, defaults_dropped, encode
 
 
 class Conversation:
-    """A stream of the method `path`; answers are kept in the order in which they came."""
+    """A stream of the method `path`; responses are kept in the order in which they came."""
 
     def __init__(self, server, path, metadata=None):
         self.request_table, self.answer_table = METHODS[path]
@@ -36,7 +36,7 @@ class Conversation:
         self.requests.put(encode(self.request_table, request))
 
     def wait_for(self, is_enough, seconds=10):
-        """Whether what was heard is enough, once it is or nothing more will come in time."""
+        """Waits until the received responses suffice or the timeout expires, and returns whether they do."""
         deadline = time.monotonic() + seconds
         with self.has_news:
             while not is_enough(self.heard) and not self.has_ended and time.monotonic() < deadline:
@@ -44,7 +44,7 @@ class Conversation:
             return is_enough(self.heard)
 
     def finish(self, seconds=10):
-        """Says no more, and tells how the stream ended."""
+        """Closes the sending side and returns how the stream ended."""
         self.requests.put(None)
         self.wait_for(lambda _: False, seconds)
         return self.call.code().name if self.has_ended else "still open"

@@ -1,4 +1,4 @@
-"""The commands of etcdctl that wait, watch or need more than one answer, against each member and against etcd; and a table of
+"""The commands of etcdctl that wait, watch or need more than one response, against each member and against etcd; and a table of
 every command that etcdctl has, with how it is covered. `ctl_commands.py --ours ADDRESS,… [--theirs ADDRESS]`. From here on the two
 stores are not in step."""
 
@@ -236,7 +236,7 @@ def revisions_from(text, base):
 
 
 def checks(endpoint, ledger):
-    """etcdctl's own measurements are carried out to their end; how fast this machine is shall fail nobody."""
+    """etcdctl's own measurements run to completion; the speed of the machine must not fail the check."""
     perf = Running(Runner(endpoint), ["check", "perf", "--load=s"])
     scale = subprocess.run(["etcdctl", f"--endpoints={endpoint}", "check", "datascale", "--load=s", "--auto-compact"],
                            capture_output=True, text=True, timeout=100, env={**os.environ, "ETCDCTL_API": "3"})

@@ -1,4 +1,4 @@
-"""What Holdfast answers otherwise than etcd on purpose, as the page of differences lists it. The list is closed: any other
+"""What Holdfast returns differently from etcd on purpose, as the page of differences lists it. The list is closed: any other
 difference fails the check, and so does a comparison that names an entry and finds no difference."""
 
 import os
@@ -8,7 +8,7 @@ import re
 PAGE = pathlib.Path(__file__).parents[2] / "Sources/Manual/differences.md"
 ROWS = re.findall(r"^\| `([a-z0-9-]+)` \| ([0-9., ]*) \| (.+) \|$", PAGE.read_text(), re.MULTILINE)
 REASONS = {name: reason for name, _, reason in ROWS}
-# The releases of etcd that differ from us there; with all others the answers must be the same. `3.5` are all of its patch releases,
+# The releases of etcd that differ from us there; with all others the responses must be the same. `3.5` are all of its patch releases,
 # `3.5.30` is the last that does.
 RELEASES = {name: [[int(part) for part in release.split(".")] for release in releases.split(", ")] for name, releases, _ in ROWS}
 
@@ -19,7 +19,7 @@ def differs(name, version):
     return any(seen[:2] == release[:2] and seen[2:] <= (release[2:] or seen[2:]) for release in RELEASES[name])
 
 
-# Refusals of which etcd 3.4 may name another one than we do when a transaction has several.
+# Rejections of which etcd 3.4 may name another one than we do when a transaction has several.
 VALIDITY = {"etcdserver: requested lease not found", "etcdserver: key not found",
             "etcdserver: mvcc: required revision has been compacted",
             "etcdserver: mvcc: required revision is a future revision"}

@@ -22,7 +22,7 @@ def tried(fact, program):
             return fact.attempt(trial)
     except NotTried as reason:
         return f"{NOT_TRIED}{reason}"
-    except Exception as error:  # noqa: BLE001: a row tells what happened, and the next one is tried.
+    except Exception as error:  # noqa: BLE001: a row reports what happened, and the next one is tried.
         return f"{type(error).__name__}: {error}".split("\n")[0][:100]
 
 

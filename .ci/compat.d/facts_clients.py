@@ -132,7 +132,7 @@ def too_large(trial):
 
 
 def handshake(address, path="/v3/watch", *fields):
-    """A socket that has asked for WebSocket, and the status of the answer."""
+    """A socket that has asked for WebSocket, and the status of the response."""
     host, port = address.split(":")
     connection = socket.create_connection((host, int(port)), timeout=5)
     lines = [f"GET {path} HTTP/1.1", f"Host: {address}", "Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13",

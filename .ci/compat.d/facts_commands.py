@@ -52,7 +52,7 @@ def two_addresses_for_backup(trial):
 
 
 class Listener(grpc.GenericRpcHandler):
-    """Answers everything with an empty message, and notes by which name it was called."""
+    """Responds to everything with an empty message, and records by which name it was called."""
 
     def __init__(self):
         self.names = []

@@ -1,4 +1,4 @@
-"""The facts, in the order in which they are told."""
+"""The facts, in the order in which they are reported."""
 
 import dataclasses
 import typing

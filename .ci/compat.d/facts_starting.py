@@ -297,7 +297,7 @@ def discovery(trial):
 
 
 class ServiceManager:
-    """What systemd hears from a unit."""
+    """What systemd receives from a unit."""
 
     def __init__(self, trial):
         self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

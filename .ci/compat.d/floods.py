@@ -1,5 +1,5 @@
 """Floods: what a hostile client can do for a while. Each opens a new connection when the server has closed the last one,
-and answers how often that happened."""
+and returns how often that happened."""
 
 import functools
 import struct
@@ -39,7 +39,7 @@ def put_big(address):
 
 def flooding(data, opening=b"", connections=1, leaves=False):
     """A flood that sends the bytes over and over, on so many connections at once; `data` may be a function of a counter.
-    What it answers is remembered: the attacker's time should be the server's, not its own. One that `leaves` waits for no
+    What it returns is remembered: the attacker's time should be the server's, not its own. One that `leaves` waits for no
     end: it begins anew as soon as it reads GOAWAY. The server ends such a connection for what was said on it, and a busy
     machine says little in a short time: the flood goes on until the server has ended one."""
     bytes_of = functools.cache(data) if callable(data) else lambda count: data
@@ -73,7 +73,7 @@ def flooding(data, opening=b"", connections=1, leaves=False):
 
 
 def visiting(data):
-    """Connections that say so much, wait until it has been heard, and leave."""
+    """Connections that send the given bytes, wait until the server has received them, and close."""
     data += frame(PING, 0, 0, b"12345678")
 
     def run(address, seconds, source):
@@ -118,7 +118,7 @@ def watched(key):
 
 
 def served_cancels(address, seconds, source):
-    """Watch streams that are given up as soon as they are answered, a hundred at a time, as clients do that wait for locks."""
+    """Watch streams that are cancelled as soon as they get a response, a hundred at a time, as clients do that wait for locks."""
     deadline, wire, first, ended = time.monotonic() + seconds, None, 1, 0
     while time.monotonic() < deadline:
         if wire is None:

@@ -1,5 +1,5 @@
 """Compares calls as JSON with etcd's gateway: `gateway.py --ours ADDRESS,… [--theirs ADDRESS]`. What a server says of a malformed
-body is its own; status and code are compared. Methods that a member does not serve yet answer 501, and are compared once it does."""
+body is its own; status and code are compared. Methods that a member does not serve yet return 501, and are compared once it does."""
 
 import argparse
 import base64
@@ -60,7 +60,7 @@ BODIES = [
     ("an enum's number without a name", "/v3/kv/range", {"key": FOO, "sort_order": 77}, "sort-option"),
 ]
 
-# Bodies that are refused for their form: (what, path, body, reason)
+# Bodies that are rejected for their form: (what, path, body, reason)
 MALFORMED = [
     ("a list", "/v3/kv/range", "[]", None), ("a number", "/v3/kv/range", "5", None), ("an open object", "/v3/kv/range", '{"key":"Zm9v"', None),
     ("an open string", "/v3/kv/range", '{"key":"Z', None), ("no JSON", "/v3/kv/range", "key=foo", None),
@@ -118,7 +118,7 @@ def bodies(ours, theirs, ledger):
     for what, path, body, reason in BODIES:
         compare(ledger, f"{ours.address}: {what}", ours.call(path, body), theirs.call(path, body), reason)
     for what, path, body, reason in MALFORMED:
-        # etcd 3.5 never answers a stream whose requests it does not understand.
+        # etcd 3.5 never responds to a stream whose requests it does not understand.
         seconds = 2 if path == "/v3/watch" else None
         ledger.same(f"{ours.address}: {what}", code(ours.call(path, body)), code(theirs.call(path, body, seconds=seconds)), reason)
     for method, path in PATHS:
@@ -158,7 +158,7 @@ def watches(ours, theirs, ledger):
     for what, request, count in cases:
         mine, their = (server.lines("/v3/watch", request(server.first), count) for server in (ours, theirs))
         if what == "several requests":
-            # etcd tells progress in its own time.
+            # etcd reports progress in its own time.
             for _, lines in (mine, their):
                 lines.sort(key=str)
         ledger.same(f"{ours.address}: watch {what}", mine, their)

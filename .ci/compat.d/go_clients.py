@@ -21,7 +21,7 @@ SCENARIOS = 13
 
 
 def reads_and_writes(member):
-    """A leader that is new to a member may be asked for a moment before it is heard."""
+    """A leader that is new to a member may be asked for a moment before its first message arrives."""
     put = member.server.call("/etcdserverpb.KV/Put", {"key": b"probe", "value": b"x"}, timeout=2)
     return put[0] == "ok"
 

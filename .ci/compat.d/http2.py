@@ -8,7 +8,7 @@ import time
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 DATA, HEADERS, PRIORITY, RESET, SETTINGS, PUSH, PING, GOAWAY, WINDOW, CONTINUATION = range(10)
 END_STREAM, END_HEADERS, ACK, PADDED = 1, 4, 1, 8
-# Kind, flags and stream of every GOAWAY: enough to notice one among frames that nobody takes apart.
+# Kind, flags and stream of every GOAWAY: enough to notice one among frames that are not parsed.
 GOAWAY_MARK = struct.pack(">BBI", GOAWAY, 0, 0)
 
 

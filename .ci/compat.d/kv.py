@@ -17,7 +17,7 @@ def base_revision(server):
 
 
 def in_step(cases, ours, theirs, ledger):
-    """Sends each request to both and compares; the generator is told etcd's answer."""
+    """Sends each request to both and compares; the generator receives etcd's answer."""
     result = None
     while True:
         try:

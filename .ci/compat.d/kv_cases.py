@@ -1,5 +1,5 @@
-"""Requests to both servers, one after the other; their answers are compared. Each case is
-`(what, method, request, allowed)`: `allowed` is None, or the name of a difference, or a name and the answer that is
+"""Requests to both servers, one after the other; their responses are compared. Each case is
+`(what, method, request, allowed)`: `allowed` is None, or the name of a difference, or a name and the response that is
 expected of us, for requests that etcd is not sent because it would crash or its store would go another way. Revisions count from `base`, the store's revision at
 the start, so that the sequence can run several times on one store."""
 

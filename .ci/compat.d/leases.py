@@ -18,7 +18,7 @@ ALL = {"key": b"\0", "range_end": b"\0"}
 
 
 class KeepAlives(Conversation):
-    """A keep-alive stream: what is asked, and what was answered in order."""
+    """A keep-alive stream: its requests, and its responses in order."""
 
     def __init__(self, server):
         super().__init__(server, LEASE + "LeaseKeepAlive")
@@ -50,7 +50,7 @@ class Both:
         return value
 
     def call(self, path, request, but=()):
-        """Compares the answers, without the fields `but`, and gives ours."""
+        """Compares the responses, without the fields `but`, and gives ours."""
         answers = []
         for server, base in zip((self.ours, self.theirs), self.bases):
             kind, body = normal(server.call(path, request))

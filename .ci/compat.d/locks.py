@@ -40,7 +40,7 @@ def eventually(what, ledger, condition):
 
 
 class Waiting:
-    """A call that is answered later."""
+    """A call whose response arrives later."""
 
     def __init__(self, server, path, request, timeout=60):
         self.path = path
@@ -61,7 +61,7 @@ class Waiting:
 
 
 class Observer:
-    """What an Observe stream told, in order."""
+    """What an Observe stream delivered, in order."""
 
     def __init__(self, server, name):
         table = METHODS[ELECTION + "Observe"]
@@ -93,7 +93,7 @@ class Pairs(Both):
         return super()._shifted(value, base)
 
     def refused(self, path, request):
-        """Compares refusals: the texts, and that only the codes differ."""
+        """Compares rejections: the texts, and that only the codes differ."""
         answers = [server.call(path, request) for server in (self.ours, self.theirs)]
         self.ledger.same(f"the text of {path} {request}", *[answer[1] for answer in answers])
         self.ledger.same(f"the code of {path} {request}", *[answer[0] for answer in answers], "recipe-code")
@@ -151,7 +151,7 @@ def locks(both, ledger):
     both.results("the third gets it when the second's lease ends", third)
     both.queue(name)
     both.grant(LEASES[1], 60)
-    # A waiter that loses its lease does not get the lock; etcd tells it when its turn comes, we at once.
+    # A waiter that loses its lease does not get the lock; etcd notifies it when its turn comes, we at once.
     waits = both.wait(LOCK + "Lock", {"name": name, "lease": LEASES[1]})
     both.waiting("a waiter", waits, 2, name)
     both.call(LEASE + "LeaseRevoke", {"ID": LEASES[1]})

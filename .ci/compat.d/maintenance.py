@@ -69,7 +69,7 @@ def alarms(ours, theirs, ledger):
 
 
 def hashes(servers, theirs, ledger):
-    """Our members' hashes are equal; the refusals are etcd's."""
+    """Our members' hashes are equal; the rejections are etcd's."""
     for number in range(40):
         for server in (servers[0], theirs):
             server.call(KV + "Put", {"key": b"h%d" % (number % 7), "value": b"%d" % number})

@@ -19,7 +19,7 @@ PUTS_PER_SECOND = 100
 
 
 class Writer:
-    """Puts one key after the other at whatever member answers, and keeps what was acknowledged."""
+    """Puts one key after the other at whatever member responds, and keeps what was acknowledged."""
 
     def __init__(self, addresses):
         self.addresses, self.acknowledged, self.refused = addresses, {}, 0
@@ -145,7 +145,7 @@ def replace_dead(operator, members, ledger, running):
     dead = next(number for number in running if number != leader)
     members[dead].kill()
     running.remove(dead)
-    # Twice the election time-out: then the leader knows.
+    # Twice the election timeout: then the leader knows.
     time.sleep(2)
     code, _, said = operator.ctl(leader, "member", "add", "m9", f"--peer-urls={members[9].peer}")
     ledger.holds("nobody is added while it is dead", code != 0 and "unhealthy cluster" in said, said)

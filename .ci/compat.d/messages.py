@@ -1,7 +1,7 @@
 """The messages of etcd's API that the check sends and reads, as tables, and a protobuf encoder and decoder for them.
 
-A message is a dict. Absent fields are left out of it, so that an answer with a field set to its default and one
-without it are told apart only where protobuf tells them apart: in `oneof`s and in submessages.
+A message is a dict. Absent fields are left out of it, so that a response with a field set to its default and one
+without it are distinguished only where protobuf distinguishes them: in `oneof`s and in submessages.
 """
 
 KEY_VALUE = {1: ("key", "bytes"), 2: ("create_revision", "int"), 3: ("mod_revision", "int"), 4: ("version", "int"),

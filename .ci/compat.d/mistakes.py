@@ -21,7 +21,7 @@ def stranger(address, **options):
     return Wire(address, source=next(SOURCES), **options)
 
 
-# MARK: Single mistakes. Each answers what the server said: ("answer", bytes), ("reset", code), ("goaway", code), …
+# MARK: Single mistakes. Each returns what the server sent: ("answer", bytes), ("reset", code), ("goaway", code), …
 
 def send_and_hear(address, data, stream=1, handshake=True, seconds=5):
     wire = stranger(address, handshake=handshake)
@@ -36,7 +36,7 @@ def call(body, path="/etcdserverpb.KV/Range", end=END_STREAM, **options):
 
 
 MISTAKES = [
-    # (what, bytes after the handshake, what may be heard)
+    # (what, bytes after the handshake, allowed responses)
     ("a claimed length of 4 GiB", call(message(b"abc", claimed=0xFFFFFFFF)), {"answer", "reset"}),
     ("a claimed length that never comes", call(message(b"abc", claimed=100)), {"answer", "reset"}),
     ("half a length prefix", call(b"\0\0\0"), {"answer", "reset"}),
@@ -172,7 +172,7 @@ def spoken(address, ledger):
         body.write(message(RANGE))
         body.flush()
         for what, options, http, grpc in cases:
-            # What is refused by its head is refused before its body has come, which curl takes for an error.
+            # What is rejected by its head is rejected before its body has come, which curl takes for an error.
             headers = {"--data-binary": "@" + body.name} if http == "200" else {}
             method = [] if headers or "-X" in options else ["-X", "POST"]
             command = ["curl", "-sS", "-m", "10", "--http2-prior-knowledge", "-D", "-", "-o", "/dev/null"]
@@ -191,7 +191,7 @@ def spoken(address, ledger):
 
 
 def patient(address, ledger):
-    """Clients that read late get every answer: what was postponed is resumed when they open their windows."""
+    """Clients that read late get every response: what was postponed is resumed when they open their windows."""
     wires, streams = [], range(1, 201, 2)
     for _ in range(6):
         wire = Wire(address, handshake=False, timeout=20)

@@ -31,7 +31,7 @@ def etcdctl_of(version):
 
 
 def pairs(ours, theirs, ledger, make=str):
-    """Each of our addresses with that of its peer, or what `make` makes of them. Neither has any keys then, and the ledger is told the
+    """Each of our addresses with that of its peer, or what `make` makes of them. Neither has any keys then, and the ledger receives the
     peer's version."""
     peers = theirs.split(",") if theirs else []
     for number, address in enumerate(ours.split(",")):
@@ -47,7 +47,7 @@ def revision(connection):
 
 
 def level(*addresses):
-    """Brings two servers to one revision. Their last changes are the same then, so that both answer alike for the near past as well."""
+    """Brings two servers to one revision. Their last changes are the same then, so that both respond alike for the near past as well."""
     servers = [http.client.HTTPConnection(address, timeout=20) for address in addresses]
     if revision(servers[0]) == revision(servers[1]):
         return

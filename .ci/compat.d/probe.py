@@ -14,15 +14,15 @@ BLOCK, BODY = request_block(), message(RANGE)
 
 
 def good_request(wire, stream, seconds=10):
-    """Whether a linearizable range is answered as it should be: one message with a header within, and the end."""
+    """Whether a linearizable range is served as it should be: one message with a header within, and the end."""
     wire.send(frame(HEADERS, END_HEADERS, stream, BLOCK) + frame(DATA, END_STREAM, stream, BODY))
     heard = wire.answer(stream, seconds)
-    # A refusal is an answer without a message: it does not count.
+    # A rejection is a response without a message: it does not count.
     return bool(heard) and heard[0] == "answer" and len(heard[1]) > 5 and heard[1][0] == 0
 
 
 def good(address):
-    """Whether a request on a new connection is answered."""
+    """Whether a request on a new connection is served."""
     try:
         wire = Wire(address)
         answered = good_request(wire, 1)
@@ -33,7 +33,7 @@ def good(address):
 
 
 class Times:
-    """Seconds that requests on a standing connection took, and those that new connections took to their first answer."""
+    """Seconds that requests on a standing connection took, and those that new connections took to their first response."""
 
     def __init__(self, requests=(), arrivals=(), failed=0):
         self.requests, self.arrivals, self.failed = list(requests), list(arrivals), failed
@@ -55,7 +55,7 @@ def take_times(address, is_ready, is_over, results):
         try:
             if standing is None:
                 standing, stream = Wire(address), 1
-                # The window of the whole connection, once for all answers to come.
+                # The window of the whole connection, once for all responses to come.
                 standing.send(frame(WINDOW, 0, 0, struct.pack(">I", 1 << 30)))
                 good_request(standing, stream)
                 is_ready.set()

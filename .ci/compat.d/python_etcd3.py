@@ -17,7 +17,7 @@ PREFIX = "python/"
 
 
 def conversation(client):
-    """(what, answer) of calls that belong together, without what has to differ: revisions and member names."""
+    """(what, response) of calls that belong together, without what has to differ: revisions and member names."""
     transactions = client.transactions
     client.delete_prefix(PREFIX)
     yield "get nothing", client.get(PREFIX + "a")

@@ -33,7 +33,7 @@ def look(address, ledger):
                                    response_deserializer=answer.FromString)
         return made(message(method.input_type.full_name)(**request), timeout=10)
 
-    # A client made of nothing but what was told.
+    # A client built only from the reflection responses.
     put = call("etcdserverpb.KV", "Put", {"key": b"reflected", "value": b"x"})
     ledger.holds(f"{address}: put", put.header.revision > 1, put)
     answer = call("etcdserverpb.KV", "Range", {"key": b"reflected", "sort_order": 1})

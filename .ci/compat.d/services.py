@@ -1,4 +1,4 @@
-"""What is compared besides KV: RangeStream, members, status, health, refusals of the transport, methods that are not
+"""What is compared besides KV: RangeStream, members, status, health, rejections of the transport, methods that are not
 there. `services.py --ours ADDRESS,… [--theirs ADDRESS]`."""
 
 import argparse
@@ -21,7 +21,7 @@ def to_both(ours, theirs, path, request):
 
 
 def streams(ours, theirs, ledger):
-    """RangeStream, put together, is what Range answers."""
+    """RangeStream, put together, is what Range returns."""
     for first in range(0, 1500, 100):
         puts = [{"put": {"key": b"s%05d" % n, "value": bytes([n % 251]) * (n % 900)}} for n in range(first, first + 100)]
         to_both(ours, theirs, KV + "Txn", {"success": puts})
@@ -89,7 +89,7 @@ def statuses(servers, ledger):
 
 
 def refusals(ours, theirs, ledger):
-    """The transport's own refusals, each with code and message."""
+    """The transport's own rejections, each with code and message."""
     cases = [
         ("no such method", "/etcdserverpb.KV/Nope", b"", {}),
         ("no such service", "/etcdserverpb.Nope/Range", b"", {}),
@@ -134,7 +134,7 @@ def health(ours, theirs, ledger):
 
 
 def deadlines(ours, ledger):
-    """The client's deadline is kept: by the client, and a call with a long one is answered."""
+    """The client's deadline is kept: by the client, and a call with a long one gets its response."""
     answer = ours.call(KV + "Range", {"key": b"a"}, timeout=10_000_000)
     ledger.holds("a deadline of months", answer[0] == "ok", answer)
     answer = ours.call(KV + "Range", {"key": b"a"}, timeout=0.000_001)

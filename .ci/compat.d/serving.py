@@ -1,4 +1,4 @@
-"""What `serve` refuses, with which exit code, and how it stops and starts again: `serving.py --binary PATH --port FIRST`.
+"""What `serve` rejects, with which exit code, and how it stops and starts again: `serving.py --binary PATH --port FIRST`.
 Uses ten ports from FIRST on and a directory of its own."""
 
 import argparse

@@ -1,6 +1,6 @@
 """A member that finds its cluster by SRV records: `srv_records.py COMMAND...`, of which this makes the rest. It runs in a network and a
 mount namespace of its own, as root, where it is the name server. Prints what came of it. With `CLIENT` in the environment, a command that
-finds the member by them writes a key, and what it printed is told."""
+finds the member by them writes a key, and what it printed is reported."""
 
 import json
 import os

@@ -162,7 +162,7 @@ def is_healthy(url):
 
 
 def ask(address, path, body=None, token=None, timeout=20):
-    """`(status, answer)` of a call as JSON."""
+    """`(status, response)` of a call as JSON."""
     connection = http.client.HTTPConnection(address, timeout=timeout)
     fields = {"Authorization": token} if token else {}
     connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body), fields)

@@ -17,14 +17,14 @@ SILENCE = 0.2
 
 
 class Stream(Conversation):
-    """A watch stream, with what was heard on it so far."""
+    """A watch stream, with what was received on it so far."""
 
     def __init__(self, server, metadata=None):
         super().__init__(server, WATCH, metadata)
 
 
 def told(heard, base):
-    """By watcher: what was said of it, with its events one after the other whatever answers they came in. Revisions count
+    """By watcher: what was said of it, with its events one after the other whatever responses they came in. Revisions count
     from `base`."""
     out = {}
     for answer in heard:
@@ -45,7 +45,7 @@ def told(heard, base):
 
 
 def settled(streams, bases, seconds=3):
-    """What was told on both sides, after a silence; for a while longer when it differs, since a busy machine may be late."""
+    """What was received on both sides, after a silence; for a while longer when it differs, since a busy machine may be late."""
     deadline = time.monotonic() + seconds
     time.sleep(SILENCE)
     while True:
@@ -100,7 +100,7 @@ def scenario(pair, ledger, what, requests, writes, events, before=(), allowed=No
     for stream in streams:
         stream.wait_for(lambda heard: count_events(heard) >= events)
     mine, other = settled(streams, bases)
-    # What is allowed here depends on when etcd sweeps; what we tell is counted in any case.
+    # What is allowed here depends on when etcd sweeps; what we send is counted in any case.
     ledger.same(what, mine, other, allowed if mine != other else None)
     ledger.holds(f"{what}: {events} events", count_events(streams[0].heard) >= events, count_events(streams[0].heard))
     for answer in streams[0].heard:
@@ -200,7 +200,7 @@ def at_random(pair, ledger, seed):
 
 
 def progress(pair, ledger):
-    """On request: one answer of no watcher when all are synced, which comes after what it speaks of."""
+    """On request: one response of no watcher when all are synced, which comes after what it speaks of."""
     streams = [Stream(pair.watched), Stream(pair.theirs)]
     for stream in streams:
         stream.say(create(b"p"))

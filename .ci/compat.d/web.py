@@ -1,4 +1,4 @@
-"""Calls as JSON over HTTP/1.1, and answers in a form that two servers can be compared by."""
+"""Calls as JSON over HTTP/1.1, and responses in a form that two servers can be compared by."""
 
 import http.client
 import json
@@ -10,7 +10,7 @@ REVISIONS = {"revision", "create_revision", "mod_revision", "compact_revision"}
 
 
 class Web:
-    """One server under test. Revisions are told as distances from `base`, the revision when it was first asked."""
+    """One server under test. Revisions are reported as distances from `base`, the revision when it was first asked."""
 
     def __init__(self, address):
         self.address = address
@@ -21,7 +21,7 @@ class Web:
         self.base = int(body["header"]["revision"])
 
     def raw(self, path, body, method="POST", headers=None, seconds=None):
-        """`(status, fields, text)`. With `seconds` there need not be an answer."""
+        """`(status, fields, text)`. With `seconds` there need not be a response."""
         if seconds:
             self.connection.close()
             self.connection.timeout = seconds
@@ -46,7 +46,7 @@ class Web:
             self.connection.timeout = SECONDS
 
     def call(self, path, body, **options):
-        """`(status, answer)`, the answer decoded and made comparable."""
+        """`(status, response)`, the response decoded and made comparable."""
         status, _, text = self.raw(path, body, **options)
         try:
             return status, self.normal(json.loads(text))

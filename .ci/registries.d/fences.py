@@ -1,4 +1,4 @@
-"""Whoever has lost a lease or a lock cannot write any more."""
+"""A client that has lost a lease or a lock cannot write any more."""
 
 from etcd3 import etcdrpc
 

@@ -1,4 +1,4 @@
-"""What the scripts here share: a cluster of three, calls with generated messages, and a transcript of what was asked and answered."""
+"""What the scripts here share: a cluster of three, calls with generated messages, and a transcript of requests and responses."""
 
 import argparse
 import sys
@@ -20,7 +20,7 @@ ETCD_ANSWERS = {"/etcdserverpb.KV/Put": etcdrpc.PutResponse, "/etcdserverpb.KV/R
 
 
 class Answer:
-    """What came back: a message, or a refusal with its stable name, and what the trailers say."""
+    """What came back: a message, or a rejection with its stable name, and what the trailers say."""
 
     def __init__(self, message=None, error=None, trailers=()):
         self.message, self.trailers = message, dict(trailers or ())
@@ -74,7 +74,7 @@ class Cluster(Members):
 
 
 def generated(path):
-    """The answer of a method of ours, from the file's own descriptor."""
+    """The response of a method of ours, from the file's own descriptor."""
     service, method = path.strip("/").split("/")
     described = api.DESCRIPTOR.services_by_name[service.rsplit(".", 1)[1]].methods_by_name[method]
     return getattr(api, described.output_type.name)

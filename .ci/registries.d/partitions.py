@@ -51,7 +51,7 @@ def table(cluster, number=0):
 
 
 def changes(cluster, prefix, first, last):
-    """The values of the table's keys that etcd's own watch tells, in order."""
+    """The values of the table's keys that etcd's own watch reports, in order."""
     import grpc
     end = prefix[:-1] + bytes([prefix[-1] + 1])
     request = etcdrpc.WatchRequest(create_request=etcdrpc.WatchCreateRequest(key=prefix, range_end=end, start_revision=first))

@@ -61,7 +61,7 @@ def check(cluster, ledger):
     for subscriber in subscribers:
         subscriber.start()
 
-    # Two publishers, each repeating what it has no answer to under the same id until it has one.
+    # Two publishers, each repeating what it has no response to under the same id until it has one.
     client = cluster.call(0, "/holdfast.v1.Operations/Open", api.OpenRequest()).client
     acknowledged, attempts, repeated = {}, [0], []
 
@@ -76,7 +76,7 @@ def check(cluster, ledger):
                 target = (target + 1) % 3
                 if answer.ok:
                     acknowledged[b"%d" % number] = (topic, answer.offset, answer.header.revision)
-                    # As if the answer had been lost.
+                    # As if the response had been lost.
                     again = call(target, "Publish", request, **once)
                     if again.ok:
                         repeated.append((again.offset, again.header.revision) == (answer.offset, answer.header.revision))

@@ -67,7 +67,7 @@ def check(cluster, ledger):
     ledger.holds("all conflicts are told at once", both.text.count("TAKEN") == 2 and both.outcome == "not-applied", both.text)
     ledger.holds("and nothing was claimed", state(2, "bob").state == api.Claim.FREE)
 
-    # The leader is killed, and the retry gives the first answer.
+    # The leader is killed, and the retry gives the first response.
     client = cluster.call(0, "/holdfast.v1.Operations/Open", api.OpenRequest()).client
     first = change(0, claim("carl", "3"), holdfast_request_id=f"c/{client}/1")
     leader = cluster.leader(range(3))
@@ -97,7 +97,7 @@ def check(cluster, ledger):
     ledger.holds("after it the answer is definite", late.code == "EXPIRED", late.text)
     ledger.holds("and others may have it", change(2, claim("dora", "6")).ok)
 
-    # Clients take a few kilobytes of trailers, in which a refusal comes.
+    # Clients take a few kilobytes of trailers, in which a rejection comes.
     long = [f"{number:02}{'x' * 500}" for number in range(32)]
     change(0, *[claim(value, "12") for value in long])
     crowd = change(1, *[claim(value, "13") for value in long])
@@ -138,7 +138,7 @@ def check(cluster, ledger):
     mine = cluster.call(0, UNIQUE + "List", api.ListClaimsRequest(namespace="mail", owner="10"))
     ledger.holds("claims are listed by owner", [claim.original for claim in mine.claims] == ["F.x+1@x.org"])
 
-    # For clients that work by log: everybody reads the outcomes, in the order in which the log decided.
+    # For clients that work by log: every client reads the outcomes, in the order in which the log decided.
     cluster.call(0, "/holdfast.v1.Topics/Configure", api.ConfigureTopicRequest(topic="outcomes"))
     submitted = [cluster.call(number, UNIQUE + "Change", api.ChangeClaimsRequest(changes=[claim("zoe", str(20 + number))], outcome_topic="outcomes"),
                               holdfast_request_id=f"u/zoe-{number};expires={now(cluster) + 60_000}") for number in range(3)]

@@ -29,7 +29,7 @@ type connection struct {
 	token     string
 }
 
-// call hears of its answers on its connection's own goroutine.
+// call receives its responses on its connection's own goroutine.
 type call struct {
 	stream  uint32
 	message func([]byte)

@@ -1,7 +1,7 @@
 // Loads one member of a cluster, Holdfast's or etcd's, and prints one line of what came of it.
 //
-//	load watch --watchers N --connections C --puts P [--ahead A | --every 50ms]   one key told to many
-//	load keepalive --streams S --leases L --seconds T                             L leases on each stream, asked for again when answered
+//	load watch --watchers N --connections C --puts P [--ahead A | --every 50ms]   one key with many watchers
+//	load keepalive --streams S --leases L --seconds T                             L leases on each stream, renewed after each response
 //	load call --method put|fresh|publish|advance|claim|grant|login|lock --connections C --streams M --total N [--seconds T]
 //	load locks --connections C --streams M --total N [--one] [--etcd]             takes and releases locks: one each, or one for all
 //	load subscribe --total N                                                      reads N messages that are there already
@@ -87,7 +87,7 @@ func main() {
 	}
 }
 
-// unary makes a call and waits for its answer.
+// unary makes a call and waits for its response.
 func (c *connection) unary(method string, request []byte) (answer []byte, status, why string) {
 	done := make(chan struct{})
 	c.open(method, request, true, &call{
@@ -98,7 +98,7 @@ func (c *connection) unary(method string, request []byte) (answer []byte, status
 	return answer, status, why
 }
 
-// subscribe makes watchers on one stream, and hands on how many events each answer has.
+// subscribe makes watchers on one stream, and hands on how many events each response has.
 func subscribe(c *connection, count int, request func(int) []byte, told func(events int)) {
 	var made sync.WaitGroup
 	made.Add(count)
@@ -370,7 +370,7 @@ func catchUp() {
 	fmt.Printf("messages/s %.0f\n", float64(count)/time.Since(began).Seconds())
 }
 
-// hold watches keys that nobody writes, and with --stalled also the one that `call` does, without reading.
+// hold watches keys that are never written, and with --stalled also the one that `call` does, without reading.
 func hold() {
 	if *stalled {
 		c := connect()

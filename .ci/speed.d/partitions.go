@@ -9,7 +9,7 @@ import (
 
 const partitionsPath, partitionGroup = "/holdfast.v1.Partitions/", "load"
 
-// partitions has members join a group of partitions that is in balance, and says how long that takes and when routers hear of it, beside a put.
+// partitions has members join a group of partitions that is in balance, and prints how long that takes and when routers learn of it, beside a put.
 func partitions() {
 	c := connect()
 	group := text(1, []byte(partitionGroup))
@@ -45,7 +45,7 @@ func partitions() {
 		subscribe(connect(), *watchers / *connections, func(int) []byte { return watchPrefix(table) }, told)
 		subscribe(connect(), *watchers / *connections, func(int) []byte { return watch("told") }, told)
 	}
-	// Until all have heard of what happened at one revision, when nothing else is on its way.
+	// Until all have received what happened at one revision, when nothing else is on its way.
 	measure := func(body func()) (answered, everywhere time.Duration) {
 		time.Sleep(200 * time.Millisecond)
 		atomic.StoreInt64(&heard, 0)
@@ -60,7 +60,7 @@ func partitions() {
 		lease := grant()
 		join, route := measure(func() { enter(name, lease) })
 		joins, routes = append(joins, join), append(routes, route)
-		// What is told meanwhile is not measured.
+		// What is received meanwhile is not measured.
 		atomic.StoreInt64(&heard, int64(*watchers))
 		moved += settle(c, group)
 		_, told := measure(func() { c.must("/etcdserverpb.KV/Put", put("told", make([]byte, valueBytes))) })
@@ -75,7 +75,7 @@ func median(times []time.Duration) float64 {
 	return float64(times[len(times)/2]) / 1e6
 }
 
-// settle has members release what they are asked for until nothing is, and answers how much that was.
+// settle has members release what they are asked for until nothing is, and returns how much that was.
 func settle(c *connection, group []byte) (released int) {
 	for {
 		recalled := map[uint64][][2]uint64{}

@@ -148,7 +148,7 @@ func idle() {
 	}
 	p50, p99 = puts(other)
 	fmt.Printf("puts beside them: p50 %v, p99 %v\n", p50, p99)
-	// The connection itself still carries calls, and each watcher hears of its key.
+	// The connection itself still carries calls, and each watcher receives events for its key.
 	for number := 0; number < *count; number += 1 + *count/100 {
 		if err := put(watching, fmt.Sprintf("watched/%d", number), "x"); err != nil {
 			fail("a put on the same connection failed: %v", err)

@@ -4,7 +4,7 @@
 #include <string.h>
 
 static uint32_t table[8][256];
-static atomic_int table_state; // 0 unmade, 1 being made, 2 ready
+static atomic_int table_state; // 0 not built, 1 being built, 2 ready
 
 static void make_table(void) {
     int expected = 0;

@@ -19,7 +19,7 @@ int clinux_open(int directory, const char *path, int how, int direct) {
         [CLINUX_OPEN_READ_WRITE] = O_RDWR | O_NOFOLLOW,
         [CLINUX_OPEN_CREATE_NEW] = O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW,
         [CLINUX_OPEN_CREATE] = O_RDWR | O_CREAT | O_NOFOLLOW,
-        // A data directory may well be a link to the big disk.
+        // A data directory may be a symbolic link to another disk.
         [CLINUX_OPEN_DIRECTORY] = O_RDONLY | O_DIRECTORY,
         [CLINUX_OPEN_APPEND] = O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW,
     };
@@ -51,7 +51,7 @@ int64_t clinux_pread(int descriptor, void *bytes, size_t count, int64_t offset) 
 }
 
 int clinux_forget(int descriptor, int64_t offset, int64_t length) {
-    // Answers the errno instead of setting it.
+    // Returns the errno instead of setting it.
     int failure = posix_fadvise(descriptor, offset, length, POSIX_FADV_DONTNEED);
     if (failure != 0) errno = failure;
     return failure == 0 ? 0 : -1;

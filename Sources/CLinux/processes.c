@@ -33,7 +33,7 @@ int clinux_spawn(
         posix_spawn_file_actions_destroy(&actions);
         return failure;
     }
-    // Copies above the targets first, so that no target overwrites a source that is still wanted.
+    // Copies above the targets first, so that no target overwrites a source that is still needed.
     for (int i = 0; i < descriptor_count && failure == 0; i++) {
         int copy = fcntl(descriptors[i], F_DUPFD_CLOEXEC, descriptor_count);
         if (copy < 0) {
@@ -74,7 +74,7 @@ int clinux_spawn(
 int clinux_pipe(int *reader, int *writer) {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC) < 0) return -1;
-    // Only the reader's end: the writer's becomes a standard stream, and those wait.
+    // Only the read end: the write end becomes a standard stream, and those are blocking.
     if (fcntl(ends[0], F_SETFL, O_NONBLOCK) < 0) {
         int failure = errno;
         close(ends[0]);

@@ -19,7 +19,7 @@ int64_t clinux_send_datagram(const void *path, size_t path_length, const void *b
         return -1;
     }
     memcpy(address.sun_path, path, path_length);
-    // An abstract name has no end but its length; a path has one.
+    // An abstract name has no terminating zero byte; a path has one.
     size_t length = offsetof(struct sockaddr_un, sun_path) + path_length + (address.sun_path[0] == 0 ? 0 : 1);
     int sender = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (sender < 0) return -1;

@@ -152,7 +152,7 @@ int clinux_print_address(const struct clinux_address *address, char *text, size_
 }
 
 int clinux_resolve(const char *host, struct clinux_address *found, int found_max, const char **failure) {
-    // Without AI_ADDRCONFIG, which leaves out ::1 on machines with IPv4 addresses only. What cannot be reached comes last.
+    // Without AI_ADDRCONFIG, which leaves out ::1 on machines with IPv4 addresses only. Unreachable addresses come last.
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
     struct addrinfo *list = NULL;
     int result = getaddrinfo(host, NULL, &hints, &list);

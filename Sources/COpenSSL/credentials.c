@@ -1,4 +1,4 @@
-// What a context shows, whom it trusts, and whom it rejects although a trusted authority signed the certificate.
+// A context's certificate, its trusted CAs, and the rules that reject a certificate although a trusted CA signed it.
 
 #include "COpenSSL.h"
 #include "parts.h"
@@ -66,13 +66,13 @@ enum {
     NO_START_LINE = 108,
 };
 
-// MARK: Rules beyond the authorities'
+// MARK: Additional verification rules
 
 // Belongs to the library's context, which lives until its last session has ended.
 struct rules {
     void **revocations;
     size_t revocation_count;
-    // Texts that end with a zero byte each.
+    // Zero-terminated strings.
     char *names;
     size_t names_length;
     int are_hosts;
@@ -101,13 +101,13 @@ static struct rules *rules_of(void *context) {
 
 static int is_named(void *certificate, const char *name, int is_host) {
     if (is_host) {
-        // Less than 0 for what is no address.
+        // Negative if the text is not an address.
         int is_for = X509_check_ip_asc(certificate, name, 0);
         return (is_for < 0 ? X509_check_host(certificate, name, 0, NEVER_CHECK_SUBJECT, NULL) : is_for) == 1;
     }
     char found[256];
     int length = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), COMMON_NAME, found, sizeof found);
-    // One that fills the buffer may have been cut; one with a zero byte inside is another name.
+    // A name that fills the buffer may be truncated; one that contains a zero byte is a different name.
     return length > 0 && length + 1 < (int)sizeof found && strlen(found) == (size_t)length && strcmp(found, name) == 0;
 }
 
@@ -118,7 +118,7 @@ static int is_allowed(void *certificate, const struct rules *rules) {
     return 0;
 }
 
-// Called for each certificate of a chain, the authority's first.
+// Called for each certificate of a chain, the CA's first.
 static int verify(int is_good, void *store) {
     if (!is_good) return 0;
     void *session = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
@@ -146,7 +146,7 @@ const char *copenssl_load_credentials(void *library) {
 
 // MARK: Contexts
 
-// Whether reading ended because there is nothing more, and not at something malformed.
+// Whether reading stopped at the end of the input, and not at malformed data.
 static int is_at_end(void) {
     unsigned long error = ERR_peek_last_error();
     if ((error >> 23 & 0xFF) != LIBRARY_PEM || (error & 0x7FFFFF) != NO_START_LINE) return 0;
@@ -154,7 +154,7 @@ static int is_at_end(void) {
     return 1;
 }
 
-// Gives the certificates behind the first to the context.
+// Adds the certificates after the first to the context.
 static int add_chain(void *context, void *file) {
     for (void *next; (next = PEM_read_bio_X509(file, NULL, copenssl_no_password, NULL));) {
         if (SSL_CTX_ctrl(context, CTRL_CHAIN_CERTIFICATE, 0, next) == 1) continue;
@@ -193,7 +193,7 @@ int copenssl_context_identify(
 int copenssl_context_trust(copenssl_context *context, const void *authorities, size_t count) {
     ERR_clear_error();
     void *store = SSL_CTX_get_cert_store(context);
-    // Whoever is named is believed, also one that somebody else has signed: Go, and so etcd, does the same.
+    // Every listed certificate is trusted, even one that is not self-signed. Go, and so etcd, does the same.
     X509_STORE_set_flags(store, VERIFY_PARTIAL_CHAIN);
     if (!authorities) return SSL_CTX_set_default_verify_paths(context) == 1;
     void *file = BIO_new_mem_buf(authorities, (int)count);

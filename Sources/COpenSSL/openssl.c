@@ -7,7 +7,7 @@
 
 // MARK: The library
 
-// As in OpenSSL 3's headers, which are not needed here: its functions keep their types for as long as the library keeps its number.
+// As in OpenSSL 3's headers, which are not needed here: its functions keep their types for as long as the library keeps its major version.
 #define FUNCTIONS(F)                                                                                     \
     F(const void *, TLS_server_method, (void))                                                           \
     F(const void *, TLS_client_method, (void))                                                           \
@@ -80,7 +80,7 @@ const char *copenssl_load(void) {
 
 void copenssl_explain(char *text, size_t count) {
     const char *reason = NULL;
-    // The first one tells what went wrong, the others what failed because of it.
+    // The first error is the cause, the others are its consequences.
     for (unsigned long error = ERR_get_error(); error && !reason; error = ERR_get_error())
         reason = error & ERROR_OF_SYSTEM ? strerror((int)(error & ~ERROR_OF_SYSTEM)) : ERR_reason_error_string(error);
     ERR_clear_error();
@@ -100,12 +100,12 @@ enum {
     PROTOCOL_LEFT_OPEN = 3,
 };
 
-// Every connection greets anew: whoever comes back by a ticket would not be asked for its certificate.
+// Every connection does a full handshake: a client that resumed with a ticket would not be asked for its certificate.
 static const uint64_t options = (uint64_t)1 << 14 /* no tickets */ | (uint64_t)1 << 17 /* no compression */
                                 | (uint64_t)1 << 30 /* no renegotiation */ | (uint64_t)1 << 22 /* the server's order */
-                                | (uint64_t)1 << 7 /* an end without a word is one: HTTP/2 and our frames tell their lengths */;
+                                | (uint64_t)1 << 7 /* allow EOF without close_notify: HTTP/2 and our frames carry their lengths */;
 
-// Nobody is there to be asked for the password of a key.
+// Never prompt for the passphrase of a key.
 int copenssl_no_password(char *text, int count, int writes, void *data) {
     (void)text, (void)count, (void)writes, (void)data;
     return -1;
@@ -122,8 +122,8 @@ static int holds(const unsigned char *offered, unsigned count, const char *name,
     return 0;
 }
 
-// RFC 7301. Who offers both, as browsers and curl do, gets HTTP/2, as from etcd.
-// A client that offers nothing known is heard all the same: what it speaks shows by its first bytes.
+// RFC 7301. A client that offers both, as browsers and curl do, gets HTTP/2, as from etcd.
+// A client that offers no known protocol is still accepted: its first bytes identify the protocol.
 static int choose_protocol(
     void *session, const unsigned char **chosen, unsigned char *length, const unsigned char *offered, unsigned count,
     void *data) {
@@ -236,7 +236,7 @@ const char *copenssl_session_rejection(copenssl_session *session) {
 int copenssl_session_is_for(copenssl_session *session, const char *name) {
     void *certificate = SSL_get1_peer_certificate(session);
     if (!certificate) return 0;
-    // Less than 0 for what is no address.
+    // Negative if the text is not an address.
     int is_for = X509_check_ip_asc(certificate, name, 0);
     if (is_for < 0) is_for = X509_check_host(certificate, name, 0, 0, NULL);
     X509_free(certificate);
@@ -248,6 +248,6 @@ size_t copenssl_session_common_name(copenssl_session *session, char *name, size_
     if (!certificate) return 0;
     int length = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), COMMON_NAME, name, piece(count));
     X509_free(certificate);
-    // A name that goes on behind a zero byte would be another one to whoever signed it. One that fills the buffer may have been cut.
+    // A name with an embedded zero byte would be read differently from what the CA signed. One that fills the buffer may be truncated.
     return length > 0 && (size_t)length + 1 < count && strlen(name) == (size_t)length ? (size_t)length : 0;
 }

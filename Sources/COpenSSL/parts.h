@@ -10,11 +10,11 @@
 #define COPENSSL_FIND(result, name, arguments) \
     if (!(*(void **)&name = dlsym(library, #name))) missing = "libssl.so.3 lacks " #name;
 
-// These answer NULL, or what the library lacks.
+// These return NULL, or what the library lacks.
 const char *copenssl_load_credentials(void *library);
 const char *copenssl_load_self_signed(void *library);
 
-// What the library calls for the password of a key: there is none.
+// The passphrase callback for keys. It provides no passphrase.
 int copenssl_no_password(char *text, int count, int writes, void *data);
 
 #endif

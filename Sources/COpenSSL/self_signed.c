@@ -1,4 +1,4 @@
-// A certificate that signs itself.
+// Creates self-signed certificates.
 
 #include "COpenSSL.h"
 #include "parts.h"
@@ -52,7 +52,7 @@ static int extend(void *certificate, int kind, const char *value) {
 
 static int fill(void *certificate, void *key, const char *organization, const char *names, uint64_t serial, int64_t seconds) {
     void *subject = X509_get_subject_name(certificate);
-    // Begins an hour ago: the clocks of those who check it may be behind.
+    // Valid from an hour ago, because the verifier's clock may be behind.
     return X509_set_version(certificate, VERSION_3) == 1
            && ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), serial) == 1
            && X509_gmtime_adj(X509_getm_notBefore(certificate), -3600)

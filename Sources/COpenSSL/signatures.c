@@ -1,4 +1,4 @@
-// Keys that sign texts.
+// Signing keys and signatures.
 
 #include "COpenSSL.h"
 #include "parts.h"

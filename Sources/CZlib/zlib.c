@@ -7,7 +7,7 @@
 
 // MARK: The library
 
-// As in zlib 1's header, which is not needed here: the structure and the functions keep their types for as long as the library keeps its number.
+// As in zlib 1's header, which is not needed here: the structure and the functions keep their types for as long as the library keeps its major version.
 typedef struct {
     const unsigned char *next_in;
     unsigned avail_in;
@@ -57,7 +57,7 @@ const char *czlib_load(void) {
 
 enum { OK = 0, STREAM_END = 1, MEMORY_ERROR = -4, NO_FLUSH = 0, WINDOW_BITS = 15, GZIP = 16 };
 
-// Whether the buffer has room for at least a byte more. It doubles, up to one byte above the most: a result that needs that one is too large.
+// Whether the buffer has room for at least a byte more. It doubles, up to one byte above the limit: a result that needs that byte is too large.
 static int grow(unsigned char **buffer, size_t *capacity, size_t used, size_t most) {
     if (used < *capacity) return 1;
     size_t wanted = *capacity ? *capacity * 2 : 4096;

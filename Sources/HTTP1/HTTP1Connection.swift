@@ -2,7 +2,7 @@ internal import Bytes
 
 /// The server side of an HTTP/1.1 connection, as a state machine: bytes and responses in, requests and bytes out.
 ///
-///     requestLine ─► fields ─► body ─► answering ─┬──────────────► requestLine …
+///     requestLine ─► fields ─► body ─► responding ┬──────────────► requestLine …
 ///          │            │        │         │      └─► streaming ─┘
 ///          └────────────┴────────┴─────────┼───────────────┴─────► closed
 ///                                          └─► upgraded: another protocol follows

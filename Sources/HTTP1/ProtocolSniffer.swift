@@ -1,6 +1,6 @@
 /// Detects from the first bytes of a connection whether its client uses HTTP/2 or HTTP/1.1: both use one port.
 ///
-/// The caller keeps the received bytes until there is a verdict, after 24 bytes at the latest.
+/// The caller keeps the received bytes until there is a decision, after 24 bytes at the latest.
 /// Then it passes all of them to the state machine of that protocol.
 public enum ProtocolSniffer {
     public enum Decision: Hashable, Sendable {

@@ -29,7 +29,7 @@ protocol Service: AnyObject, SendableMetatype {
     /// The client has cancelled the call or disconnected, so its response is not needed any more.
     func cancelled(_ call: Call)
 
-    /// The client has read what was sent, or there is room again for a message that was refused.
+    /// The client has read what was sent, or there is room again for a message that was rejected.
     func writable(_ call: Call)
 
     /// Called in each turn of the event loop, after everything that the turn has applied.

@@ -12,7 +12,7 @@ import (
 	"go.etcd.io/etcd/etcdserver/api/v3rpc/rpctypes"
 )
 
-// What kube-apiserver asks of etcd, and what it makes of the answers.
+// What kube-apiserver asks of etcd, and what it makes of the responses.
 const registry = "registry/pods/"
 
 // kube is one client with few words for what kube-apiserver does.
@@ -42,7 +42,7 @@ func (k kube) create(key, value string, options ...clientv3.OpOption) (*clientv3
 	return k.Txn(k).If(clientv3.Compare(clientv3.ModRevision(key), "=", 0)).Then(clientv3.OpPut(key, value, options...)).Commit()
 }
 
-// update changes an object that must still be at the revision; otherwise the answer has what it is now.
+// update changes an object that must still be at the revision; otherwise the response has what it is now.
 func (k kube) update(key, value string, revision int64) (*clientv3.TxnResponse, error) {
 	return k.Txn(k).If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).
 		Then(clientv3.OpPut(key, value)).Else(clientv3.OpGet(key)).Commit()
@@ -281,7 +281,7 @@ func kubeCompaction(c cluster) (string, error) {
 	})
 }
 
-// kubeLeases: item 7: events are put with a lease that nobody keeps alive.
+// kubeLeases: item 7: events are put with a lease that is never renewed.
 func kubeLeases(c cluster) (string, error) {
 	const key = "registry/events/one"
 	lasted := time.Duration(0)
@@ -363,7 +363,7 @@ func kubeWatches(c cluster) (string, error) {
 		); err != nil {
 			return err
 		}
-		// A change elsewhere: only progress tells that the watch has come past it.
+		// A change elsewhere: only progress shows that the watch has come past it.
 		elsewhere, err := k.Put(k, "registry/other", "x")
 		if err != nil {
 			return err

@@ -1,4 +1,4 @@
-// Drives a cluster of three with the Go client and its recipes while whoever started this kills and restarts members, and
+// Drives a cluster of three with the Go client and its recipes while the calling script kills and restarts members, and
 // then as kube-apiserver does. Every scenario checks what it was promised; the first broken promise of each is printed.
 //
 //	go_clients --endpoints HOST:PORT,… [--seconds N] [--only kube]
@@ -41,7 +41,7 @@ func (c cluster) dial() (*clientv3.Client, error) {
 	})
 }
 
-// again repeats an idempotent request until it is answered: members come and go meanwhile.
+// again retries an idempotent request until it gets a response: members come and go meanwhile.
 func again(what string, request func(context.Context) error) error {
 	deadline := time.Now().Add(3 * patience)
 	for {
@@ -60,7 +60,7 @@ func again(what string, request func(context.Context) error) error {
 
 type scenario struct {
 	name string
-	// run answers what it did, for the reader, and what was wrong.
+	// run returns what it did, for the reader, and what was wrong.
 	run func(cluster) (string, error)
 }
 

@@ -126,7 +126,7 @@ func mutexes(c cluster) (string, error) {
 	return fmt.Sprintf("held %d times", held), err
 }
 
-// raise puts the number after the one that must be there; it may have been put by an attempt that was not answered.
+// raise puts the number after the one that must be there; it may have been put by an attempt that got no response.
 func raise(ctx context.Context, client *clientv3.Client, mutex *concurrency.Mutex, counter string, before int32) error {
 	got, err := client.Get(ctx, counter)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// all runs the body so many times at once and answers the first error.
+// all runs the body so many times at once and returns the first error.
 func all(count int, body func(number int) error) error {
 	errors := make(chan error, count)
 	for number := 0; number < count; number++ {
@@ -47,7 +47,7 @@ func (t *tally) of(name string) int {
 	return t.counts[name]
 }
 
-// keys: what was put is read, whoever is asked; versions and revisions only grow.
+// keys: what was put is read, from any member; versions and revisions only grow.
 func keys(c cluster) (string, error) {
 	var done tally
 	err := all(3, func(number int) error {
@@ -173,7 +173,7 @@ func transactions(c cluster) (string, error) {
 }
 
 // watches: each change comes once, in order, with the value before it, whichever members die; the client resumes by itself.
-// Afterwards a second watcher from the first revision on is told the same.
+// Afterwards a second watcher from the first revision on receives the same events.
 func watches(c cluster) (string, error) {
 	const prefix = "watches/"
 	client, err := c.dial()
@@ -209,7 +209,7 @@ func watches(c cluster) (string, error) {
 			}
 			time.Sleep(2 * time.Millisecond)
 		}
-		// The last one says that all was told.
+		// The last one marks the end of the events.
 		if err := again("put", func(ctx context.Context) error {
 			_, err := writer.Put(ctx, prefix+"end", "")
 			return err

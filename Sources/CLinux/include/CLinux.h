@@ -1,7 +1,7 @@
 #ifndef CLINUX_H
 #define CLINUX_H
 
-// Everything Linux that Glibc's Swift module does not carry, and the few instructions that want C.
+// Linux interfaces that Glibc's Swift module lacks, and the few instructions that need C.
 
 #include <stddef.h>
 #include <stdint.h>

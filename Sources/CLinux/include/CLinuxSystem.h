@@ -1,7 +1,7 @@
 #ifndef CLINUX_SYSTEM_H
 #define CLINUX_SYSTEM_H
 
-// Thin shims over system calls. Unless said otherwise they answer what the call answers: a value that is not
+// Thin shims over system calls. Unless stated otherwise they return what the call returns: a value that is not
 // negative, or -1 with errno set. Every descriptor they make is close-on-exec.
 
 #include <stddef.h>
@@ -25,14 +25,14 @@ int clinux_eventfd(int non_blocking);
 
 // MARK: Signals
 
-// Blocks the signals in the calling thread and answers a non-blocking descriptor that reports them.
+// Blocks the signals in the calling thread and returns a non-blocking descriptor that reports them.
 int clinux_signalfd(const int *signals, int count);
 // The number of one pending signal, 0 when none is pending.
 int clinux_signalfd_next(int descriptor);
 int clinux_ignore_broken_pipe(void);
 int clinux_raise(int signal);
 
-// MARK: Clocks, chance
+// MARK: Clocks, randomness
 
 enum { CLINUX_CLOCK_MONOTONIC, CLINUX_CLOCK_BOOTTIME, CLINUX_CLOCK_REALTIME };
 
@@ -69,7 +69,7 @@ int clinux_file_mode(int descriptor);
 struct clinux_stamp {
     uint64_t file;        // its inode
     uint64_t bytes;
-    uint64_t nanoseconds; // when it, or who may read it, was changed last, since 1970
+    uint64_t nanoseconds; // last change of the file or its permissions, since 1970
 };
 
 // Follows symbolic links.
@@ -84,7 +84,7 @@ enum { CLINUX_KIND_FILE, CLINUX_KIND_DIRECTORY, CLINUX_KIND_OTHER };
 
 // A stream of its own over the directory behind `descriptor`; NULL with errno set on failure.
 void *clinux_directory_open(int descriptor);
-// 1 with the next item, 0 at the end, -1 on failure. The name lives until the next call.
+// 1 with the next item, 0 at the end, -1 on failure. The name is valid until the next call.
 int clinux_directory_next(void *directory, const char **name, int *kind, int64_t *size);
 void clinux_directory_close(void *directory);
 
@@ -97,7 +97,7 @@ struct clinux_address {
     uint8_t is_v6;
     uint8_t is_path;     // a socket in the file system, or a client of one, which has no path
     uint8_t path_length;
-    char path[108];      // ends with its length
+    char path[108];      // not terminated: its length marks the end
 };
 
 enum {
@@ -131,9 +131,9 @@ int clinux_shutdown_writing(int descriptor);
 
 // 1 when the text is a numeric address of that family, 0 otherwise.
 int clinux_parse_address(const char *text, struct clinux_address *address);
-// Writes the text (at most 46 bytes with its end) and answers 1.
+// Writes the text (at most 46 bytes with its terminator) and returns 1.
 int clinux_print_address(const struct clinux_address *address, char *text, size_t count);
-// Asks the system's resolver, which may block for seconds. Answers the number of addresses found, or -1 with *failure
+// Asks the system's resolver, which may block for seconds. Returns the number of addresses found, or -1 with *failure
 // pointing to a text.
 int clinux_resolve(const char *host, struct clinux_address *found, int found_max, const char **failure);
 
@@ -141,33 +141,33 @@ int clinux_resolve(const char *host, struct clinux_address *found, int found_max
 
 // The network namespace of the calling thread.
 int clinux_network(void);
-// Puts the calling thread into a new one, or into one that is known.
+// Moves the calling thread into a new namespace, or into an existing one.
 int clinux_leave_network(void);
 int clinux_enter_network(int descriptor);
-// A network interface whose packets are read from and written to the descriptor, which does not wait. Gone when it is closed.
+// A network interface whose packets are read from and written to the non-blocking descriptor. Closing it removes the interface.
 int clinux_open_tunnel(const char *name);
 // Sets the longest packet that an interface sends (MTU).
 int clinux_limit_packets(const char *name, int bytes);
-// Gives an interface an address unless that is 0, both in host order, and switches it on.
+// Gives an interface an address unless that is 0, both in host order, and brings it up.
 int clinux_raise_interface(const char *name, uint32_t address, uint32_t mask);
 int64_t clinux_write(int descriptor, const void *bytes, size_t count);
 
 // MARK: Processes and threads
 
 // Starts a program. `descriptors[i]` becomes descriptor i of the child; signals are reset to their defaults and
-// unblocked. Answers 0 or an errno value.
+// unblocked. Returns 0 or an errno value.
 int clinux_spawn(
     int32_t *pid, const char *path, char *const arguments[], char *const environment[], const int *descriptors,
     int descriptor_count, const char *directory, int own_group);
-// A pipe; the end to read from does not wait.
+// Creates a pipe with a non-blocking read end.
 int clinux_pipe(int *reader, int *writer);
 int64_t clinux_read(int descriptor, void *bytes, size_t count);
 // 1 when the child has ended (with its exit code or, if that is -1, its signal), 0 while it runs, -1 on failure.
 int clinux_wait(int32_t pid, int block, int *exit_code, int *signal);
-// Waits until the child has ended, and leaves its end to be noticed by clinux_wait: its number stays its own until then.
+// Waits until the child has exited, without reaping it: its PID is not reused until clinux_wait is called.
 int clinux_await_end(int32_t pid);
 int clinux_kill(int32_t pid, int signal);
-// Runs another program in this process. Comes back only when that fails.
+// Runs another program in this process. Returns only when that fails.
 int clinux_become(const char *path, char *const arguments[]);
 int32_t clinux_pid(void);
 int32_t clinux_parent_pid(void);
@@ -180,11 +180,11 @@ int clinux_processor_count(void);
 int clinux_descriptor_limit(uint64_t *soft, uint64_t *hard);
 int clinux_set_descriptor_limit(uint64_t soft);
 
-// Starts a thread with every signal blocked that a thread can do without. Answers 0 or an errno value.
+// Starts a thread with every signal blocked that a thread can do without. Returns 0 or an errno value.
 int clinux_thread_start(uint64_t *thread, const char *name, void (*body)(void *), void *context);
 int clinux_thread_join(uint64_t thread);
 
-// Gives the calling thread a tenth of the processor time that others have when all want some.
+// Gives the calling thread a tenth of the processor time that others have under contention.
 void clinux_thread_step_back(void);
 
 // MARK: Terminal

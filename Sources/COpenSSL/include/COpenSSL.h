@@ -1,13 +1,13 @@
 #ifndef COPENSSL_H
 #define COPENSSL_H
 
-// The part of the system's OpenSSL 3 that TLS needs. It is loaded when it is first asked for: to build needs nothing of it, and neither does a
+// The part of the system's OpenSSL 3 that TLS needs. It is loaded on first use: the build does not need it, and neither does a
 // program that uses no TLS.
 
 #include <stddef.h>
 #include <stdint.h>
 
-// NULL when the library is there, otherwise why it is not. To be asked before anything else here is called.
+// Returns NULL if the library is available, otherwise the reason. Call it before any other function here.
 const char *copenssl_load(void);
 
 // Writes why the last call of this thread failed.
@@ -17,28 +17,28 @@ void copenssl_explain(char *text, size_t count);
 
 typedef struct copenssl_context copenssl_context;
 
-// Unless said otherwise these answer 1, or 0 when it failed.
+// Unless stated otherwise these return 1, or 0 on failure.
 
 // Versions are numbers of the protocol: 0x0303 for TLS 1.2, 0x0304 for 1.3.
 copenssl_context *copenssl_context_new(int is_server, int lowest_version, int highest_version);
 void copenssl_context_free(copenssl_context *context);
-// Has a client offer no protocol (RFC 7301): servers speak HTTP/1 then.
+// Makes a client offer no protocol (RFC 7301), so that servers use HTTP/1.
 void copenssl_context_offer_nothing(copenssl_context *context);
 
 enum { COPENSSL_BAD_CERTIFICATE = -1, COPENSSL_BAD_KEY = -2, COPENSSL_OTHER_KEY = -3 };
 
-// Texts in PEM; the certificate is followed by those that signed it. Answers 1 or one of the above.
+// Texts in PEM; the certificate is followed by those that signed it. Returns 1 or one of the above.
 int copenssl_context_identify(
     copenssl_context *context, const void *certificates, size_t certificates_count, const void *key, size_t key_count);
-// Trusts what these authorities, in PEM, have signed, and names them to clients. NULL for those that the system trusts.
+// Trusts these CAs, in PEM, and sends their names to clients. NULL selects the system's CAs.
 int copenssl_context_trust(copenssl_context *context, const void *authorities, size_t count);
-// From now on the other side must show a certificate of an authority that is trusted.
+// Requires the peer to present a certificate signed by a trusted CA.
 void copenssl_context_require_certificate(copenssl_context *context);
 // Rejects certificates that these lists name by issuer and serial number: some in PEM, or one in DER.
 int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t count);
-// Rejects certificates that have none of these names, each of which ends with a zero byte: hosts among their alternative names, or common names.
+// Rejects certificates that have none of these zero-terminated names, as a host among the alternative names or as the common name.
 int copenssl_context_allow(copenssl_context *context, const char *names, size_t length, int are_hosts);
-// In how many seconds the own certificate begins and ends to be valid. 0 when there is none.
+// Gets the seconds until the validity of the context's certificate begins and ends. Returns 0 if there is no certificate.
 int copenssl_context_validity(copenssl_context *context, int64_t *begins, int64_t *ends);
 // Suites of TLS 1.2 as OpenSSL names them, separated by colons.
 int copenssl_context_choose(copenssl_context *context, const char *suites);
@@ -54,13 +54,13 @@ int copenssl_self_signed(
 
 typedef struct copenssl_session copenssl_session;
 
-// The name is what a client asks the server for; NULL for none.
+// The name is the server name that a client requests; NULL for none.
 copenssl_session *copenssl_session_new(copenssl_context *context, int is_server, const char *server_name);
 void copenssl_session_free(copenssl_session *session);
 
-// Takes what came from the other side.
+// Takes bytes received from the peer.
 int copenssl_session_feed(copenssl_session *session, const void *bytes, size_t count);
-// 1 when both sides are agreed, 0 when the other has to say more, -1 when it failed.
+// Returns 1 if the handshake is complete, 0 if it needs more data from the peer, -1 on failure.
 int copenssl_session_greet(copenssl_session *session);
 
 enum { COPENSSL_CLOSED = -1, COPENSSL_FAILED = -2 };
@@ -68,17 +68,17 @@ enum { COPENSSL_CLOSED = -1, COPENSSL_FAILED = -2 };
 // How many bytes were read, 0 when there are none yet, or one of the above.
 int64_t copenssl_session_read(copenssl_session *session, void *bytes, size_t count);
 int copenssl_session_write(copenssl_session *session, const void *bytes, size_t count);
-// Tells the other side that nothing more comes.
+// Sends close_notify to the peer.
 void copenssl_session_finish(copenssl_session *session);
 // How many bytes wait to be sent.
 size_t copenssl_session_pending(copenssl_session *session);
 size_t copenssl_session_take(copenssl_session *session, void *bytes, size_t count);
 
-// Why the certificate of the other side was not accepted; NULL when it was, or when there was none.
+// Why the peer's certificate was not accepted; NULL when it was, or when there was none.
 const char *copenssl_session_rejection(copenssl_session *session);
-// Whether the certificate of the other side is for this name or numeric address.
+// Whether the peer's certificate is for this name or numeric address.
 int copenssl_session_is_for(copenssl_session *session, const char *name);
-// The common name in the certificate of the other side; its length, 0 for none or one that does not fit.
+// The common name in the peer's certificate; its length, 0 for none or one that does not fit.
 size_t copenssl_session_common_name(copenssl_session *session, char *name, size_t count);
 
 // MARK: Signatures
@@ -88,7 +88,7 @@ const char *copenssl_load_signatures(void);
 
 typedef struct copenssl_key copenssl_key;
 
-// Texts in PEM; a public key may stand in a certificate. NULL when it holds none.
+// Texts in PEM; a public key may be inside a certificate. NULL when it holds none.
 copenssl_key *copenssl_private_key(const void *text, size_t count);
 copenssl_key *copenssl_public_key(const void *text, size_t count);
 // For HMAC.
@@ -99,7 +99,7 @@ int copenssl_key_is(const copenssl_key *key, const char *kind);
 int copenssl_key_bits(const copenssl_key *key);
 int copenssl_keys_match(const copenssl_key *one, const copenssl_key *other);
 
-// The digest is named as `SHA256`. With a salt RSA's padding is PSS, otherwise PKCS #1. Answers the length, 0 when it failed.
+// The digest is named as `SHA256`. With a salt RSA's padding is PSS, otherwise PKCS #1. Returns the length, 0 when it failed.
 size_t copenssl_sign(
     copenssl_key *key, const char *digest, int has_salt, const void *text, size_t text_count, void *signature, size_t count);
 int copenssl_verify(

@@ -29,7 +29,7 @@ extension Status {
 
     /// Whether a new stream can continue where a stream with this status ended.
     ///
-    /// If a member ends a stream for good, it gives a reason. Proxies close idle streams with any code, or with none.
+    /// If a member ends a stream permanently, it gives a reason. Proxies close idle streams with any code, or with none.
     public var endsOnlyThisStream: Bool { isPassing || code == .ok || code == .unknown }
 
     /// Whether a member or a proxy reset the call's stream instead of returning a status.

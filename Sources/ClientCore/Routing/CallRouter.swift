@@ -2,7 +2,7 @@ public import Determinism
 
 /// Decides which member gets each call, when a call is retried, and when the client reconnects to a member.
 ///
-///     call ─► waits for a member ─► sent ─► succeeded, or failed for good ───────────────► settle
+///     call ─► waits for a member ─► sent ─► succeeded, or failed permanently ───────────────► settle
 ///                  ▲                  └─ the member failed, and the call may be retried
 ///                  └───── after a delay, to another member ◄──┘      deadline passed ────► expire
 ///

@@ -1,6 +1,6 @@
 /// A lease, as the log entries define it.
 public struct Lease: Hashable, Sendable {
-    /// The number of this grant in the life of the cluster, starting with 1. It is a fencing token, and distinguishes leases with the same ID.
+    /// The number of this grant in the lifetime of the cluster, starting with 1. It is a fencing token, and distinguishes leases with the same ID.
     public var generation: UInt64
     public var timeToLive: TimeToLive
     /// Cluster time in nanoseconds from which on the lease can be ended.

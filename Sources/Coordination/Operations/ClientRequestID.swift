@@ -2,7 +2,7 @@ internal import Bytes
 
 /// The request ID of a client's write, which is executed at most once, however often it is sent.
 public enum ClientRequestID: Hashable, Sendable {
-    /// A sequence number of a client whose ID the cluster has issued. It is executed at most once in the life of the cluster.
+    /// A sequence number of a client whose ID the cluster has issued. It is executed at most once in the lifetime of the cluster.
     case issued(client: UInt64, sequence: UInt64)
     /// A text that the client chose. It is valid until a moment of cluster time (in nanoseconds), and rejected from then on.
     case named([UInt8], expires: UInt64)

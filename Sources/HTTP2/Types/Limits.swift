@@ -36,7 +36,7 @@ public struct Limits: Sendable {
     public var outputBytesMax = 1 << 20
     /// The limit for bytes of one stream that wait for a window or the socket. Beyond it, sending returns `.congested`.
     public var streamQueueBytesMax = 1 << 20
-    /// The limit for the largest queue, and for all other queues together. Beyond it, messages are refused and new streams get
+    /// The limit for the largest queue, and for all other queues together. Beyond it, messages are rejected and new streams get
     /// REFUSED_STREAM. The largest queue is counted separately so that one long download does not block everything else.
     public var sendQueueBytesMax = 8 << 20
 

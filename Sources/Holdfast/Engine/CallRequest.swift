@@ -11,7 +11,7 @@ struct CallRequest: Sendable {
     var isWrite = false
     /// Whether the write can have a request ID. Without one, it is not retried if it may have been applied.
     var takesID = true
-    /// Whether executing the call twice does no harm, even without a request ID.
+    /// Whether executing the call twice is safe, even without a request ID.
     var isRepeatable = true
     /// Whether more messages can follow the first one.
     var sendsMore = false

@@ -20,7 +20,7 @@ public struct PartitionDecision: Hashable, Sendable {
     /// The user who decided; empty if authentication is off.
     public var user: String
 
-    /// Nil if this client does not know the verdict.
+    /// Nil if this client does not know the decision.
     init?(_ message: PartitionDecisionMessage) {
         guard let verdict = Verdict(rawValue: message.verdict.rawValue) else { return nil }
         self.verdict = verdict

@@ -5,7 +5,7 @@ public struct Barrier: Sendable {
 
     /// Closes the barrier.
     ///
-    /// - Parameter lease: opens the barrier when this lease ends, so that nobody waits for a client that has failed.
+    /// - Parameter lease: opens the barrier when this lease ends, so that no client waits for one that has failed.
     public func close(lease: LeaseID? = nil) async throws(HoldfastError) { try await client.put(key, "", lease: lease) }
 
     public func open() async throws(HoldfastError) { try await client.delete(.key(key)) }

@@ -20,7 +20,7 @@ public struct Transaction: Hashable, Sendable {
         }
     }
 
-    /// Whether every range is serializable, so that a member may answer from its own state. Only valid if ``isReadOnly`` is true.
+    /// Whether every range is serializable, so that a member may respond from its own state. Only valid if ``isReadOnly`` is true.
     public var isSerializable: Bool {
         (success + failure).allSatisfy { operation in
             if case .range(let query) = operation { query.serializable } else { false }

@@ -8,7 +8,7 @@ internal import Bytes
 ///
 ///     planning ──► checking ──► executing ──► outcome
 ///         │            │
-///         └────────────┴──► refused
+///         └────────────┴──► rejected
 ///
 /// All checks use the state before the first write and are complete before anything is written.
 struct TransactionRun: Sendable {

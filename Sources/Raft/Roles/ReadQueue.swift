@@ -3,7 +3,7 @@
 /// A round is a heartbeat with a number that is new in this term. It confirms leadership at some moment after it was sent,
 /// so it serves exactly the reads that arrived before; later reads wait for the next round.
 struct ReadQueue: Hashable, Sendable {
-    /// Reads of one member that are answered together. A nil origin is this member.
+    /// Reads of one member that are served together. A nil origin is this member.
     struct Batch: Hashable, Sendable {
         var origin: MemberID?
         var reads: [ReadID]
@@ -11,7 +11,7 @@ struct ReadQueue: Hashable, Sendable {
 
     /// The last round that was sent. Round 0 stands for no round.
     var round: UInt64 = 1
-    /// The round that must be answered before the reads in `confirming` are served.
+    /// The round that must be acknowledged before the reads in `confirming` are served.
     private(set) var confirmingRound: UInt64 = 1
     private(set) var waiting: [Batch] = []
     private(set) var confirming: [Batch] = []

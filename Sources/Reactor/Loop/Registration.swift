@@ -11,7 +11,7 @@ enum EventSource {
 /// An entry of the loop's table of descriptors.
 ///
 /// The event's user data contains the number too. Within one turn a handler may close a descriptor, and the kernel may reuse it for a new socket
-/// while an event for the old one is still pending. The number tells them apart.
+/// while an event for the old one is still pending. The number distinguishes them.
 struct Registration {
     var number: UInt32 = 0
     var source = EventSource.none

@@ -41,7 +41,7 @@ public struct Options: Sendable {
     /// Duration in ticks of a full scrub: everything on the disk is read again, in pieces, and damage is repaired; 0 disables it.
     public var verificationTicks: UInt64 = 0
     /// Whether this member keeps its vote for an election timeout after the last message from a leader, and after its start. If all voters do, a
-    /// leader to which a majority has recently responded answers linearizable reads without a round trip. See the documentation page of this module.
+    /// leader to which a majority has recently responded serves linearizable reads without a round trip. See the documentation page of this module.
     public var pledgesVote = false
     /// The leader's restrictions on membership changes.
     public var membershipRules = MembershipRules.lenient

@@ -11,7 +11,7 @@ internal import Raft
 /// which would not be blank. *Its disk is recorded as the first* by an entry that was committed without it: every later leader has that entry,
 /// and with it everything that an earlier disk acknowledged before. This member then votes only in later terms.
 ///
-/// No weaker condition is safe. Two new members of three cannot tell whether the third, silent one was never started or has entries that one of them
+/// No weaker condition is safe. Two new members of three cannot determine whether the third, silent one was never started or has entries that one of them
 /// has forgotten. So a new cluster starts once all its members have been started.
 ///
 /// A directory that was restored from a backup is blank too: its log starts with a snapshot of term 0. Initial members recognise each other only if

@@ -8,9 +8,9 @@ internal import Coordination
 internal import MVCC
 internal import Raft
 
-/// Applies committed entries in order, in limited amounts per step, and answers the requests that wait for them.
+/// Applies committed entries in order, in limited amounts per step, and serves the requests that wait for them.
 extension ReplicaNode {
-    /// Applies entries up to the budget of one step, then answers the reads for which the state is now recent enough.
+    /// Applies entries up to the budget of one step, then serves the reads for which the state is now recent enough.
     mutating func apply(_ effects: inout Effects) {
         var budget = options.applyBudget
         while budget > 0, mode != .failed, !snapshots.isRestoring, !applying.isEmpty {

@@ -6,9 +6,9 @@ internal import Coordination
 internal import Determinism
 internal import Raft
 
-/// Reads that a leader answers without a round trip while it holds a lease: the option ``Options/pledgesVote`` and its effects.
+/// Reads that a leader serves without a round trip while it holds a lease: the option ``Options/pledgesVote`` and its effects.
 extension ReplicaNode {
-    /// Whether this member is the leader and may answer linearizable reads without a round trip.
+    /// Whether this member is the leader and may serve linearizable reads without a round trip.
     public var holdsLeaderLease: Bool { raft.isLeaseHeld && raft.mayServeReads }
 
     // MARK: A leader's lease

@@ -123,7 +123,7 @@ extension ReplicaNode {
         return ConfigurationEntry(joint).encoded.count + ConfigurationEntry.tagBytesMax <= storage.options.entryBytesMax
     }
 
-    /// Answers the membership change that this committed configuration completes.
+    /// Responds to the membership change that this committed configuration completes.
     /// For a joint change the tag was in the joint configuration before it.
     mutating func respond(_ entry: ConfigurationEntry, _ effects: inout Effects) {
         if let header = ProposalHeader(frontOf: entry.tag), header.origin == id, header.incarnationID == incarnationID {

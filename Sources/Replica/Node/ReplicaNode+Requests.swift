@@ -10,7 +10,7 @@ internal import Storage
 
 /// The lifecycle of client requests until the state machine has a result.
 ///
-///     admitted ──► held ──► handed over ──► applied here ──► answered
+///     admitted ──► held ──► handed over ──► applied here ──► completed
 ///                   ▲            │
 ///                   └────────────┤ rejected before it was appended: certainly not applied
 ///                                └ leader lost, deadline passed: unknown

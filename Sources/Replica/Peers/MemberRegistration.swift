@@ -36,7 +36,7 @@ public struct RegistrationReply: Hashable, Sendable {
         self.decision = decision
     }
 
-    /// Contains no verdict. It only shows that the sender is connected. The recipient responds with a ``KnownStateReport``.
+    /// Contains no decision. It only shows that the sender is connected. The recipient responds with a ``KnownStateReport``.
     static let nothing = RegistrationReply(storeID: 0, decision: .unknown)
 }
 

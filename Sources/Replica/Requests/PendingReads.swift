@@ -29,7 +29,7 @@ struct PendingReads: Sendable {
         batches[position].index = index
     }
 
-    /// Removes a batch that the leader will not answer, and returns its requests.
+    /// Removes a batch that the leader will not serve, and returns its requests.
     mutating func take(_ number: UInt64) -> [Request] {
         guard let position = batches.firstIndex(where: { $0.number == number }) else { return [] }
         let requests = batches.remove(at: position).requests

@@ -354,7 +354,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         member.host.cancelled(Call(self, call))
     }
 
-    /// The client has read everything that the call has sent, or there is room again for a message that was refused.
+    /// The client has read everything that the call has sent, or there is room again for a message that was rejected.
     func isWritable(_ call: CallID) {
         if let exchange = exchanges[call] { return exchange.isWritable() }
         advance(call)

@@ -8,7 +8,7 @@ struct PostponedResponses {
     var reads = Queue<(call: CallID, read: () throws(RequestError) -> Void)>()
     /// Streams that continue in a later turn.
     var streams = Queue<CallID>()
-    /// Calls whose message was refused, because too much output waits for all calls together.
+    /// Calls whose message was rejected, because too much output waits for all calls together.
     var withoutRoom = Queue<CallID>()
     /// Watch streams that have old revisions to read.
     var watches = Queue<CallID>()

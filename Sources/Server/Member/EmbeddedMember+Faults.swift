@@ -8,7 +8,7 @@ internal import Synchronization
 
 /// Faults that tests inject into a member.
 extension EmbeddedMember {
-    /// Pauses the member's event loop for this duration, starting soon. It answers no requests meanwhile, as if its machine were suspended.
+    /// Pauses the member's event loop for this duration, starting soon. It serves no requests meanwhile, as if its machine were suspended.
     public func standStill(for duration: Duration) { post { _ in Clocks.sleep(duration) } }
 
     /// Advances cluster time by this duration at once.

@@ -18,7 +18,7 @@ extension MemberServer {
     }
 
     /// Returns true if the frame was a probe or the response to one.
-    /// A probe is answered at once, because waiting for the end of the turn would be measured too.
+    /// A probe gets its response at once, because waiting for the end of the turn would be measured too.
     func takeProbe(_ bytes: UnsafeRawBufferPointer, _ kind: FrameKind, from member: MemberID) -> Bool {
         switch kind {
         case Self.probeFrame:

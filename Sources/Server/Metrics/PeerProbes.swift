@@ -9,7 +9,7 @@ struct PeerProbes {
 
     private struct Peer {
         var roundTrips = Histogram(doublingFrom: 100_000, count: 16)
-        /// The monotonic time of the last probe; nil once it was answered.
+        /// The monotonic time of the last probe; nil once its response has arrived.
         var requested: UInt64?
         /// How far the peer's clock is ahead, in nanoseconds.
         var clockOffset: Int64?

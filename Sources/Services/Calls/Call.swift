@@ -9,7 +9,7 @@ internal import Replica
 
 /// A client's call of a gRPC method, as services use it: its metadata, and its responses.
 ///
-/// A call that has ended ignores further responses, so a service may answer late.
+/// A call that has ended ignores further responses, so a service may respond late.
 public struct Call: Hashable {
     private let connection: any CallConnection
     /// The number of the connection among those of this member; never 0.

@@ -163,7 +163,7 @@ struct QueueSearches<Requester> {
     private var searches: [Search] = []
     /// The places of the searches that others can still join.
     private var open: [Search.Query: Int] = [:]
-    /// Answers that have not been returned yet.
+    /// Results that have not been returned yet.
     private var results: [Search.Finding] = []
     /// How many keys have been read.
     private(set) var keysRead = 0
@@ -180,7 +180,7 @@ struct QueueSearches<Requester> {
         searches[place].join(requester, created: created)
     }
 
-    /// Reads about `keysMax` keys, at most `sliceMax` of them for one search, and returns at most `responsesMax` answers.
+    /// Reads about `keysMax` keys, at most `sliceMax` of them for one search, and returns at most `responsesMax` results.
     mutating func advance(on view: StoreView, keysMax: Int, sliceMax: Int, responsesMax: Int) -> [Search.Finding] {
         if !searches.isEmpty { goOn(view, keysMax, sliceMax) }
         let first = Array(results.prefix(responsesMax))

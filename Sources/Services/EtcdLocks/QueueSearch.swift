@@ -25,14 +25,14 @@ struct QueueSearch<Requester> {
     /// For each asker: the newest key that is older than its own, but not older than that of the asker before it.
     private var since: [KeyValue?] = []
 
-    /// A scan that has begun cannot answer later askers: it reads an older revision.
+    /// A scan that has begun cannot serve later requests: it reads an older revision.
     var mayBeJoined: Bool { cursor == nil }
 
     init(_ query: Query) { self.query = query }
 
     mutating func join(_ requester: Requester, created: Revision) { requesters.append((requester, created)) }
 
-    /// Reads up to `keysMax` more keys and counts them. Returns the answers once all keys have been read.
+    /// Reads up to `keysMax` more keys and counts them. Returns the results once all keys have been read.
     mutating func advance(on view: StoreView, keysMax: Int, keysRead: inout Int) -> [Finding]? {
         // There must be no second reference to the cursor, or it would be copied with everything that it has found.
         var reading: RangeCursor

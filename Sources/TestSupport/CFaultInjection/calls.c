@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// The calls that come before those of the C library.
+// Functions that interpose those of the C library.
 
 static struct orders none;
 static struct orders *orders = &none;
@@ -31,7 +31,7 @@ __attribute__((constructor)) static void begin(void) {
         perror(FAULTY_KERNEL_VARIABLE);
         _exit(2);
     }
-    // The last record of a process that was killed may be half of one.
+    // The last record of a process that was killed may be incomplete.
     size_t size, end = 0;
     const char *records = map_journal(journal, &size);
     while (next_record(records, size, &end) != NULL) {}
@@ -45,7 +45,7 @@ __attribute__((constructor)) static void begin(void) {
 typedef int (*clock_reader)(clockid_t, struct timespec *);
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
-    // The library's own reads the clock without entering the kernel.
+    // The C library's function reads the clock without entering the kernel.
     static _Atomic(clock_reader) known;
     clock_reader read = known;
     if (read == NULL) known = read = (clock_reader)dlsym(RTLD_NEXT, "clock_gettime");
@@ -139,7 +139,7 @@ int fsync(int file) { return make_durable(file, SYS_fsync); }
 int ftruncate(int file, off_t length) {
     uint64_t through = orders->sequence;
     int result = (int)syscall(SYS_ftruncate, file, length);
-    // Old contents have no place to go back to.
+    // The old contents can no longer be restored.
     if (result == 0 && journal >= 0) note_flush(file, through);
     return result;
 }

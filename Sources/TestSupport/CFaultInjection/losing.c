@@ -56,7 +56,7 @@ static struct kept *find(struct directory *directory, const struct record *recor
     return NULL; // deleted since
 }
 
-// Undoes a write but for its first bytes.
+// Undoes a write except for its first bytes.
 static int take_back(int file, const struct record *record, int64_t staying) {
     int64_t old = record->length - record->offset;
     if (old > record->count) old = record->count;
@@ -73,7 +73,7 @@ static int take_back(int file, const struct record *record, int64_t staying) {
     return ftruncate(file, end > record->length ? end : record->length) == 0;
 }
 
-// Answers how many writes were lost; -1 with errno set.
+// Returns how many writes were lost; -1 with errno set.
 static int64_t lose(const char *journal, size_t size, struct directory *directory, int kept) {
     const struct record *record;
     for (size_t place = 0; (record = next_record(journal, size, &place)) != NULL;) {
@@ -81,7 +81,7 @@ static int64_t lose(const char *journal, size_t size, struct directory *director
         if (file != NULL && record->kind == RECORD_FLUSH && record->sequence > file->through)
             file->through = record->sequence;
     }
-    // Records are of many lengths, so their places are collected to go through them backwards.
+    // Records vary in length, so their offsets are collected to iterate backwards.
     const struct record **lost = malloc((size / sizeof *record + 1) * sizeof *lost);
     if (lost == NULL) return -1;
     int64_t count = 0, bytes = 0;
@@ -112,7 +112,7 @@ int64_t faulty_kernel_lose(const char *path, const char *directory, int kept) {
     size_t size;
     const char *journal = map_journal(file, &size);
     int64_t count = errno != 0 || !open_files(directory, &found) ? -1 : lose(journal, size, &found, kept);
-    // What is there now is what the disk has.
+    // The current contents now count as durable.
     if (count >= 0 && ftruncate(file, 0) != 0) count = -1;
     int failure = errno;
     if (journal != NULL) munmap((void *)journal, size);

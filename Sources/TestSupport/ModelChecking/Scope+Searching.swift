@@ -95,7 +95,7 @@ public struct Report: Hashable, Sendable, CustomStringConvertible {
 
     public var scope: String
     public var conclusion: Conclusion
-    /// Distinct states of the whole cluster, including messages in flight and the ledger.
+    /// Distinct states of the whole cluster, including messages in flight and the safety history.
     public var states: Int
     public var transitions: Int
     /// Number of actions from the initial state to the furthest visited state.

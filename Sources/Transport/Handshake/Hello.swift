@@ -4,13 +4,13 @@ package import Identifiers
 /// The identification of the dialing side (`hello`), and the response of the accepting side (`welcome`).
 ///
 /// Big-endian, with fixed lengths: cluster 8 · from 8 · to 8 · store 8 · incarnation 8 · nonce of the process 8 · nonce of the connection 8 ·
-/// answered nonce 8. Later versions may append fields, which older ones ignore.
+/// echoed nonce 8. Later versions may append fields, which older ones ignore.
 package struct Hello: Hashable, Sendable {
     var sender: PeerIdentity
     var to: MemberID
     /// A random number that the sender chooses for this connection.
     var nonce: UInt64
-    /// In a welcome, the nonce of the hello that it answers; 0 in a hello. It reveals a response that was meant for another connection.
+    /// In a welcome, the nonce of the hello that it responds to; 0 in a hello. It reveals a response that was meant for another connection.
     var inReplyTo: UInt64
 
     package func append(to bytes: inout [UInt8]) {

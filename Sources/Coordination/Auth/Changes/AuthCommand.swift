@@ -17,7 +17,7 @@ public enum AuthCommand: Hashable, Sendable {
     case revokePermission(KeyRange, from: RoleName)
     /// A member has checked the user's password, against the users and roles at this revision.
     case authenticate(UserName, checkedAt: AuthRevision, NewToken?)
-    /// Extends the life of a token that was used.
+    /// Extends the lifetime of a token that was used.
     case extendToken(SHA256Digest)
 
     /// A token for the token table. Self-contained tokens are not stored there.

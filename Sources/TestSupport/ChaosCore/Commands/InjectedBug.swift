@@ -12,7 +12,7 @@ public enum InjectedBug: String, Hashable, Sendable, CaseIterable {
     case ids
     /// Disks report data as durable and lose it in a power failure.
     case flushing
-    /// Leaders answer reads without verifying that they still lead.
+    /// Leaders serve reads without verifying that they still lead.
     case leadership
     /// Members treat a failed flush as successful, and acknowledge data that is not durable.
     case durability

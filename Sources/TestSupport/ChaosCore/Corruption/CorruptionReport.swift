@@ -57,7 +57,7 @@ extension CorruptionReport {
     /// Returns the results for a kind of file, in the order of ``FileCorruption``.
     func cells(of file: StoredFile) -> [CorruptionResult] { results.filter { $0.item.file == file } }
 
-    /// The error messages of members that refused to start, without duplicates and directory names.
+    /// The error messages of members that failed to start, without duplicates and directory names.
     private var rejections: [String] {
         results.compactMap { result in
             let rejection = result.results.first { $0.finding.ending == .rejected }

@@ -56,7 +56,7 @@ public enum StoredFile: String, Hashable, Sendable, CaseIterable {
     /// Whether the file belongs to the log.
     public var isSegment: Bool { self == .lastSegment || self == .closedSegment }
 
-    /// Whether a member may refuse to start without the file, because only this file proves its votes and acknowledged entries.
+    /// Whether a member may fail to start without the file, because only this file proves its votes and acknowledged entries.
     public var provesPromises: Bool {
         switch self {
         case .identity, .lastSegment: true

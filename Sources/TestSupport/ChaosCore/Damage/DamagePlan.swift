@@ -2,7 +2,7 @@ internal import Determinism
 
 /// The order of the damage in a run. The same seed gives the same plan.
 ///
-/// Damage that members can repair comes first and is repeated. Damage that makes them refuse to start comes last, each kind at most once, because
+/// Damage that members can repair comes first and is repeated. Damage that makes them fail to start comes last, each kind at most once, because
 /// such a member stays out: only a membership change can replace it, and an older copy of its directory would lack votes and entries. The others must
 /// still be a majority.
 public struct DamagePlan: Hashable, Sendable {
@@ -18,7 +18,7 @@ public struct DamagePlan: Hashable, Sendable {
     /// Milliseconds between the end of one round and the start of the next.
     static let rests = 300...1_500
 
-    /// The rounds at the end of the fault phase, after which members refuse to start.
+    /// The rounds at the end of the fault phase, after which members fail to start.
     public let rejections: [Round]
     private var chance: SplitMix64
     private var kinds: [DamageKind] = []

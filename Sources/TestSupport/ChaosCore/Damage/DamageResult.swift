@@ -8,7 +8,7 @@ public struct DamageResult: Hashable, Sendable {
         /// It accepted an earlier state of its log and caught up as if it had been offline. Correct only if nothing on its disk shows that data is
         /// missing.
         case unnoticed
-        /// It refused to start, and reported the reason and how to replace the member.
+        /// It failed to start, and reported the reason and how to replace the member.
         case rejected = "refused"
         /// Any other reaction.
         case wrong

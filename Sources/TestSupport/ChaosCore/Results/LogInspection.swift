@@ -34,7 +34,7 @@ public enum LogInspection {
     /// - Parameters:
     ///   - isDamaged: whether the member's log was damaged on purpose.
     ///   - nemeses: the nemeses of the run.
-    ///   - refusals: the expected error messages of members that refuse to start.
+    ///   - refusals: the expected error messages of members that fail to start.
     public static func uncleanLines(
         in log: String, isDamaged: Bool = false, under nemeses: [Nemesis] = [], rejections: [String] = [],
         linesMax: Int = 20

@@ -1,6 +1,6 @@
 /// The statistics of one or several runs.
 public struct Totals: Hashable, Sendable {
-    /// Calls of clients, answered or not.
+    /// Calls of clients, with or without a response.
     public var operations = 0
     public var faults = 0
     /// The number of members killed with SIGKILL while clients were active.

@@ -1,4 +1,4 @@
-/// A state of the whole cluster, as numbers of values in the ``StateTable``: the seat of each member (machine and inbox), the ledger and
+/// A state of the whole cluster, as numbers of values in the ``StateTable``: the seat of each member (machine and inbox), the safety history and
 /// the used budget.
 struct World: Hashable {
     private var lanes = SIMD8<UInt32>(repeating: 0)

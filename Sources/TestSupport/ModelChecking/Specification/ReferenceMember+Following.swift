@@ -183,7 +183,7 @@ extension Message.Body {
         }
     }
 
-    /// Whether a member may ignore the message's term: a member that hears from a leader ignores candidates (§4.2.3), and the sender of a
+    /// Whether a member may ignore the message's term: a member that is in contact with a leader ignores candidates (§4.2.3), and the sender of a
     /// pre-vote request has not started the term that it names.
     fileprivate var mayBeIgnored: Bool {
         switch self {
