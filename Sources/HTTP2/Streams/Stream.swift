@@ -11,7 +11,7 @@ struct Stream {
     var number: UInt32
     /// The index of the stream's queue in ``Connection/queues``; -1 while no data waits.
     var queue: Int32 = -1
-    /// The value of ``Connection/stretch`` when the first response headers were written; 0 before that.
+    /// The value of ``Connection/outputRound`` when the first response headers were written; 0 before that.
     var respondedIn: UInt32 = 0
     var remoteClosed = false
     var localClosed = false

@@ -14,7 +14,7 @@ public final class WorkerThread {
     /// The number of submitted jobs whose results have not been returned yet.
     public private(set) var outstanding = 0
 
-    /// The name has at most 15 bytes and is visible in system tools. A patient thread runs at low priority, so that it does not slow down the loop.
+    /// The name has at most 15 bytes and is visible in system tools. With `hasLowPriority` the thread runs at low priority, so that it does not slow down the loop.
     public init(name: String, hasLowPriority: Bool = false, for loop: EventLoop) throws(SystemError) {
         handle = loop.handle
         let inbox = try WorkerInbox()

@@ -14,7 +14,7 @@ struct BackgroundJob: Sendable {
         /// The file is durable under its final name.
         case snapshotNamed(SnapshotWriter.Role, serial: UInt64)
         case snapshotRead(SnapshotRead)
-        /// A piece of the data that ``DurableLog/verification`` is reading.
+        /// A piece of the data that ``DurableLog/scrub`` is reading.
         case rereading
         /// The identity file is durable under its temporary name, and then under its final name.
         case identityWhole
