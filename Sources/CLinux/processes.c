@@ -187,7 +187,7 @@ int clinux_thread_start(uint64_t *thread, const char *name, void (*body)(void *)
 int clinux_thread_join(uint64_t thread) { return pthread_join((pthread_t)thread, NULL); }
 
 // On Linux the niceness of "process" 0 is that of the calling thread alone.
-void clinux_thread_step_back(void) { setpriority(PRIO_PROCESS, 0, 10); }
+void clinux_thread_lower_priority(void) { setpriority(PRIO_PROCESS, 0, 10); }
 
 int clinux_is_terminal(int descriptor) { return isatty(descriptor); }
 

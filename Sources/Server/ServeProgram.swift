@@ -29,7 +29,7 @@ public enum ServeProgram {
                 let former = request.withoutEtcdVariables
                 if former.configurationFile == nil, let (formerly, _) = try? former.settings(),
                     let rejectionReason = FormerDirectory.rejectionReason(
-                        to: settings.dataDirectory, insteadOf: formerly.dataDirectory)
+                        for: settings.dataDirectory, insteadOf: formerly.dataDirectory)
                 {
                     Terminal.write("holdfast: \(rejectionReason)\n", to: .error)
                     return 1

@@ -6,7 +6,7 @@ public struct TransportLimits: Sendable {
     /// Maximum payload of the first frame in each direction, in bytes. Its sender is not identified yet.
     public static let greetingBytesMax = 64 << 10
     /// Maximum size of the cluster information, in bytes: the members and their addresses.
-    public static let accountBytesMax = 8 << 20
+    public static let clusterInfoBytesMax = 8 << 20
     /// The capacity that a decoder keeps for the next incomplete frame, in bytes.
     static let partialBytesKept = 2 << 20
     /// Longer payloads, which come from single long entries, are sent in parts, so that heartbeats need not wait for them.

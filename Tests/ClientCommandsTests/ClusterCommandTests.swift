@@ -6,7 +6,7 @@ import Testing
 
 extension ServedCommands {
     @Suite struct ClusterCommandTests {
-        @Test func `a cluster of one is well, and expectedText what it is`() async throws {
+        @Test func `a cluster of one member is healthy, and the check describes it`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 var members = await shell.run("member", "list").output
@@ -51,7 +51,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a cluster of which nobody results is in a critical state`() async {
+        @Test func `a cluster in which no member responds is critical`() async {
             let check = await TestShell(endpoint: "127.0.0.1:1").run("check", "--timeout", "200ms")
             #expect(check.code == 2 && check.output.hasPrefix("critical: no member responds: "))
         }

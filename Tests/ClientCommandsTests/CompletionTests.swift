@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test(arguments: Shell.allCases)
-    func `each shell is reported every command and flag`(_ shell: Shell) async {
+    func `the completion of each shell has every command and flag`(_ shell: Shell) async {
         let table = CommandTable(others: [])
         let script = await TestShell().run("completion", shell.rawValue).output
         for row in CompletionRow.rows(of: table) {

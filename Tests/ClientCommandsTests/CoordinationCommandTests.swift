@@ -5,7 +5,7 @@ import Testing
 
 extension ServedCommands {
     @Suite struct CoordinationCommandTests {
-        @Test func `a watch reports changes since a revision, and ends when nobody reads`() async throws {
+        @Test func `a watch prints events since a revision, and ends when its output is closed`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint, linesMax: 5)
                 _ = await shell.run("put", "a/1", "x")
@@ -48,7 +48,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `what a program writes under a lock is refused once the lock is lost`() async throws {
+        @Test func `what a program writes under a lock is rejected once the lock is lost`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 try await HoldfastClient.connected(to: [server.endpoint]) { client in
@@ -115,7 +115,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `who cannot reach unverified expectedText whom it tried, and that nothing was changed`() async {
+        @Test func `the error for an unreachable cluster names the endpoints and says not applied`() async {
             let shell = TestShell(endpoint: "127.0.0.1:1,127.0.0.1:2")
             for line in [["put", "k", "v"], ["watch", "k"], ["lock", "l"], ["elect", "--observe", "e"]] {
                 let result = await shell.run(line + ["--timeout", "200ms"])

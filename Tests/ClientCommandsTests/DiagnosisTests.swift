@@ -38,7 +38,7 @@ import Testing
         #expect(found.count == 3 && found[0].hasPrefix("critical: no quorum: 1 of 3 voters responds, 2 are required"))
     }
 
-    @Test func `it is reported apart whether nobody leads or one does not know who`() {
+    @Test func `a cluster without a leader differs from a member that does not know the leader`() {
         let nobody = findings(visits { for member in 0..<3 { $0[member]?.leader = nil } })
         #expect(nobody.count == 1 && nobody[0].hasPrefix("critical: no leader"))
         #expect(
@@ -70,7 +70,7 @@ import Testing
         #expect(found[0].hasPrefix("warning: m2 does not catch up: it has applied 8999 of 9000 log entries"))
     }
 
-    @Test func `alarms come first, and emit what to do`() {
+    @Test func `alarms come first, and say what to do`() {
         let found = findings(
             visits { $0[2] = nil }, [Alarm(.noSpace, of: MemberID(2)), Alarm(.corrupt, of: MemberID(1))])
         #expect(

@@ -63,7 +63,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `on a terminal text stays text, and keys can be reported apart`() async throws {
+        @Test func `on a terminal text stays text, and different keys look different`() async throws {
             try await TestServer.run { server in
                 let keys: [[UInt8]] = [
                     [0x1B, 0x5B, 0x32, 0x4A], Array(#"\x1b[2J"#.utf8), [0xFF], [0xFE], Array("\u{FFFD}".utf8),
@@ -144,7 +144,7 @@ extension ServedCommands {
             #expect(Dialect.holdfast.completing(words) == words)
         }
 
-        @Test func `members are requested one by one`() async throws {
+        @Test func `each member gets its own request`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 let hash = await shell.run("endpoint", "hashkv")

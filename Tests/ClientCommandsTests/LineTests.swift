@@ -40,7 +40,7 @@ import Testing
         (["elect", "--observe", "a", "b"], "cannot be used with VALUE or a program"),
         (["--timeout", "1s", "serve"], "put the flags after the command"),
     ])
-    func `what is wrong is printed in a line, with what is allowed`(_ arguments: [String], _ problem: String) async {
+    func `an error is one line that names what is allowed`(_ arguments: [String], _ problem: String) async {
         let result = await TestShell(endpoint: "127.0.0.1:1").run(arguments)
         #expect(result.code == 2 && result.output.isEmpty)
         #expect(result.errors.contains(problem))

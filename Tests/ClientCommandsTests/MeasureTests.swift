@@ -50,7 +50,7 @@ import Testing
         #expect(DurationText.write(duration) == text)
     }
 
-    @Test func `what was settled in a large unit is reported in it`() {
+    @Test func `a value that was set in a large unit is printed in it`() {
         for text in ["7d", "36h", "90s", "250ms"] {
             #expect(DurationText.read(text).map(DurationText.exact) == text)
         }
@@ -60,7 +60,7 @@ import Testing
         ("wacth", "watch"), ("wach", "watch"), ("lok", "lock"), ("ge", "get"), ("comp", "completion"), ("xyz", nil),
         ("g", nil),
     ])
-    func `what is nearly a name is reported which`(_ word: String, _ name: String?) {
+    func `a misspelled name gets a suggestion`(_ word: String, _ name: String?) {
         let names = ["get", "put", "watch", "lock", "completion"]
         #expect(Suggestion.nearest(to: word, among: names) == name)
     }

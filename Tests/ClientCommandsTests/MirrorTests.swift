@@ -45,7 +45,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a mirror that cannot go on expectedText where to continue`() async throws {
+        @Test func `a mirror that fails prints where to continue`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint, environment: ["HOLDFAST_TIMEOUT": "1s"])
                 _ = await shell.run("put", "a", "1")

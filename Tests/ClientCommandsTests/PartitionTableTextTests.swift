@@ -15,7 +15,7 @@ import Testing
         owners.map { PartitionAssignment(owner: $0 == "." ? nil : String($0)) }
     }
 
-    @Test func `one look reports who has what, what moves and how even it is`() {
+    @Test func `the table shows owners, moves and balance`() {
         var places = places("aaaaaabbbbcc")
         places[4].nextOwner = "c"
         places[5].nextOwner = "c"
@@ -34,7 +34,7 @@ import Testing
                 """)
     }
 
-    @Test func `what is wrong is printed, and who has less for a reason is not wrong`() {
+    @Test func `problems are printed, and an intended imbalance is not one`() {
         let (a, b) = (PartitionMember("a"), PartitionMember("b"))
         #expect(draw([a, b], places("aaaaab..")).hasPrefix("g: 8 partitions, 2 members, uneven: a has 2 too many\n"))
         #expect(draw([a, b], places("aaaaab..")).hasSuffix("nobody  ██     2  6-7 (without an owner)\n"))

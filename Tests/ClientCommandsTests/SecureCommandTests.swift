@@ -1,5 +1,6 @@
 import Holdfast
 import Server
+import ServerConfiguration
 import TLS
 import TLSTestKit
 import Testing

@@ -3,7 +3,7 @@ import Testing
 
 extension ServedCommands {
     @Suite struct TopicCommandTests {
-        @Test func `messages are published and reported in their order`() async throws {
+        @Test func `messages are published and delivered in order`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint, input: Array("b\n\nc\n".utf8))
                 let early = await shell.run("topic", "publish", "events", "a")
@@ -47,7 +47,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `what is not printed of a topic's bounds stays as it is`() async throws {
+        @Test func `limits of a topic that are not given stay unchanged`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 #expect(await shell.run("topic", "configure", "t").output == "topic t keeps everything\n")

@@ -3,7 +3,7 @@ import Testing
 
 extension ServedCommands {
     @Suite struct UniqueCommandTests {
-        @Test func `a name belongs to whoever claims it first, until it is given up`() async throws {
+        @Test func `a name belongs to its first claimant until it is released`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 let rules = ["--steps", "trim,ascii-lowercase", "--allowed", "a-z0-9"]
@@ -53,7 +53,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a policy changes as far as it is printed, and never makes one name of two`() async throws {
+        @Test func `only the given parts of a policy change, and two names are never merged`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 _ = await shell.run("unique", "configure", "n", "--claims-max", "10", "--quarantine", "1h")

@@ -3,7 +3,7 @@ import Testing
 
 extension ServedCommands {
     @Suite struct UserCommandTests {
-        @Test func `roles emit which keys users may read and write`() async throws {
+        @Test func `roles define which keys users may read and write`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 #expect(await shell.run("user", "add", "ann:secret").output == "User ann created\n")
@@ -45,7 +45,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `once it is enabled the cluster asks who somebody is`() async throws {
+        @Test func `once authentication is enabled, clients must log in`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 let early = await shell.run("auth", "enable")

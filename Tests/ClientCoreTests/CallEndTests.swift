@@ -15,7 +15,7 @@ import Testing
         return CallEnd(Status(code, error.message), reach, trailers: trailers, hasID: hasID)
     }
 
-    @Test func `what a member expectedText of a write counts more than what its status means`() {
+    @Test func `the outcome trailer of a write overrides its status code`() {
         #expect(Self.end(.timeout, expectedText: "not-applied") == .failed(isPassing: true, .noneApplied))
         #expect(Self.end(.noLeader, expectedText: "unknown") == .failed(isPassing: true, .unknown))
         #expect(Self.end(.noLeader, expectedText: "perhaps") == .failed(isPassing: true, .unknown))
@@ -24,7 +24,7 @@ import Testing
         #expect(Self.end(.emptyKey) == .failed(isPassing: false, .notApplied))
     }
 
-    @Test func `under an id unknown is printed of all attempts, and one that was peerRejection away was not applied`() {
+    @Test func `with a request ID unknown covers all attempts, and a rejected one was not applied`() {
         #expect(Self.end(.noLeader, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .notApplied))
         #expect(Self.end(.timeout, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .unknown))
     }
@@ -46,7 +46,7 @@ import Testing
         )
     }
 
-    @Test func `what a proxy ends expectedText nothing of the request`() {
+    @Test func `an error of a proxy does not decide the outcome of the request`() {
         for code in [StatusCode.internal, .cancelled, .resourceExhausted, .permissionDenied, .unavailable] {
             let status = Status(code, "stream terminated by RST_STREAM with error code: 2")
             #expect(CallEnd(status, .unknown, trailers: Metadata(), hasID: false) == .failed(isPassing: true, .unknown))
@@ -56,7 +56,7 @@ import Testing
         #expect(!Status(.permissionDenied, EtcdError.permissionDenied.message).endsOnlyThisStream)
     }
 
-    @Test func `what nobody looked at was not applied`() {
+    @Test func `a request that no member processed was not applied`() {
         #expect(Self.end(.timeout, .notProcessed) == .failed(isPassing: true, .notApplied))
     }
 }

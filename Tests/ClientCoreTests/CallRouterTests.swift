@@ -36,7 +36,7 @@ import Testing
         #expect(router.step(.tick, at: late) == [.connect(Self.one), .expire(ticket, mayBeApplied: false)])
     }
 
-    @Test func `writes go to the leader, and reads to everybody in turns`() {
+    @Test func `writes go to the leader, and reads to all members in turn`() {
         var router = Self.router(members: 3)
         for index in 0..<3 {
             _ = router.step(

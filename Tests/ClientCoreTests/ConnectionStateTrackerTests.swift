@@ -22,7 +22,7 @@ import Testing
             reported([.alone, .reached, .reached, .alone, .alone, .reached]) == [.connected, .suspended, .reconnected])
     }
 
-    @Test func `sessions are lost while nobody results, or while somebody does`() {
+    @Test func `sessions can be lost both while members respond and while none does`() {
         #expect(
             reported([.reached, .alone, .sessionLost, .sessionLost, .alone, .reached, .alone])
                 == [.connected, .suspended, .lost, .reconnected, .suspended])

@@ -3,7 +3,7 @@ import Testing
 @testable import ClientCore
 
 @Suite struct RequestSequenceTests {
-    @Test func `the cluster is reported what it may forget`() {
+    @Test func `the client reports which results the cluster may discard`() {
         var numbers = RequestSequence(client: 7, kept: 100)
         let ids = (1...3).compactMap { _ in numbers.next()?.id }
         #expect(ids == ["c/7/1", "c/7/2", "c/7/3"])

@@ -5,8 +5,8 @@ import Testing
 
 @Suite("gRPC over HTTP/2, the client's rules")
 struct ClientRuleTests {
-    /// Runs a server that consists only of the HTTP/2 layer. `result` responds to the first call.
-    private func outcome(_ response: (inout HTTP2.Connection, StreamID) -> Void) -> [String] {
+    /// Runs a server that consists only of the HTTP/2 layer. `respond` responds to the first call.
+    private func outcome(_ respond: (inout HTTP2.Connection, StreamID) -> Void) -> [String] {
         let client = ClientHarness()
         var server = HTTP2.Connection(role: .server, now: client.now)
         _ = client.call("hello")

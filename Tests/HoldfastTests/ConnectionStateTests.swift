@@ -4,7 +4,7 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct ConnectionStateTests {
-    @Test func `a client reports how it stands with its cluster`() async throws {
+    @Test func `a client reports the state of its connection`() async throws {
         try await TestServer.run { server in
             try await HoldfastClient.connected(to: [server.endpoint]) { client in
                 var states = client.connectionStates.makeAsyncIterator()

@@ -5,7 +5,7 @@ import TimeTestKit
 
 /// The faults that a test server can inject.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct FaultTests {
-    @Test func `time that passes ends what lifetimes for less, and nothing else`() async throws {
+    @Test func `advancing time expires shorter leases, and no others`() async throws {
         try await TestServer.run { server in
             try await HoldfastClient.connected(to: [server.endpoint]) { client in
                 let lease = try await client.grantLease(timeToLive: .seconds(3_000))
@@ -37,7 +37,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a session outlasts steps that are shorter than it lifetimes`() async throws {
+    @Test func `a session survives steps of time that are shorter than its TTL`() async throws {
         try await TestServer.run { server in
             try await HoldfastClient.connected(to: [server.endpoint]) { client in
                 try await client.withSession(timeToLive: .seconds(600)) { session in
@@ -83,7 +83,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `results come late, and calls outlast their connections`() async throws {
+    @Test func `responses can be delayed, and calls survive the loss of their connections`() async throws {
         try await TestServer.run { server in
             try await HoldfastClient.connected(to: [server.endpoint]) { client in
                 try await client.put("k", "0")

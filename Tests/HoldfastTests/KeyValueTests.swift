@@ -92,7 +92,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `an error expectedText what it means for the data`() async throws {
+    @Test func `an error says what it means for the data`() async throws {
         try await withTestServer { client in
             let revision = try await client.put("k", "1")
             try await client.put("k", "2")

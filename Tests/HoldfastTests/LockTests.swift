@@ -51,7 +51,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `who waits for itself is reported so at once`() async throws {
+    @Test func `waiting for a lock of the same session fails at once`() async throws {
         try await withTestServer { client in
             try await client.withLock("lock") { _ in
                 let error = await #expect(throws: HoldfastError.self) { try await client.withLock("lock") { _ in } }
@@ -73,7 +73,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `what a former holder writes is refused by the cluster`() async throws {
+    @Test func `what a former holder writes is rejected by the cluster`() async throws {
         try await withTestServer { client in
             let leaked = try await client.withLock("lock") { _ in
                 // The task continues after the lock has been released, and still sends its fencing token.
@@ -106,7 +106,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `what lies among candidates and stands for nobody is an error, and no leader for ever`() async throws {
+    @Test func `an invalid key among candidates is an error, not a permanent leader`() async throws {
         try await withTestServer { client in
             try await client.put("office/papers", "")
             let error = await #expect(throws: HoldfastError.self) {
@@ -116,7 +116,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `one after the other leads, and everybody can see who`() async throws {
+    @Test func `candidates lead in turn, and observers see the leader`() async throws {
         try await withTestServer { client in
             try await client.withLeaders(of: "office") { leaders in
                 var iterator = leaders.makeAsyncIterator()

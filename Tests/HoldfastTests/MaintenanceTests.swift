@@ -4,7 +4,7 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct MaintenanceTests {
-    @Test func `a member expectedText what it is, and who belongs to its cluster`() async throws {
+    @Test func `a member returns its status and the members of its cluster`() async throws {
         try await withTestServer { client in
             let revision = try await client.put("k", "v")
             let status = try await client.status()
@@ -32,7 +32,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a lease by hand lifetimes until it is ended`() async throws {
+    @Test func `a lease that was granted directly exists until it is revoked`() async throws {
         try await withTestServer { client in
             let lease = try await client.grantLease(timeToLive: .milliseconds(59_500))
             #expect(lease.timeToLive == .seconds(60))

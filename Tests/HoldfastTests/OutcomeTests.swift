@@ -4,7 +4,7 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct OutcomeTests {
-    @Test func `a write that was cancelled can be requested about`() async throws {
+    @Test func `the outcome of a cancelled write can be queried`() async throws {
         try await withTestServer { client in
             try await client.put("k", "0")
             var unknown = 0
@@ -35,7 +35,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `nobody there is printed by name, in time, and nothing is applied`() async throws {
+    @Test func `an unreachable endpoint is named in time, and nothing is applied`() async throws {
         var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])
         configuration.requestTimeout = .milliseconds(300)
         let client = HoldfastClient(configuration)
@@ -46,14 +46,14 @@ import TimeTestKit
         #expect(error?.message.contains("127.0.0.1:2: ") == true)
     }
 
-    @Test(arguments: ["", "localhost", "https://a", "a:b", "a:99999"]) func `what is no endpoint is refused`(
+    @Test(arguments: ["", "localhost", "https://a", "a:b", "a:99999"]) func `an invalid endpoint is rejected`(
         text: String
     ) {
         let error = #expect(throws: HoldfastError.self) { try HoldfastClient.Configuration(endpoints: [text]) }
         #expect(error?.code == .invalidArgument)
     }
 
-    @Test func `a client that has ended expectedText so`() async throws {
+    @Test func `calls of a client that has stopped fail with that reason`() async throws {
         try await withTestServer { client in
             let configuration = client.configuration
             let other = HoldfastClient(configuration)

@@ -19,7 +19,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a barrier holds everybody up until it is opened`() async throws {
+    @Test func `a barrier blocks all waiters until it is opened`() async throws {
         try await withTestServer { client in
             let barrier = client.barrier("ready")
             try await barrier.waitUntilOpen()
@@ -36,7 +36,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `nobody begins before all are there, and nobody leaves before all are done`() async throws {
+    @Test func `a double barrier lets participants enter and leave only together`() async throws {
         try await withTestServer { client in
             let (begun, ended) = (Tally(), Tally())
             try await withThrowingTaskGroup(of: Void.self) { group in

@@ -63,7 +63,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a fence refuses who comes late`() async throws {
+    @Test func `a fence rejects stale tokens`() async throws {
         try await withTestServer { client in
             let fence = client.fence(for: "file")
             let old = try await client.withLock("file") { $0.token }

@@ -11,7 +11,7 @@ import TimeTestKit
         return HoldfastClient(configuration)
     }
 
-    @Test func `calls of a client that nobody runs end, and name what is missing`() async throws {
+    @Test func `calls of a client that is not running fail, and name the cause`() async throws {
         let client = try Self.client()
         let calls: [@Sendable () async throws -> Void] = [
             { _ = try await client.get("k") }, { try await client.put("k", "v") },
@@ -62,7 +62,7 @@ import TimeTestKit
         }
     }
 
-    @Test(arguments: [true, false]) func `a client runs until it is requested to end, as a service is`(_ fails: Bool)
+    @Test(arguments: [true, false]) func `a client runs until it is shut down, like a service`(_ fails: Bool)
         async throws
     {
         try await TestServer.run { server in
@@ -80,7 +80,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a client that is never requested to end can be cancelled`() async throws {
+    @Test func `a client that is never shut down can be cancelled`() async throws {
         let client = HoldfastClient(try .init(endpoints: ["127.0.0.1:1"])) {
             try await Task.sleep(for: .seconds(3_600))
         }

@@ -4,7 +4,7 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct SnippetTests {
-    @Test func `what the documentation shows does what it expectedText`() async throws {
+    @Test func `the examples of the documentation work as described`() async throws {
         try await Snippets.testing()
         try await TestServer.run { server in
             try await Snippets.first([server.endpoint])

@@ -25,7 +25,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a request is responded with the current revision`() async throws {
+    @Test func `a progress request returns the current revision`() async throws {
         try await Self.withDirectory { settings in
             let member = try EmbeddedMember(settings)
             defer { member.stop() }

@@ -42,7 +42,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `history that is gone is an error that expectedText where to begin`() async throws {
+    @Test func `the error for compacted history names the first available revision`() async throws {
         try await withTestServer { client in
             let start = try await client.put("k", "0")
             for number in 1...5 { try await client.put("k", Value("\(number)")) }
@@ -57,7 +57,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a cancelled watch expectedText so`() async throws {
+    @Test func `a cancelled watch reports the cancellation`() async throws {
         try await withTestServer { client in
             let task = Task.onOwnThread {
                 try await client.withWatch(of: .all) { changes in

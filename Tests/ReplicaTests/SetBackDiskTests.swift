@@ -230,9 +230,9 @@ import Testing
         cluster.step(
             leader,
             .received([.raft(Message(term: term, body: .preVote(lastIndex: LogIndex(9), lastTerm: term)))], from: copy))
-        #expect(cluster[leader]?.rejectionReason(to: own) == nil)
+        #expect(cluster[leader]?.rejectionReason(for: own) == nil)
         cluster.step(
             leader, .received([.raft(Message(term: term, body: .appendAccepted(match: LogIndex(1))))], from: copy))
-        #expect(cluster[leader]?.rejectionReason(to: own) == .staleIncarnation)
+        #expect(cluster[leader]?.rejectionReason(for: own) == .staleIncarnation)
     }
 }

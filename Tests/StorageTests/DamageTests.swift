@@ -45,7 +45,7 @@ import Testing
         if let problem = member.restart() {
             guard let failure = member.failure else { return .wrong(problem) }
             if member.disk.image != before { return .wrong("the disk was changed before \(failure)") }
-            if let problem = problem(failure, last: damaged.model.current.last) { return .wrong(problem) }
+            if let found = mismatch(failure, last: damaged.model.current.last) { return .wrong(found) }
             return .named(failure)
         }
         guard let recovered = member.recovered, recovered.hardState.promisedEnd != nil else { return .intact }
@@ -54,7 +54,7 @@ import Testing
         return .repaired(recovered.damage)
     }
 
-    static func problem(_ failure: StorageError, last: UInt64) -> String? {
+    static func mismatch(_ failure: StorageError, last: UInt64) -> String? {
         switch failure.reason {
         case .recordsDamaged, .segmentHeaderDamaged, .segmentMissing:
             guard failure.file != nil, failure.offset != nil, let lost = failure.firstLostIndex else {

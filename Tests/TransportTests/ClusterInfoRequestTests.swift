@@ -64,7 +64,7 @@ import Testing
     func tooLong() throws {
         let loop = try EventLoop()
         let script = Script()
-        let payload = [UInt8](repeating: 0, count: TransportLimits.accountBytesMax + 1)
+        let payload = [UInt8](repeating: 0, count: TransportLimits.clusterInfoBytesMax + 1)
         let listener = try loop.listen(on: .loopback(port: 0)) { connection in
             connection.handler = script
             connection.withOutput { output in

@@ -185,7 +185,7 @@ int clinux_thread_start(uint64_t *thread, const char *name, void (*body)(void *)
 int clinux_thread_join(uint64_t thread);
 
 // Gives the calling thread a tenth of the processor time that others have under contention.
-void clinux_thread_step_back(void);
+void clinux_thread_lower_priority(void);
 
 // MARK: Terminal
 

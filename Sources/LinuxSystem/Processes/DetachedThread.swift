@@ -29,7 +29,7 @@ public struct SystemThread: ~Copyable {
     ) throws(SystemError) {
         let context = Unmanaged.passRetained(
             Body {
-                if hasLowPriority { clinux_thread_step_back() }
+                if hasLowPriority { clinux_thread_lower_priority() }
                 body()
             })
         var id: UInt64 = 0

@@ -8,7 +8,7 @@ public struct Effects: Sendable {
     public var disk: [DiskOperation] = []
     /// Messages to send. Any of them may be lost.
     public var send: [PeerEnvelope] = []
-    /// Senders whose messages were ignored. Notify them and close their connections. See ``ReplicaNode/rejectionReason(to:)``.
+    /// Senders whose messages were ignored. Notify them and close their connections. See ``ReplicaNode/rejectionReason(for:)``.
     public var rejectedPeers: [PeerRejection] = []
     /// Responses to requests. Each request gets at most one.
     public var results: [RequestResult] = []

@@ -39,7 +39,7 @@ public struct Options: Sendable {
     /// Interval in entries at which members compare the results of the entries.
     public var checkpointEntries: UInt64 = 1_000
     /// Duration in ticks of a full scrub: everything on the disk is read again, in pieces, and damage is repaired; 0 disables it.
-    public var verificationTicks: UInt64 = 0
+    public var scrubTicks: UInt64 = 0
     /// Whether this member keeps its vote for an election timeout after the last message from a leader, and after its start. If all voters do, a
     /// leader to which a majority has recently responded serves linearizable reads without a round trip. See the documentation page of this module.
     public var pledgesVote = false

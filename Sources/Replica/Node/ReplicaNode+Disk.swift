@@ -34,7 +34,7 @@ extension ReplicaNode {
         case .snapshotNotRead(let id, let failure): snapshotNotRead(id, failure, &effects)
         case .reread(let bytes, let isLast):
             bytesReread += UInt64(bytes)
-            if isLast { scrub.endRound(after: options.verificationTicks) }
+            if isLast { scrub.endRound(after: options.scrubTicks) }
         case .damageFound(let damage): effects.events.append(.damageFound(damage))
         case .damageRepaired(let damage): effects.events.append(.damageRepaired(damage))
         case .degraded(let failure): diskFilled(failure, &effects)
@@ -48,10 +48,10 @@ extension ReplicaNode {
     }
 
     mutating func verifyIfDue(_ effects: inout Effects) {
-        guard options.verificationTicks > 0, ticks >= scrub.nextTick else { return }
+        guard options.scrubTicks > 0, ticks >= scrub.nextTick else { return }
         guard scrub.isUnderWay else {
             let pieces = UInt64(storage.storedPieces)
-            return scrub.beginRound(at: ticks, pieces: pieces, within: options.verificationTicks)
+            return scrub.beginRound(at: ticks, pieces: pieces, within: options.scrubTicks)
         }
         scrub.readPiece(at: ticks)
         record(storage.step(.verify), &effects)

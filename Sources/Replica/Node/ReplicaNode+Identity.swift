@@ -9,7 +9,7 @@ extension ReplicaNode {
     /// the first disk from which a message arrived since this member took part in the cluster counts. A later incarnation does not count if it was
     /// only seen and has neither voted for this member nor acknowledged anything to it: it may have been a copy of the directory.
     @inline(__always)
-    public func rejectionReason(to sender: Sender) -> PeerRejectionReason? {
+    public func rejectionReason(for sender: Sender) -> PeerRejectionReason? {
         if state.members.isRemoved(sender.member.rawValue) { return .removed }
         let recorded = state.members.incarnation(of: sender.member.rawValue)
         if let recorded {
@@ -29,7 +29,7 @@ extension ReplicaNode {
     var isBlank: Bool { raft.term <= Self.bootstrapTerm && raft.facts.lastTerm == .zero }
 
     mutating func mayListen(to sender: Sender, _ effects: inout Effects) -> Bool {
-        if let rejectionReason = rejectionReason(to: sender) {
+        if let rejectionReason = rejectionReason(for: sender) {
             effects.rejectedPeers.append(PeerRejection(sender, because: rejectionReason))
             return false
         }

@@ -7,7 +7,7 @@ internal import Storage
 /// and the operator would not notice before the data is missed.
 enum FormerDirectory {
     /// Why a member must not start in the directory that `ETCD_` variables select; nil if it may.
-    static func rejectionReason(to directory: String, insteadOf former: String) -> String? {
+    static func rejectionReason(for directory: String, insteadOf former: String) -> String? {
         guard directory != former, hasLog(former), !hasLog(directory) else { return nil }
         return """
             ETCD_ variables choose the data directory \(directory), which has no data, but \(former) has data of a member \

@@ -28,7 +28,7 @@ extension MemberServer {
         options.snapshotEntriesMin = UInt64(settings.snapshotCount)
         options.checkpointTicks = max(1, Self.checkpointNanoseconds / options.tickNanoseconds)
         // Rounded up: an interval shorter than a tick must not become 0, which disables the scrub.
-        options.verificationTicks =
+        options.scrubTicks =
             (UInt64(settings.logVerifyMilliseconds) * 1_000_000 + options.tickNanoseconds - 1)
             / options.tickNanoseconds
         options.membershipRules = .etcd

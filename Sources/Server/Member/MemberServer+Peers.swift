@@ -28,7 +28,7 @@ extension MemberServer {
         }
         links.handler = self
         links.admission = { [unowned self] peer in
-            self.host.node?.rejectionReason(to: Sender(peer)).map { Transport.HandshakeError($0) }
+            self.host.node?.rejectionReason(for: Sender(peer)).map { Transport.HandshakeError($0) }
         }
         links.account = { [unowned self] in self.account() }
         self.links = links
@@ -155,7 +155,7 @@ extension MemberServer: PeerLinksHandler {
         }
     }
 
-    func rejectedByPeer(by member: MemberID, because rejection: Transport.HandshakeError) {
+    func rejected(by member: MemberID, because rejection: Transport.HandshakeError) {
         log.warn(
             "peer rejected the connection",
             ["peer": .identifier(member.rawValue), "because": .text(String(describing: rejection))])

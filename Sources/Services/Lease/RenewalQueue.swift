@@ -45,7 +45,7 @@ struct RenewalQueue<Requester> {
     /// Maximum number of waiting keepalives. Further ones are rejected.
     static var waitingMax: Int { 1 << 20 }
     /// A batch of this size does not wait for more.
-    static var batchSizeMax: Int { 64 }
+    static var fullBatchCount: Int { 64 }
     /// The longest time that a keepalive waits for others.
     static var timeLimit: Duration { .milliseconds(50) }
 
@@ -62,7 +62,7 @@ struct RenewalQueue<Requester> {
     }
 
     /// When the next batch has waited long enough; nil if there is none, or if one is in progress.
-    var nextDue: Instant? { underway == nil && count > 0 ? (count >= Self.batchSizeMax ? sent : due) : nil }
+    var nextDue: Instant? { underway == nil && count > 0 ? (count >= Self.fullBatchCount ? sent : due) : nil }
 
     /// Starts the next batch if it is due, and returns its leases: none if it has only errors. The batch is in progress until ``finish()`` is called.
     mutating func begin(now: Instant, timeLimit: Duration) -> [LeaseID]? {

@@ -23,7 +23,7 @@ public final class ClusterInfoRequest: ConnectionHandler {
     private let loop: EventLoop
     private let limits: TransportLimits
     private var phase = Phase.over
-    private var decoder = FrameDecoder(greetingBytesMax: TransportLimits.accountBytesMax)
+    private var decoder = FrameDecoder(greetingBytesMax: TransportLimits.clusterInfoBytesMax)
     private var completion: ((Outcome) -> Void)?
 
     public init(

@@ -17,7 +17,7 @@ public final class PeerLinks {
     /// Used for removed members and for identities that differ from the recorded ones.
     public var admission: (PeerIdentity) -> HandshakeError? = { _ in nil }
     /// Called for each ``ClusterInfoRequest``. Returns the information about the cluster for a member that may join,
-    /// at most ``TransportLimits/accountBytesMax`` bytes; nil if there is none yet.
+    /// at most ``TransportLimits/clusterInfoBytesMax`` bytes; nil if there is none yet.
     public var account: () -> [UInt8]? = { nil }
 
     let loop: EventLoop

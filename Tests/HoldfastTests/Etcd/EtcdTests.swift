@@ -46,7 +46,7 @@ struct EtcdTests {
         }
     }
 
-    @Test func `what a former holder writes is refused`() async throws {
+    @Test func `what a former holder writes is rejected`() async throws {
         try await EtcdServer.run { client in
             try await client.withSession { session in
                 let afterLock = try await session.withLock("lock") { _ in Self.writeLater(client) }

@@ -6,7 +6,7 @@ import TimeTestKit
 /// Runs every scope and recipe repeatedly, with a fault at its first call, then at its second, and so on until it makes no more calls.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct EveryCallTests {
     @Test(arguments: Scenario.allCases)
-    func `work is done once, or an error expectedText otherwise, and nobody waits for ever`(scenario: Scenario)
+    func `a call executes once or fails with the right outcome, and never hangs`(scenario: Scenario)
         async throws
     {
         try await TestServer.run { server in

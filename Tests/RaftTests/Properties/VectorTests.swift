@@ -49,10 +49,10 @@ import Testing
     }
 
     /// Runs all cases of a file and returns their number.
-    private func run(_ file: URL, _ response: (VectorCase) -> String) throws -> Int {
+    private func run(_ file: URL, _ compute: (VectorCase) -> String) throws -> Int {
         let cases = VectorCase.parse(try String(contentsOf: file, encoding: .utf8))
         for vector in cases {
-            #expect(respond(vector) == vector.result, "\(file.lastPathComponent): \(vector.lines)")
+            #expect(compute(vector) == vector.result, "\(file.lastPathComponent): \(vector.lines)")
         }
         return cases.count
     }

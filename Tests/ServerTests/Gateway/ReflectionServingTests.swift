@@ -17,7 +17,7 @@ import TimeTestKit
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             let call = try caller.open(method)
-            func ask(_ query: ReflectionRequest.Query) throws -> ReflectionResponse.Response? {
+            func ask(_ query: ReflectionRequest.Query) throws -> ReflectionResponse.Content? {
                 let request = ReflectionRequest(host: "h", query: query)
                 try caller.emit(request, on: call)
                 let bytes = try #require(try caller.messages(of: call, atLeast: 1).first)

@@ -127,15 +127,15 @@ import TimeTestKit
     func formerDirectory() throws {
         try ServedMember.withDirectory { path in
             let (former, new) = ("\(path)/default.holdfast", "\(path)/new")
-            #expect(FormerDirectory.rejectionReason(to: new, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(for: new, insteadOf: former) == nil)
             _ = try Directory.create(former)
-            #expect(FormerDirectory.rejectionReason(to: new, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(for: new, insteadOf: former) == nil)
             try ServedMember(in: former).stop()
-            let rejectionReason = try #require(FormerDirectory.rejectionReason(to: new, insteadOf: former))
+            let rejectionReason = try #require(FormerDirectory.rejectionReason(for: new, insteadOf: former))
             #expect(rejectionReason.contains(former) && rejectionReason.contains("HOLDFAST_DATA_DIR=\(new)"))
-            #expect(FormerDirectory.rejectionReason(to: former, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(for: former, insteadOf: former) == nil)
             try ServedMember(in: new).stop()
-            #expect(FormerDirectory.rejectionReason(to: new, insteadOf: former) == nil)
+            #expect(FormerDirectory.rejectionReason(for: new, insteadOf: former) == nil)
         }
     }
 }

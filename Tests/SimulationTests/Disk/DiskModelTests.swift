@@ -41,7 +41,7 @@ import Testing
                 let crashed = disk.crashed(mode, seed: random.next())
                 for name in crashed.fileNames {
                     let found = crashed.contents(of: name) ?? []
-                    let rejectionReason = model.rejectionReason(to: found, of: name.rawValue, stale: written)
+                    let rejectionReason = model.rejectionReason(for: found, of: name.rawValue, stale: written)
                     #expect(rejectionReason == nil, "seed \(seed), step \(step), \(mode)")
                 }
                 for name in disk.durableFileNames { #expect(crashed.fileNames.contains(name), "seed \(seed)") }

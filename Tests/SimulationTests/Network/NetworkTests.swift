@@ -182,7 +182,7 @@ import Testing
             (.operation(ForwardedOperation(term: term, header: header, operation: .transfer(to: nil))), .operation),
             (.operationRejection(operationRejection), .operationRejection),
             (.registration(MemberRegistration(attributes, isFresh: true)), .registration),
-            (.registrationReply(RegistrationReply(storeID: 1, verdict: .unknown)), .registrationReply),
+            (.registrationReply(RegistrationReply(storeID: 1, decision: .unknown)), .registrationReply),
             (.repairRequest(RepairRequest(wanted: LogEnd(term, index))), .repairRequest),
             (.repairReply(.unknown(LogEnd(term, index))), .repairReply),
             (.checkpointReport(CheckpointReport(index: index, hash: 1)), .checkpointReport),

@@ -125,7 +125,7 @@ struct Member {
         model.restart(at: position, recovered)
         model.durableSnapshot = covered
         guard let promised = recovered.hardState.promisedEnd else { return nil }
-        if let problem = problem(about: recovered) { return problem }
+        if let found = problem(about: recovered) { return found }
         refill(recovered, to: promised)
         settle()
         return nil

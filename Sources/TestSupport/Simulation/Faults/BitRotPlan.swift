@@ -2,14 +2,14 @@ internal import Determinism
 
 /// Faults for runs in which members scrub their disks continuously while the disks are damaged.
 struct BitRotPlan: Sendable {
-    var verificationTicks: UInt64
+    var scrubTicks: UInt64
     var faults: [PlannedFault]
 
     /// Nil in most runs.
     init?(faultNanoseconds: UInt64, seed: UInt64) {
         guard seed % Self.period == Self.place else { return nil }
         var random = SplitMix64.stream(.corruption, of: seed)
-        verificationTicks = random.pick([1, 50, 200])
+        scrubTicks = random.pick([1, 50, 200])
         faults = []
         for _ in 0..<random.within(3...8) {
             let begins =

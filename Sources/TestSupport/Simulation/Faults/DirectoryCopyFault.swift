@@ -113,7 +113,7 @@ final class DirectoryCopyFault: WorldPart {
     /// Why the peer's transport or replica rejects the copy; nil if it accepts the copy.
     private func rejectionReason(of peer: SimulatedMember, to copy: StartedCopy) -> PeerRejectionReason? {
         if world.isLinked(peer.index, copy.member) { return .memberInUse }
-        return peer.process?.replica.rejectionReason(to: copy.replica.sender)
+        return peer.process?.replica.rejectionReason(for: copy.replica.sender)
     }
 
     private func copyStopped(_ copy: StartedCopy, _ failure: ReplicaError) {

@@ -10,7 +10,7 @@ extension LivenessPhase {
     func checkRepair(of members: [SimulatedMember]) {
         let isRepaired = members.allSatisfy { member in
             guard !world.consensus.disks.confirmRepair(of: member),
-                let verification = member.process?.replica.options.verificationTicks
+                let verification = member.process?.replica.options.scrubTicks
             else { return true }
             // A scrub may have started just before, and may take a tick for each piece.
             let pieces = UInt64(member.disk.usedBytes / world.options.storage.readBytes + member.disk.fileNames.count)

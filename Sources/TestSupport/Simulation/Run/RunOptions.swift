@@ -75,7 +75,7 @@ public struct RunOptions: Sendable {
         if profile == .light { lighten() }
         plan = FaultPlan.draw(for: self, &random)
         if profile != .light, let corruption = BitRotPlan(faultNanoseconds: faultNanoseconds, seed: seed) {
-            replica.verificationTicks = corruption.verificationTicks
+            replica.scrubTicks = corruption.scrubTicks
             plan += corruption.faults
         }
         if profile != .light {
@@ -151,7 +151,7 @@ public struct RunOptions: Sendable {
         options.checkpointTicks = replica.checkpointTicks
         options.checkpointBytes = replica.checkpointBytes
         options.checkpointEntries = replica.checkpointEntries
-        options.verificationTicks = replica.verificationTicks
+        options.scrubTicks = replica.scrubTicks
         options.resultsKept = replica.resultsKept
         options.reportsConsensusSteps = isRefined
         // In runs with leader leases, a member may withdraw its pledge, or make it again.

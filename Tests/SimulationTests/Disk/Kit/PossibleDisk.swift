@@ -45,7 +45,7 @@ struct PossibleDisk {
     }
 
     /// Returns why the contents are not a possible result of a crash; nil if they are. `stale` contains all bytes ever written.
-    func rejectionReason(to found: [UInt8], of name: String, stale: Set<UInt8>) -> String? {
+    func rejectionReason(for found: [UInt8], of name: String, stale: Set<UInt8>) -> String? {
         guard let file = files[name] else { return "there is no \(name)" }
         let isOnTheWay = found.count >= (file.lengths.min() ?? 0) && found.count <= (file.lengths.max() ?? 0)
         guard file.lengths.contains(found.count) || (found.count % 512 == 0 && isOnTheWay) else {
