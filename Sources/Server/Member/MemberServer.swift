@@ -74,7 +74,7 @@ final class MemberServer {
     private var dirty: [GRPCSession] = []
     /// What has been reported to the service manager.
     var serviceReport = ServiceReport()
-    var hasLostManager = false
+    var notifications = ManagerNotifications()
     /// The exit status of the process once the log is closed.
     var exitWhenClosed = MemberExit.stopped
 
@@ -168,6 +168,7 @@ final class MemberServer {
             loop.scheduleRepeating(every: .seconds(1)) { [unowned self] in
                 checkSessions()
                 retryRecovery()
+                sendNotifications()
                 host.everySecond()
             }
             loop.scheduleRepeating(every: .milliseconds(settings.watchProgressMilliseconds)) { [unowned self] in

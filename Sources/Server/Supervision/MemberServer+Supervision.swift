@@ -38,13 +38,25 @@ extension MemberServer {
     }
 
     private func notifyManager(_ state: String) {
-        guard let manager = settings.serviceManager, !hasLostManager else { return }
-        do throws(SystemError) {
-            try manager.socket.send(state)
-        } catch {
-            // Logged once: a service manager that is gone gets no further reports.
-            log.warn("cannot report the state to the service manager", ["error": .text("\(error)")])
-            hasLostManager = true
+        notifications.add(state)
+        sendNotifications()
+    }
+
+    /// Also called every second: a manager that was busy or restarting kills a member that does not report again.
+    func sendNotifications() {
+        guard let manager = settings.serviceManager else { return }
+        while let state = notifications.unsent.first {
+            do throws(SystemError) {
+                try manager.socket.send(state)
+            } catch {
+                if !notifications.isFailing {
+                    log.warn("cannot report the state to the service manager; retrying", ["error": .text("\(error)")])
+                }
+                notifications.isFailing = true
+                return
+            }
+            notifications.unsent.removeFirst()
+            notifications.isFailing = false
         }
     }
 
@@ -58,5 +70,20 @@ extension MemberServer {
         if !node.isAdmitted { return "waiting for the other members of the cluster to start" }
         return node.raft.facts.leader == nil
             ? "waiting for a leader: a majority of the members must run" : "registering with the leader"
+    }
+}
+
+/// Messages that the service manager has not accepted yet.
+struct ManagerNotifications {
+    /// At most one of each kind: `STATUS`, `READY`, `WATCHDOG` and `STOPPING`.
+    var unsent: [String] = []
+    /// The last attempt failed, and the log has the error.
+    var isFailing = false
+
+    /// Replaces an older message of the same kind.
+    mutating func add(_ state: String) {
+        let kind = state.prefix { $0 != "=" }
+        unsent.removeAll { $0.hasPrefix(kind) }
+        unsent.append(state)
     }
 }

@@ -55,6 +55,29 @@ import TimeTestKit
         }
     }
 
+    @Test("a manager that was unreachable gets the ready notification later, and watchdog notifications again")
+    func unreachableManager() throws {
+        try ServedMember.withDirectory { path in
+            var settings = EmbeddedMember.settings(dataDirectory: "\(path)/m0")
+            settings.serviceManager = ServiceManager(
+                ["NOTIFY_SOCKET": "\(path)/notify", "WATCHDOG_USEC": "100000"], pid: ThisProcess.id)
+            let member = try EmbeddedMember(settings)
+            defer { member.stop() }
+            let receiver = try DatagramReceiver("\(path)/notify")
+            try receiver.wait(for: "READY=1\nSTATUS=serving clients")
+            try receiver.wait(for: "WATCHDOG=1")
+        }
+    }
+
+    @Test("only the newest unsent notification of each kind is kept")
+    func unsentNotifications() {
+        var notifications = ManagerNotifications()
+        for state in ["STATUS=a", "WATCHDOG=1", "STATUS=b", "READY=1\nSTATUS=c", "WATCHDOG=1"] {
+            notifications.add(state)
+        }
+        #expect(notifications.unsent == ["STATUS=b", "READY=1\nSTATUS=c", "WATCHDOG=1"])
+    }
+
     @Test("the log has etcd's readiness message, for programs that wait for it")
     func log() throws {
         try ServedMember.with { member in
