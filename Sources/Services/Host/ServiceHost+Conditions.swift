@@ -25,9 +25,12 @@ extension ServiceHost {
     }
 
     /// Writes that are not a single command: they may take several, or none.
-    static let servedWithoutConditions: Set<EtcdMethod> = [
-        .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader,
-    ]
+    static func isServedWithoutConditions(_ method: EtcdMethod) -> Bool {
+        switch method {
+        case .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader: true
+        default: false
+        }
+    }
 
     /// Rejects a call with conditions that would not be checked, instead of ignoring them.
     func rejectConditions(of call: Call) throws(RequestError) {

@@ -23,7 +23,7 @@ extension ServiceHost {
                 if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
                 try admit(method, call)
             }
-            if Self.servedWithoutConditions.contains(method) { try rejectConditions(of: call) }
+            if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
         } catch {
             rejectUndecided(call, error)

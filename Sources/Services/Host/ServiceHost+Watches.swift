@@ -5,7 +5,7 @@ internal import Replica
 extension ServiceHost {
     /// Reports the first revision that watchers have not received, so that the store keeps it.
     func updateWatchedRevision() {
-        guard services.watch.watchers != nil else { return }
+        guard node != nil else { return }
         let (mine, theirs) = (
             services.etcdLocks.waiters.watchStreams?.watchedFrom, services.watch.watchers?.watchedFrom
         )

@@ -10,7 +10,7 @@ final class WatchResponseWriter: WatchEventSink {
     private var places: [WatchStream?] = []
     private var streams: [RequestID: WatchStream] = [:]
     /// Half-closed streams that have lost a watcher, which may have been the last one.
-    private var bereaved: [WatchStream] = []
+    private var streamsWithCancels: [WatchStream] = []
     /// Streams with responses to send at the end of the turn, and some that no longer have any.
     private var gathering: [WatchStream] = []
     private var encoded = EncodedChanges()
@@ -56,10 +56,10 @@ final class WatchResponseWriter: WatchEventSink {
     var ordered: [WatchStream] { places.compactMap { $0 } }
 
     /// Half-closed streams that may have no watchers left.
-    func takeBereaved() -> [WatchStream] {
-        guard !bereaved.isEmpty else { return [] }
-        defer { bereaved = [] }
-        return bereaved
+    func takeStreamsWithCancels() -> [WatchStream] {
+        guard !streamsWithCancels.isEmpty else { return [] }
+        defer { streamsWithCancels = [] }
+        return streamsWithCancels
     }
 
     func gathers(_ stream: WatchStream) { gathering.append(stream) }
@@ -120,7 +120,7 @@ final class WatchResponseWriter: WatchEventSink {
             header: header, watchID: watcher.number, canceled: true, compactRevision: floor.number)
         guard let stream = places[watcher.stream.place] else { return }
         stream.send { response.encode(to: &$0) }
-        if stream.isHalfClosed { bereaved.append(stream) }
+        if stream.isHalfClosed { streamsWithCancels.append(stream) }
     }
 
     func takeProgress(through revision: Revision, for watcher: WatchAddress) {

@@ -18,7 +18,7 @@ extension WatchService {
             // Several watchers of one stream may have too large events in the same turn.
             if let stream = writer.stream(id) { endOverwhelmed(stream, revision) }
         }
-        for stream in writer.takeBereaved() { finishIfDone(stream) }
+        for stream in writer.takeStreamsWithCancels() { finishIfDone(stream) }
         member.updateWatchedRevision()
         writer.isInTheMiddle = turn?.wantsAnother == true
         if writer.isInTheMiddle { member.loop.requestTurn() }
