@@ -283,6 +283,9 @@ func calls() {
 	case "publish":
 		connect().unary("/holdfast.v1.Topics/Configure", join(text(1, []byte("load")), number(2, uint64(*kept))))
 		path, request = "/holdfast.v1.Topics/Publish", join(text(1, []byte("load")), text(2, make([]byte, valueBytes)))
+	case "range":
+		connect().unary(path, request)
+		path, request = "/etcdserverpb.KV/Range", text(1, []byte("other"))
 	case "advance":
 		path = "/holdfast.v1.Fences/Advance"
 	case "fresh":
