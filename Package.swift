@@ -11,7 +11,22 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .treatAllWarnings(as: .error),
+    // Backtraces need only the line tables, and release builds take less time without the rest.
+    .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
 ]
+
+extension Target {
+    /// For code that runs once, when a program starts. Optimising it would take three quarters of its build time.
+    var unoptimised: Target { optimised("-Onone") }
+
+    /// For code that no request to a member passes through. It builds faster this way.
+    var optimisedForSize: Target { optimised("-Osize") }
+
+    private func optimised(_ flag: String) -> Target {
+        swiftSettings?.append(.unsafeFlags([flag], .when(configuration: .release)))
+        return self
+    }
+}
 
 func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
     .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict)
@@ -63,7 +78,7 @@ let cores: [Target] = [
     module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
     module("WebSocket", ["Bytes"]),
     module("Security", ["JSON", "Bytes"]),
-    module("YAML"),
+    module("YAML").unoptimised,
     module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
 ]
 
@@ -76,7 +91,8 @@ let shells: [Target] = [
     module("Observability"),
     module(
         "ServerConfiguration",
-        ["Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security", "TLS", "YAML"]),
+        ["Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security", "TLS", "YAML"]
+    ).unoptimised,
     module(
         "Services",
         [
@@ -96,8 +112,9 @@ let shells: [Target] = [
             "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
             "Bytes", "HoldfastAPI",
         ]),
-    module("ClientCommands", ["EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI"]),
-    module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf", "TLS"]),
+    module("ClientCommands", ["EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI"])
+        .optimisedForSize,
+    module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf", "TLS"]).optimisedForSize,
 ]
 
 // MARK: Test support
@@ -119,7 +136,8 @@ let support: [Target] = [
         ]),
     testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"]),
     testSupport(
-        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LinuxSystem", "LocalCluster"]),
+        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LinuxSystem", "LocalCluster"]
+    ).optimisedForSize,
     // Fuzz targets for all parsers. See Sources/TestSupport/Fuzzing/Fuzzing.docc.
     testSupport(
         "Fuzzing",
