@@ -13,6 +13,8 @@ import TimeTestKit
         pipe.closeWriteEnd()
         #expect(try child.wait() == .exited(code: 0))
         #expect(try read(pipe) == (.done(6), "hello\n"))
+        // A process that another test is starting has a copy of each descriptor until it calls exec.
+        for _ in 0..<1_000 where try read(pipe).0 == .wouldBlock { Clocks.sleep(.milliseconds(10)) }
         #expect(try read(pipe) == (.done(0), ""))
     }
 

@@ -54,7 +54,12 @@ import Testing
         try client.setKeepAlive(idleSeconds: 5, intervalSeconds: 1, count: 3)
         // The accepted socket was closed above, so the client reads the end of the stream.
         var buffer = [UInt8](repeating: 0, count: 16)
-        let result = try buffer.withUnsafeMutableBytes { try client.read(into: $0) }
+        var result = try buffer.withUnsafeMutableBytes { try client.read(into: $0) }
+        // A process that another test is starting has a copy of each descriptor until it calls exec.
+        for _ in 0..<1_000 where result == .wouldBlock {
+            Clocks.sleep(.milliseconds(10))
+            result = try buffer.withUnsafeMutableBytes { try client.read(into: $0) }
+        }
         #expect(result == .done(0))
     }
 
