@@ -1,0 +1,169 @@
+{{- define "holdfast.name" -}}
+{{- $default := ternary .Release.Name (printf "%s-holdfast" .Release.Name) (contains "holdfast" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $default -}}
+{{- end }}
+
+{{/* The DNS domain of the headless service. */}}
+{{- define "holdfast.domain" -}}
+{{ include "holdfast.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "holdfast.clientScheme" -}}
+{{ if .Values.tls.client.secretName }}https{{ else }}http{{ end }}
+{{- end }}
+
+{{- define "holdfast.releaseLabels" -}}
+app.kubernetes.io/name: holdfast
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Selects the members, and not the pods of jobs. */}}
+{{- define "holdfast.memberLabels" -}}
+{{ include "holdfast.releaseLabels" . }}
+app.kubernetes.io/component: member
+{{- end }}
+
+{{- define "holdfast.labels" -}}
+{{ include "holdfast.releaseLabels" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{/* Fields that all pods have. */}}
+{{- define "holdfast.pod" -}}
+automountServiceAccountToken: false
+# A service named holdfast would set HOLDFAST_PORT, and a member rejects unknown HOLDFAST_ variables.
+enableServiceLinks: false
+securityContext: {{ .Values.podSecurityContext | default dict | toJson }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{/* Fields that all containers have. */}}
+{{- define "holdfast.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* Variables, mounts and volumes that all scripts need to reach the members. */}}
+{{- define "holdfast.scriptEnv" -}}
+- {name: CHART_NAME, value: {{ include "holdfast.name" . | quote }}}
+- {name: CHART_DOMAIN, value: {{ include "holdfast.domain" . | quote }}}
+- {name: CHART_CLIENT_SCHEME, value: {{ include "holdfast.clientScheme" . }}}
+- {name: CHART_PEER_SCHEME, value: {{ if .Values.tls.peer.secretName }}https{{ else }}http{{ end }}}
+- {name: CHART_WAIT_SECONDS, value: {{ .Values.waitSeconds | int | quote }}}
+{{- if .Values.tls.client.secretName }}
+- {name: ETCDCTL_CACERT, value: /etc/holdfast/admin/ca.crt}
+{{- if .Values.tls.client.requireCertificate }}
+- {name: ETCDCTL_CERT, value: /etc/holdfast/admin/tls.crt}
+- {name: ETCDCTL_KEY, value: /etc/holdfast/admin/tls.key}
+{{- end }}
+{{- end }}
+{{- with .Values.auth.secretName }}
+- {name: ETCDCTL_USER, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: username}}}
+- {name: ETCDCTL_PASSWORD, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: password}}}
+{{- end }}
+{{- end }}
+
+{{- define "holdfast.scriptMounts" -}}
+- {name: scripts, mountPath: /etc/holdfast/scripts, readOnly: true}
+{{- if .Values.tls.client.secretName }}
+- {name: admin-tls, mountPath: /etc/holdfast/admin, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "holdfast.adminVolume" -}}
+{{- with .Values.tls.client }}
+{{- if .secretName -}}
+- {name: admin-tls, secret: {secretName: {{ .adminSecretName | default .secretName | quote }}, defaultMode: 288}} # 0440
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Fields that the init container and the main container of a member share. */}}
+{{- define "holdfast.memberContainer" -}}
+{{ include "holdfast.container" . }}
+resources: {{ .Values.resources | default dict | toJson }}
+env:
+  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+  - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+  {{- include "holdfast.scriptEnv" . | nindent 2 }}
+  - {name: CHART_RESTORE_FILE, value: "{{ with .Values.restore.file }}/restore/{{ . }}{{ end }}"}
+  # For client commands in `kubectl exec`.
+  - name: ETCDCTL_ENDPOINTS
+    value: {{ include "holdfast.clientScheme" . }}://$(POD_NAME).{{ include "holdfast.domain" . }}:2379
+  {{- if .Values.tls.client.secretName }}
+  - {name: HOLDFAST_CERT_FILE, value: /etc/holdfast/client/tls.crt}
+  - {name: HOLDFAST_KEY_FILE, value: /etc/holdfast/client/tls.key}
+  {{- if .Values.tls.client.requireCertificate }}
+  - {name: HOLDFAST_TRUSTED_CA_FILE, value: /etc/holdfast/client/ca.crt}
+  - {name: HOLDFAST_CLIENT_CERT_AUTH, value: "true"}
+  {{- end }}
+  {{- end }}
+  {{- if .Values.tls.peer.secretName }}
+  - {name: HOLDFAST_PEER_CERT_FILE, value: /etc/holdfast/peer/tls.crt}
+  - {name: HOLDFAST_PEER_KEY_FILE, value: /etc/holdfast/peer/tls.key}
+  - {name: HOLDFAST_PEER_TRUSTED_CA_FILE, value: /etc/holdfast/peer/ca.crt}
+  - {name: HOLDFAST_PEER_CLIENT_CERT_AUTH, value: "true"}
+  {{- end }}
+  {{- range $flag, $value := .Values.settings }}
+  {{- /* toJson prints a large number without an exponent. */}}
+  - name: HOLDFAST_{{ $flag | upper | replace "-" "_" }}
+    value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
+  {{- end }}
+volumeMounts:
+  - {name: data, mountPath: /var/lib/holdfast}
+  - {name: run, mountPath: /run/holdfast}
+  {{- include "holdfast.scriptMounts" . | nindent 2 }}
+  {{- if .Values.tls.client.secretName }}
+  - {name: client-tls, mountPath: /etc/holdfast/client, readOnly: true}
+  {{- end }}
+  {{- if .Values.tls.peer.secretName }}
+  - {name: peer-tls, mountPath: /etc/holdfast/peer, readOnly: true}
+  {{- end }}
+  {{- if .Values.restore.file }}
+  - {name: restore, mountPath: /restore, readOnly: true}
+  {{- end }}
+{{- end }}
+
+{{/* The checks that values.schema.json cannot make, or cannot explain. */}}
+{{- define "holdfast.validate" -}}
+{{- $name := include "holdfast.name" . }}
+{{- /* The name of a CronJob has at most 52 characters, and this one ends with -backup. */}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,43}[a-z0-9])?$" $name) }}
+{{- fail (printf "the name %s must begin with a letter and have at most 45 letters, digits and dashes: set fullnameOverride" $name) }}
+{{- end }}
+{{- if and .Values.tls.client.adminSecretName (not .Values.tls.client.secretName) }}
+{{- fail "tls.client.adminSecretName requires tls.client.secretName" }}
+{{- end }}
+{{- if ne (empty .Values.restore.file) (empty .Values.restore.existingClaim) }}
+{{- fail "restore.file and restore.existingClaim require each other" }}
+{{- end }}
+{{- range $flag, $_ := .Values.settings }}
+{{- if eq $flag "force-new-cluster" }}
+{{- fail "settings.force-new-cluster is not supported: every pod would form a cluster of its own. Restore a backup instead" }}
+{{- end }}
+{{- if regexMatch "^(name|data-dir|config-file|.*-urls|initial-cluster.*|discovery.*|(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls))$" $flag }}
+{{- fail (printf "settings.%s is not supported: the chart sets the members' names, directories, URLs and certificates" $flag) }}
+{{- end }}
+{{- end }}
+{{- end }}
