@@ -84,6 +84,8 @@ int clinux_fsync(int descriptor) { return fsync(descriptor); }
 
 int clinux_fdatasync(int descriptor) { return fdatasync(descriptor); }
 
+int clinux_lock_shared(int descriptor) { return flock(descriptor, LOCK_SH | LOCK_NB); }
+
 int clinux_lock_exclusive(int descriptor) { return flock(descriptor, LOCK_EX | LOCK_NB); }
 
 int64_t clinux_file_system_free(int descriptor) {

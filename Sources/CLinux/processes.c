@@ -198,3 +198,8 @@ int clinux_terminal_size(int descriptor, int *columns, int *rows) {
     *rows = size.ws_row;
     return 0;
 }
+
+// `objcopy --update-section` replaces these bytes in a linked program.
+__attribute__((section(".holdfast_commit"), used)) static char build_commit[64];
+
+const char *clinux_build_commit(void) { return build_commit; }

@@ -10,7 +10,6 @@ import TimeTestKit
     private func withEcho(_ body: (FaultProxy, borrowing Socket) throws -> Void) throws {
         let server = try Socket.listen(on: .loopback(port: 0))
         let target = try server.localAddress()
-        let entrance = try Socket.listen(on: .loopback(port: 0)).localAddress()
         let echo = try SystemThread(name: "echo") {
             let deadline = Clocks.monotonic() + 30_000_000_000
             while Clocks.monotonic() < deadline {
@@ -22,13 +21,24 @@ import TimeTestKit
                 return
             }
         }
-        let relay = try FaultProxy([FaultProxy.Route(to: 2, at: target, entrance: entrance)])
+        let (relay, entrance) = try Self.startProxy(to: target)
         relay.know(ThisProcess.id, as: 1)
         let client = try Socket.startConnecting(to: entrance)
         try body(relay, client)
         try client.finishWriting()
         relay.stop()
         echo.join()
+    }
+
+    /// A port that was just closed may be taken by another test, or still be open in a process that one is starting.
+    private static func startProxy(to target: SocketAddress, attempts: Int = 20) throws -> (FaultProxy, SocketAddress) {
+        let entrance = try Socket.listen(on: .loopback(port: 0)).localAddress()
+        do {
+            return (try FaultProxy([FaultProxy.Route(to: 2, at: target, entrance: entrance)]), entrance)
+        } catch {
+            guard attempts > 1 else { throw error }
+            return try startProxy(to: target, attempts: attempts - 1)
+        }
     }
 
     private static func serve(_ socket: borrowing Socket, until deadline: UInt64) {

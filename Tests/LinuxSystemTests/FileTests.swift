@@ -1,5 +1,6 @@
 import Glibc
 import LinuxSystem
+import Synchronization
 import Testing
 
 @Suite struct FileTests {
@@ -106,6 +107,19 @@ import Testing
             try lockTwice(directory)
             _ = try DirectoryLock(directory)
         }
+    }
+
+    @Test("a lock is released at once, also while another thread starts processes")
+    func lockBesideProcesses() throws {
+        let isDone = Atomic(false)
+        let starter = try SystemThread(name: "starter") {
+            for _ in 0..<50 { _ = try? ChildProcess(path: "/bin/true", arguments: ["true"], environment: []).wait() }
+            isDone.store(true, ordering: .relaxed)
+        }
+        try withTemporaryDirectory { directory in
+            while !isDone.load(ordering: .relaxed) { _ = try DirectoryLock(directory) }
+        }
+        starter.join()
     }
 
     private func lockTwice(_ directory: borrowing Directory) throws {

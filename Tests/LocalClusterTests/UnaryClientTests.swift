@@ -81,8 +81,8 @@ import TimeTestKit
 
     @Test("a call to a closed port fails with connection refused and is not executed")
     func rejected() throws {
-        let unused = try Socket.listen(on: .loopback(port: 0)).localAddress()
-        let client = UnaryClient(address: unused)
+        // A port that was just closed may still be open in a process that another test is starting.
+        let client = UnaryClient(address: .loopback(port: 1))
         let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .seconds(5)) })
         guard case .rejected(let error) = found.cause else {
             Issue.record("\(found)")

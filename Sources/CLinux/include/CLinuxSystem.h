@@ -77,6 +77,10 @@ int clinux_file_stamp(const char *path, struct clinux_stamp *stamp);
 int clinux_fsync(int descriptor);
 int clinux_fdatasync(int descriptor);
 // Takes the exclusive advisory lock of flock(2) without waiting.
+// The commit that was written into the program's file, or an empty string.
+const char *clinux_build_commit(void);
+
+int clinux_lock_shared(int descriptor);
 int clinux_lock_exclusive(int descriptor);
 int64_t clinux_file_system_free(int descriptor);
 

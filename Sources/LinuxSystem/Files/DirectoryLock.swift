@@ -41,6 +41,9 @@ public struct DirectoryLock: ~Copyable, Sendable {
         }
     }
 
+    /// Closing the file is not enough: a child process that another thread is starting has a copy of the descriptor until it calls exec.
+    deinit { file.unlock() }
+
     private static func holder(of file: borrowing File) -> Int32? {
         guard let bytes = try? file.readAll(bytesMax: 32) else { return nil }
         return Int32(String(decoding: bytes.prefix { $0 != 10 }, as: UTF8.self))

@@ -181,6 +181,16 @@ public struct File: ~Copyable, Sendable {
         try descriptor.withRaw(body)
     }
 
+    /// Takes a shared lock of flock(2) until the file is closed. Returns false if another open file description holds the exclusive lock.
+    public borrowing func lockShared() throws(SystemError) -> Bool {
+        try descriptor.withRaw { (raw) throws(SystemError) in
+            try Syscall.attempt("flock", on: path) { clinux_lock_shared(raw) } != .wouldBlock
+        }
+    }
+
+    /// Releases a lock of flock(2), also for all copies of the descriptor.
+    borrowing func unlock() { descriptor.withRaw { _ = flock($0, LOCK_UN) } }
+
     /// Takes the exclusive lock of flock(2). Returns false if another open file description holds it.
     borrowing func lockExclusively() throws(SystemError) -> Bool {
         try descriptor.withRaw { (raw) throws(SystemError) in
@@ -190,6 +200,12 @@ public struct File: ~Copyable, Sendable {
 }
 
 extension File {
+    /// Opens a file that a user has named, for reading. Follows symbolic links, and does not wait for the writer of a pipe.
+    public static func openFollowingLinks(_ path: String) throws(SystemError) -> File {
+        let raw = try Syscall.perform("open", on: path) { Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) }
+        return File(FileDescriptor(owning: raw), path: path)
+    }
+
     /// Reads a file that another program maintains, to its end. Follows symbolic links, because Kubernetes mounts secrets behind them, and reads
     /// pipes, because shells create them for `<(command)`.
     ///
