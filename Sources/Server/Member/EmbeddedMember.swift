@@ -55,11 +55,11 @@ public final class EmbeddedMember {
         return settings
     }
 
-    /// Starts the member and waits until it serves clients, at most ten seconds.
+    /// Starts the member and waits until it serves clients, at most a minute: it may be a debug build on a busy machine.
     public init(_ settings: ServerSettings) throws {
         let shared = shared
         thread = try SystemThread(name: "member") { Self.run(settings, shared) }
-        for _ in 0..<5_000 where shared.state.withLock({ $0.address == nil && $0.ending == nil }) {
+        for _ in 0..<30_000 where shared.state.withLock({ $0.address == nil && $0.ending == nil }) {
             Clocks.sleep(.milliseconds(2))
         }
         guard let address = shared.state.withLock({ $0.address }) else {

@@ -28,7 +28,8 @@ extension DurableLog {
         let limit = max(end, min(fileBytes / Format.sectorBytes * Format.sectorBytes, segment.recordsEnd))
         let cleared = min(limit, max(tail.strayEnd, Format.sectorEnd(end + options.batchBytesMax)))
         var rewritten = bytes
-        rewritten.append(contentsOf: repeatElement(0, count: cleared - tail.end))
+        // These are megabytes, and `repeatElement` would take seconds for them in an unoptimised build.
+        rewritten += [UInt8](repeating: 0, count: cleared - tail.end)
         recovery.step = .rewritingTail
         // A torn long entry may have left more bytes than that.
         let isLongTorn = format == Format.longRecordsVersion && scan.hasTornTail

@@ -1,3 +1,4 @@
+import Bytes
 import Coordination
 import EtcdAPI
 import GRPC
@@ -409,7 +410,10 @@ import TimeTestKit
             for item in try folder.items() where item.kind == .file {
                 let content = try folder.open(item.name, .read).readAll(bytesMax: 1 << 30)
                 bytes += content.count
-                let text = String(decoding: content, as: Unicode.ASCII.self)
+                // Most of a segment is unused, and searching it takes seconds.
+                let blocks = stride(from: 0, to: content.count, by: 4_096).reversed()
+                let used = blocks.first { !content[$0...].prefix(4_096).withUnsafeBytes(\.isBlank) }
+                let text = String(decoding: content.prefix((used ?? 0) + 4_096), as: Unicode.ASCII.self)
                 for secret in secrets { #expect(text.ranges(of: secret).isEmpty, "\(item.name) holds a secret") }
             }
             #expect(bytes > 1_000)

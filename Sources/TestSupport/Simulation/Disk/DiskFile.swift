@@ -71,7 +71,7 @@ struct DiskFile: Sendable {
     private mutating func prepare(_ range: Range<Int>) {
         let sectors = range.lowerBound / Self.sectorBytes..<Self.sectors(range.upperBound)
         if isDirty.count < sectors.upperBound {
-            isDirty += repeatElement(false, count: sectors.upperBound - isDirty.count)
+            isDirty += [Bool](repeating: false, count: sectors.upperBound - isDirty.count)
         }
         for sector in sectors {
             if isDirty[sector] {
@@ -81,7 +81,7 @@ struct DiskFile: Sendable {
                 dirty.append(sector)
             }
         }
-        if cached.count < range.upperBound { cached += repeatElement(0, count: range.upperBound - cached.count) }
+        if cached.count < range.upperBound { cached += [UInt8](repeating: 0, count: range.upperBound - cached.count) }
         isChanged = true
     }
 
@@ -116,7 +116,7 @@ struct DiskFile: Sendable {
     mutating func adoptLength(_ length: Int) {
         let kept = min(shortest, length)
         if medium.count > kept { medium.removeLast(medium.count - kept) }
-        if medium.count < length { medium += repeatElement(0, count: length - medium.count) }
+        if medium.count < length { medium += [UInt8](repeating: 0, count: length - medium.count) }
     }
 
     /// Copies a sector from the cache to the medium, up to the end of the file there. Records its previous contents if it was below the
