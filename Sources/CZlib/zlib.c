@@ -77,16 +77,16 @@ static int inflate_all(stream *zlib, int is_gzip, size_t most, unsigned char **b
         zlib->next_out = *buffer + *used;
         zlib->avail_out = room > UINT32_MAX ? UINT32_MAX : (unsigned)room;
         unsigned offered = zlib->avail_out;
-        int answer = inflate(zlib, NO_FLUSH);
+        int status = inflate(zlib, NO_FLUSH);
         *used += offered - zlib->avail_out;
         if (*used > most) return CZLIB_TOO_LARGE;
-        if (answer == STREAM_END) {
+        if (status == STREAM_END) {
             if (zlib->avail_in == 0) return CZLIB_DONE;
             // RFC 1952 §2.2: a file may have several members.
             if (!is_gzip || inflateReset(zlib) != OK) return CZLIB_MALFORMED;
-        } else if (answer == MEMORY_ERROR) {
+        } else if (status == MEMORY_ERROR) {
             return CZLIB_NO_MEMORY;
-        } else if (answer != OK || (zlib->avail_in == 0 && zlib->avail_out > 0)) {
+        } else if (status != OK || (zlib->avail_in == 0 && zlib->avail_out > 0)) {
             // It is damaged, or ends too early.
             return CZLIB_MALFORMED;
         }

@@ -51,7 +51,7 @@ struct ClientRuleTests {
         #expect(log == ["finished 1 unknown unexpected content-type \"text/html\" in the response"])
     }
 
-    @Test("Responses to calls that were given up are skipped, however many they are") func lateAnswers() throws {
+    @Test("Responses to calls that were given up are skipped, however many they are") func lateResponses() throws {
         let client = ClientHarness()
         var server = HTTP2.Connection(role: .server, now: client.now)
         let calls = (0..<600).compactMap { _ in client.call("hello") }

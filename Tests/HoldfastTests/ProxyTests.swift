@@ -80,7 +80,7 @@ import TimeTestKit
                 #expect(calls > before && pings == 0)
                 var states = client.connectionStates.makeAsyncIterator()
                 let first = await states.next()
-                line.delayAnswers(by: .seconds(60))
+                line.delayResponses(by: .seconds(60))
                 let next = await states.next()
                 #expect(first == .connected && next == .suspended)
             }

@@ -15,7 +15,7 @@ import TimeTestKit
         try await body(settings)
     }
 
-    private static func withChanges(
+    private static func withEvents(
         at endpoint: String, _ body: (HoldfastClient, WatchEvents) async throws -> Void
     ) async throws {
         var configuration = try HoldfastClient.Configuration(endpoints: [endpoint])
@@ -29,7 +29,7 @@ import TimeTestKit
         try await Self.withDirectory { settings in
             let member = try EmbeddedMember(settings)
             defer { member.stop() }
-            try await Self.withChanges(at: member.endpoint) { client, changes in
+            try await Self.withEvents(at: member.endpoint) { client, changes in
                 var iterator = changes.makeAsyncIterator()
                 // First after a write that the watch does not match, then without a new revision.
                 let revision = try await client.put("other", "1")
@@ -45,7 +45,7 @@ import TimeTestKit
     @Test func `a request that was lost with its connection is sent again`() async throws {
         try await Self.withDirectory { settings in
             let member = try EmbeddedMember(settings)
-            try await Self.withChanges(at: member.endpoint) { client, changes in
+            try await Self.withEvents(at: member.endpoint) { client, changes in
                 let revision = try await client.put("other", "1")
                 member.stop()
                 changes.requestProgress()

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct MemberExitTests {
     @Test("a member that must stop prints its identity, the cause and the recovery steps; exit code 1")
-    func wayBack() {
+    func replacementSteps() {
         let member = MemberID(0xabc)
         for (exit, words) in [
             (MemberExit(.diskLost, member: member, directory: "/d"), "is not the one recorded"),

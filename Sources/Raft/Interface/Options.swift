@@ -35,8 +35,8 @@ public struct Options: Hashable, Sendable {
 
     func check() {
         invariant(heartbeatTicks > 0, "there are heartbeats")
-        invariant(electionTicks > heartbeatTicks, "an election time-out is longer than a heartbeat")
-        invariant(electionTicks < 1 << 30, "an election time-out has an end")
+        invariant(electionTicks > heartbeatTicks, "an election timeout is longer than a heartbeat")
+        invariant(electionTicks < 1 << 30, "an election timeout has an end")
         invariant(firstElectionTicks.lowerBound > 0, "the first election comes after the start")
         invariant(refusedConnectionTicks.lowerBound > 0, "an election comes with a tick")
         invariant(appendBytesMax > 0 && appendsInFlightMax > 0, "appends can be sent")

@@ -41,7 +41,7 @@ extension EmbeddedMember {
     }
 
     /// Leaves the cluster without a leader for this duration, starting soon.
-    public func loseLeader(for duration: Duration) { post { $0.step(.stepDown(for: duration)) } }
+    public func simulateLeaderLoss(for duration: Duration) { post { $0.step(.stepDown(for: duration)) } }
 
     /// Runs `work` on the member's thread, or calls `hasEnded` if the member has stopped.
     private func post(otherwise hasEnded: () -> Void = {}, _ work: @escaping @Sendable (MemberServer) -> Void) {

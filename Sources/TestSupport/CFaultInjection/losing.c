@@ -91,16 +91,16 @@ static int64_t lose(const char *journal, size_t size, struct directory *director
         lost[count++] = record;
         bytes += record->count;
     }
-    int64_t staying = bytes * kept / 1000 / SECTOR * SECTOR, answer = 0;
-    while (count > 0 && bytes > staying && answer >= 0) {
+    int64_t staying = bytes * kept / 1000 / SECTOR * SECTOR, result = 0;
+    while (count > 0 && bytes > staying && result >= 0) {
         record = lost[--count];
         bytes -= record->count;
         const struct kept *file = find(directory, record);
-        if (file->through > 0) answer++;
-        if (!take_back(file->descriptor, record, staying > bytes ? staying - bytes : 0)) answer = -1;
+        if (file->through > 0) result++;
+        if (!take_back(file->descriptor, record, staying > bytes ? staying - bytes : 0)) result = -1;
     }
     free(lost);
-    return answer;
+    return result;
 }
 
 int64_t faulty_kernel_lose(const char *path, const char *directory, int kept) {

@@ -30,10 +30,12 @@ extension TestServer {
 
     /// Simulates a cluster without a leader for `duration`. Writes and linearizable reads wait for a leader until their timeout,
     /// ``Consistency/local`` reads still work, and no lease expires or is renewed.
-    public func simulateLeaderLoss(for duration: Duration) { parts.withLock { $0?.member.loseLeader(for: duration) } }
+    public func simulateLeaderLoss(for duration: Duration) {
+        parts.withLock { $0?.member.simulateLeaderLoss(for: duration) }
+    }
 
     /// Delays all further responses by `delay`. The server still executes requests immediately.
-    public func delayResponses(by delay: Duration) { parts.withLock { $0?.line.delayAnswers(by: delay) } }
+    public func delayResponses(by delay: Duration) { parts.withLock { $0?.line.delayResponses(by: delay) } }
 
     /// Closes the connections of all clients. They can reconnect immediately.
     public func closeConnections() { parts.withLock { $0?.line.cut() } }

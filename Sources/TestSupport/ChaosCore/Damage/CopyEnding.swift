@@ -14,9 +14,9 @@ public enum CopyEnding {
     ///   - log: its complete log.
     public static func problem(exitCode: Int?, log: String) -> String? {
         guard let exitCode else { return "did not exit by itself" }
-        let lastWords = log.split(separator: "\n").last { $0.hasPrefix("holdfast: ") }
-        let isReasonGiven = reasons.contains { lastWords?.contains($0) == true }
+        let exitMessage = log.split(separator: "\n").last { $0.hasPrefix("holdfast: ") }
+        let isReasonGiven = reasons.contains { exitMessage?.contains($0) == true }
         guard exitCode != 1 || !isReasonGiven else { return nil }
-        return "exited with code \(exitCode) and \(lastWords.map { "the error \"\($0)\"" } ?? "no error message")"
+        return "exited with code \(exitCode) and \(exitMessage.map { "the error \"\($0)\"" } ?? "no error message")"
     }
 }

@@ -26,7 +26,7 @@ package final class Line: Sendable {
     deinit { stop() }
 
     /// Delays all further responses by `delay`. Takes effect shortly after the call.
-    package func delayAnswers(by delay: Duration) { post { $0.delay = delay } }
+    package func delayResponses(by delay: Duration) { post { $0.delay = delay } }
 
     /// Closes all connections shortly after the call. Clients can reconnect.
     package func cut() { post { $0.cut() } }
