@@ -13,6 +13,9 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
     // Backtraces need only the line tables, and release builds take less time without the rest.
     .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
+    // The run-time checks of exclusive access take a tenth of a member's time. Debug builds and those with mutations keep them.
+    .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
+    .unsafeFlags(["-enforce-exclusivity=checked"], .when(traits: ["Mutations"])),
 ]
 
 extension Target {
@@ -21,6 +24,13 @@ extension Target {
 
     /// For code that no request to a member passes through. It builds faster this way.
     var optimisedForSize: Target { optimised("-Osize") }
+
+    /// Links the Swift runtime into the program, which then needs no Swift on its machine and calls the runtime faster.
+    var selfContained: Target {
+        let libraries = ["-ldispatch", "-lBlocksRuntime"]
+        linkerSettings = [.unsafeFlags(["-static-stdlib"] + libraries, .when(configuration: .release))]
+        return self
+    }
 
     private func optimised(_ flag: String) -> Target {
         swiftSettings?.append(.unsafeFlags([flag], .when(configuration: .release)))
@@ -74,6 +84,7 @@ let cores: [Target] = [
     // Its `Protos` is a link for scripts that know the former place of `holdfast.proto`.
     module("EtcdAPI", ["Protobuf"], exclude: ["Protos"]),
     module("HoldfastAPI", ["EtcdAPI", "Protobuf"], exclude: ["Protos"]),
+    module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
     module("JSON", ["Bytes"]),
     module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
     module("WebSocket", ["Bytes"]),
@@ -98,13 +109,14 @@ let shells: [Target] = [
         [
             "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
             "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
+            "EtcdFiles",
         ]),
     module(
         "Server",
         [
             "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1", "HTTP2",
             "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
-            "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML",
+            "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles",
         ]),
     module(
         "Holdfast",
@@ -145,22 +157,25 @@ let support: [Target] = [
             "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft", "Storage",
             "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
             "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
-            "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration",
+            "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles",
         ]),
 ]
 
 // MARK: Programs
 
-func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict)
+func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil, exclude: [String] = []) -> Target
+{
+    .executableTarget(name: name, dependencies: dependencies, path: path, exclude: exclude, swiftSettings: strict)
 }
 
 let programs: [Target] = [
-    program("HoldfastCLI", ["ClientCommands", "LocalCluster", "Server", "ServerConfiguration"]),
-    program("cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster"),
+    program("HoldfastCLI", ["ClientCommands", "LocalCluster", "Server", "ServerConfiguration"]).selfContained,
+    program("cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster", exclude: ["helm", "package"])
+        .selfContained,
     program(
         "SimulateCLI", ["LinuxSystem", "Simulation", "ModelChecking", "Bytes", mutations],
-        path: "Sources/TestSupport/SimulateCLI"),
+        path: "Sources/TestSupport/SimulateCLI"
+    ).selfContained,
     program(
         "chaos",
         [
@@ -198,6 +213,7 @@ let testTargets: [Target] = [
     tests("GRPCTests", ["GRPC", "HTTP2", "HPACK"]),
     tests("ProtobufTests", ["Protobuf"]),
     tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
+    tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
     tests("JSONTests", ["JSON"]),
     tests("YAMLTests", ["YAML"]),
     tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
@@ -219,7 +235,7 @@ let testTargets: [Target] = [
         [
             "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft", "Replica",
             "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security", "TLS",
-            "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services",
+            "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles",
         ]),
     tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
     tests(

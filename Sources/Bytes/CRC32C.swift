@@ -7,6 +7,9 @@ public struct CRC32C: Hashable, Sendable {
 
     public init() {}
 
+    /// Continues after bytes that have this checksum.
+    public init(continuing value: UInt32) { self.value = value }
+
     public static func of(_ bytes: [UInt8]) -> UInt32 {
         bytes.withUnsafeBytes { of($0) }
     }

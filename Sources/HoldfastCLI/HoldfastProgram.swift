@@ -8,7 +8,7 @@ internal import ServerConfiguration
 ///
 /// `holdfast serve FLAG…` runs a member until it is stopped. `holdfast gateway …` forwards client connections.
 /// `holdfast snapshot …` handles backups. `holdfast version` prints the version. All other commands are client commands.
-/// `holdfast help` lists the exit codes. Started through a link named `etcd` or `etcdctl`, the program behaves like that program.
+/// `holdfast help` lists the exit codes. Started through a link named `etcd`, `etcdctl` or `etcdutl`, the program behaves like that program.
 @main
 enum HoldfastProgram {
     nonisolated static func main() {
@@ -18,13 +18,16 @@ enum HoldfastProgram {
         if ServeDialect(program: CommandLine.arguments.first ?? "") == .etcd {
             exit(EtcdProgram.run(arguments: arguments, environment: environment))
         }
-        switch HoldfastCommand(arguments) {
+        let isEtcdutl = CommandLine.arguments.first?.split(separator: "/").last == "etcdutl"
+        switch isEtcdutl ? HoldfastCommand(etcdutl: arguments) : HoldfastCommand(arguments) {
         case .serve(let flags):
             exit(ServeProgram.run(arguments: flags, environment: environment))
         case .gateway(let arguments): exit(ForwardingProgram.run(arguments: arguments))
         case .snapshot(let arguments):
             exit(
-                SnapshotProgram.run(arguments: arguments, environment: environment) { source, address, tls, file in
+                SnapshotProgram.run(
+                    arguments: arguments, environment: environment, hasEtcdDefaults: isEtcdutl || dialect == .etcdctl
+                ) { source, address, tls, file in
                     do throws(CommandError) {
                         let user = source.user.map { BackupDownload.User($0, password: source.password) }
                         try BackupDownload(address, tls: tls, as: user, seconds: source.seconds).save(to: file)
@@ -33,8 +36,11 @@ enum HoldfastProgram {
                         return error.description
                     }
                 })
-        case .version where dialect == .etcdctl:
-            print(Dialect.etcdctlVersion)
+        case .version where dialect == .etcdctl || isEtcdutl:
+            print((isEtcdutl ? "etcdutl" : "etcdctl") + Dialect.etcdctlVersion.drop { $0 != " " })
+            exit(0)
+        case .version where arguments.last == "version":
+            print(VersionText.text, terminator: "")
             exit(0)
         case .version:
             exit(ServeProgram.run(arguments: ["--version"], environment: [:]))
@@ -65,14 +71,29 @@ enum HoldfastCommand: Hashable {
             "gateway", "forward client connections to the members, as `etcd gateway`", words: ["start", "help"]),
         OtherCommand(
             "snapshot", "make, check and restore backups", words: ["save", "status", "restore", "help"]),
-        OtherCommand("version", "print the version of this program"),
+        OtherCommand("version", "print the version of this program, its commit and its formats"),
         OtherCommand("help", "print this text, or explain a command"),
     ]
+
+    /// Parses a command line of `etcdutl`. Its other commands work on etcd's database file, which a member does not have.
+    init(etcdutl arguments: [String]) {
+        switch HoldfastCommand(arguments) {
+        case .snapshot(let arguments): self = .snapshot(arguments)
+        case .version: self = .version
+        case .serve, .gateway, .client:
+            self = .snapshot(arguments.isEmpty ? ["help"] : Array(arguments.prefix(1)))
+        }
+    }
 
     /// Parses the arguments that follow the program's name.
     init(_ arguments: [String]) {
         // As in etcdctl, flags may also stand before the command.
-        let (flags, rest) = ClientProgram.splitAtCommand(arguments)
+        var (flags, rest) = ClientProgram.splitAtCommand(arguments)
+        // So may those of a restore, which the client program does not know: `etcdctl --data-dir DIR snapshot restore FILE`.
+        while let last = flags.last, SnapshotProgram.restoreFlags.contains(last), let value = rest.first {
+            let (more, after) = ClientProgram.splitAtCommand(Array(rest.dropFirst()))
+            (flags, rest) = (flags + [value] + more, after)
+        }
         switch rest.first {
         // These parts have their own help.
         case "help" where flags.isEmpty && rest == ["help", "serve"]: self = .serve(["--help"])

@@ -1,6 +1,6 @@
 /// Why a file was rejected as a backup.
 public enum BackupError: Error, Hashable, Sendable {
-    /// The file does not begin like a backup. Snapshot files of etcd are such files.
+    /// The file does not begin like a backup.
     case notABackup
     /// A later release wrote the file.
     case newerFormat(UInt32)
@@ -20,7 +20,7 @@ public enum BackupError: Error, Hashable, Sendable {
     /// A description for the operator.
     public var message: String {
         switch self {
-        case .notABackup: "it is not a Holdfast backup (snapshot files of etcd have another format)"
+        case .notABackup: "it is neither a backup of Holdfast nor a snapshot of etcd"
         case .newerFormat(let format): "it has format \(format), which a newer release wrote; use that release"
         case .damagedHeader: "its header is damaged"
         case .cutShort: "it is incomplete: the end is missing"

@@ -17,6 +17,11 @@ public struct BackupReader: Sendable {
 
     public init() {}
 
+    /// Whether a file that begins with these bytes has this format.
+    public static func recognizes(_ start: [UInt8]) -> Bool {
+        zip(start, BackupFormat.magic).allSatisfy { $0 == $1 }
+    }
+
     /// Whether the file is already rejected, whatever bytes follow.
     public var hasFailed: Bool { failure != nil }
 

@@ -1,7 +1,7 @@
 public import Bytes
 internal import MVCC
 
-/// Computes the first state of a cluster that is restored from a backup. It depends only on the backup and on how far revisions are raised.
+/// Computes the first state of a cluster that is restored from a backup. It depends only on the backup and on the options.
 extension CoordinationState {
     /// The minimum by which revisions and the generations of leases are raised: more than a cluster can have advanced after its backup.
     public static let restoreRaiseMin: Int64 = 1 << 40
@@ -12,38 +12,61 @@ extension CoordinationState {
         case numbersExhausted
     }
 
-    /// This state as the start of another cluster: at index 1, before the first term.
+    /// This state as the start of another cluster, with higher revisions.
     ///
-    /// - All leases have ended. The keys that were attached to them are deleted, all at the new revision.
     /// - The revision is higher by `raise`, but at least by ``restoreRaiseMin``. Nothing before it can be read or watched.
+    /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, all at the new revision.
+    ///
+    /// See ``restoredAtSameRevision(from:)`` for everything else.
+    public func restored(
+        from digest: SHA256Digest, raisedBy raise: Int64, keepingLeases: Bool = false
+    ) throws(RestoreError) -> CoordinationState {
+        let raise = max(raise, Self.restoreRaiseMin)
+        let (number, overflow) = revision.number.addingReportingOverflow(raise)
+        guard !overflow, number <= VersionedStore.revisionMax else { throw .numbersExhausted }
+        var keys: [[UInt8]] = []
+        for lease in leases.attached.leases where !keepingLeases { keys += leases.attached.keys(of: lease) }
+        keys.sort { KeyRange.precedes($0, $1) }
+        let store = VersionedStore(goingOnFrom: view, at: Revision(number), deleting: keys)
+        return try restored(from: digest, store: store, keepingLeases: keepingLeases)
+    }
+
+    /// This state as the start of another cluster: at index 1, before the first term. It keeps its revisions and their history,
+    /// which is safe only if the old cluster took no write after the backup.
+    ///
+    /// - Leases start with their full TTL.
     /// - Later grants of leases have higher generations than all earlier ones, including those after the backup.
     /// - Results of requests from before the backup are kept. New client IDs are higher than all that were ever issued.
     /// - There are no members, removed members or alarms.
     ///
-    /// The hash depends on `digest` and the revision, so that members which were restored differently detect it.
-    public func restored(from digest: SHA256Digest, raisedBy raise: Int64) throws(RestoreError) -> CoordinationState {
-        let raise = max(raise, Self.restoreRaiseMin)
-        let (number, overflow) = revision.number.addingReportingOverflow(raise)
-        guard !overflow, number <= VersionedStore.revisionMax, leases.grants <= Self.grantsMax,
-            operations.issued <= Self.grantsMax
-        else {
-            throw .numbersExhausted
-        }
-        var keys: [[UInt8]] = []
-        for lease in leases.attached.leases { keys += leases.attached.keys(of: lease) }
-        keys.sort { KeyRange.precedes($0, $1) }
+    /// The hash depends on `digest`, the revision and the leases, so that members which were restored differently detect it.
+    public func restoredAtSameRevision(from digest: SHA256Digest) throws(RestoreError) -> CoordinationState {
+        try restored(from: digest, store: store, keepingLeases: true)
+    }
+
+    private func restored(
+        from digest: SHA256Digest, store: VersionedStore, keepingLeases: Bool
+    ) throws(RestoreError) -> CoordinationState {
+        guard leases.grants <= Self.grantsMax, operations.issued <= Self.grantsMax else { throw .numbersExhausted }
         var hash = StableHash()
         hash.add(digest.bytes)
-        hash.add(UInt64(bitPattern: number))
+        hash.add(UInt64(bitPattern: store.revision.number))
         var restored = self
-        restored.startOver(
-            at: 1, hash: hash.value,
-            store: VersionedStore(goingOnFrom: view, at: Revision(number), deleting: keys))
         restored.leases = LeaseTable(grants: leases.grants + UInt64(Self.restoreRaiseMin))
+        if keepingLeases, leases.count > 0 {
+            hash.add(UInt64(leases.count))
+            for (id, lease) in leases.byDeadline {
+                let deadline = Lease.deadline(lease.timeToLive, from: time)
+                restored.leases.insert(
+                    id, Lease(generation: lease.generation, timeToLive: lease.timeToLive, deadline: deadline))
+            }
+            restored.leases.attach(leases.attached)
+        }
+        restored.startOver(at: 1, hash: hash.value, store: store)
         restored.alarms = AlarmTable()
         if !operations.isPristine { restored.operations.issued += UInt64(Self.restoreRaiseMin) }
         return restored
     }
 
-    private static let grantsMax: UInt64 = 1 << 62
+    static let grantsMax: UInt64 = 1 << 62
 }

@@ -11,7 +11,7 @@ public import MVCC
 /// The keys of each lease and the order of deadlines are derived data, which is stored separately and is in no snapshot.
 public struct LeaseTable: Sendable {
     /// Empty until the first grant.
-    private(set) var shards: [[LeaseID: Lease]] = []
+    public private(set) var shards: [[LeaseID: Lease]] = []
     public private(set) var count = 0
     /// The number of leases that were ever granted.
     public private(set) var grants: UInt64 = 0

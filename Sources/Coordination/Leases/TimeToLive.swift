@@ -16,6 +16,9 @@ public struct TimeToLive: Hashable, Comparable, Sendable {
     @inlinable
     public var nanoseconds: UInt64 { milliseconds * 1_000_000 }
 
+    /// Rounded up, and at least 1.
+    public var wholeSeconds: UInt64 { max((milliseconds + 999) / 1_000, 1) }
+
     @inlinable
     public static func < (a: TimeToLive, b: TimeToLive) -> Bool { a.milliseconds < b.milliseconds }
 }

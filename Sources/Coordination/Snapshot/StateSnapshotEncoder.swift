@@ -3,6 +3,8 @@ internal import MVCC
 
 /// Encodes a whole state in pieces. Equal states have equal encodings, on every member.
 public struct StateSnapshotEncoder: Sendable {
+    public static let format = StateSnapshotFormat.format
+
     /// Encoded bytes from before the store that were not returned yet.
     private var head: [UInt8]
     private var checksum = CRC32C()

@@ -215,6 +215,9 @@ public struct CoordinationState: Sendable {
         members = MemberTable()
     }
 
+    /// For a state that is being put together from a backup.
+    mutating func replaceStore(with view: StoreView) { store = VersionedStore(view) }
+
     /// Frees compacted data. See ``VersionedStore/sweep(budget:)``.
     @discardableResult
     public mutating func sweep(budget: Int) -> Bool { store.sweep(budget: budget) }

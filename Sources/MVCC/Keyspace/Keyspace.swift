@@ -81,7 +81,7 @@ struct Keyspace: Sendable {
         }
     }
 
-    private mutating func remember(_ key: UnsafeRawBufferPointer, _ record: VersionRecord) {
+    mutating func remember(_ key: UnsafeRawBufferPointer, _ record: VersionRecord) {
         historyBytes += key.count + record.value.count
         history.upsert(record.position(of: key)) { _ in record }
     }

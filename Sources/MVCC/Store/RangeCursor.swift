@@ -14,7 +14,7 @@ public struct RangeCursor: Sendable {
     private var found: [KeyValue] = []
     private var foundCount = 0
     /// The keys that passed the filters, if the result is not in order of keys.
-    private var sorting: SortedRuns?
+    private var sorting: SortedRuns<RangeQuery>?
 
     /// Throws for an empty key and for a revision that the view does not have.
     public init(_ query: RangeQuery, on view: StoreView) throws(StoreError) {
@@ -31,7 +31,9 @@ public struct RangeCursor: Sendable {
         let isLatest = query.revision <= .zero || (query.revision == view.revision && !hasUnpublishedChanges)
         knownCount = isLatest ? keyspace.count(query.range) : nil
         walk = VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace)
-        if !query.isInKeyOrder, !query.countOnly { sorting = SortedRuns(query) }
+        if !query.isInKeyOrder, !query.countOnly {
+            sorting = SortedRuns(query, limit: query.limit > 0 ? Int(clamping: query.limit) : .max)
+        }
     }
 
     /// Visits up to `keysMax` more keys. Returns the result once the read is complete.

@@ -1,31 +1,39 @@
-/// Sorts any number of versions in small steps: short runs are sorted when they are full, and merged one version at a time.
-struct SortedRuns: Sendable {
-    /// Maximum number of versions in a run. Sorting this many takes about a millisecond.
-    private static let runLength = 2048
+/// The order in which ``SortedRuns`` returns its elements.
+public protocol RunOrder: Sendable {
+    associatedtype Element: Sendable
 
-    private let query: RangeQuery
+    func precedes(_ a: Element, _ b: Element) -> Bool
+}
+
+/// Sorts any number of elements in small steps: short runs are sorted when they are full, and merged one element at a time.
+public struct SortedRuns<Order: RunOrder>: Sendable {
+    /// Maximum number of elements in a run. Sorting this many takes about a millisecond.
+    private static var runLength: Int { 2048 }
+
+    private let order: Order
     private let runLimit: Int
-    private var pending: [KeyValue] = []
+    private var pending: [Order.Element] = []
     /// The sorted runs.
-    private var runs: [[KeyValue]] = []
-    /// The index of the next version of each run.
+    private var runs: [[Order.Element]] = []
+    /// The index of the next element of each run.
     private var places: [Int] = []
-    /// During the merge: the runs that are not exhausted, as a heap ordered by their next version.
+    /// During the merge: the runs that are not exhausted, as a heap ordered by their next element.
     private var heap: [Int] = []
     private var isMerging = false
 
-    init(_ query: RangeQuery) {
-        self.query = query
-        runLimit = query.limit > 0 ? Int(clamping: query.limit) : .max
+    /// - Parameter limit: the caller reads no more than this many elements.
+    public init(_ order: Order, limit: Int = .max) {
+        self.order = order
+        runLimit = limit
     }
 
-    mutating func add(_ keyValue: KeyValue) {
-        pending.append(keyValue)
+    public mutating func add(_ element: Order.Element) {
+        pending.append(element)
         if pending.count == Self.runLength { closeRun() }
     }
 
-    /// Returns the next version in order. No version may be added after the first call.
-    mutating func next() -> KeyValue? {
+    /// Returns the next element in order. No element may be added after the first call.
+    public mutating func next() -> Order.Element? {
         if !isMerging {
             closeRun()
             isMerging = true
@@ -35,27 +43,27 @@ struct SortedRuns: Sendable {
             }
         }
         guard let run = heap.first else { return nil }
-        let keyValue = runs[run][places[run]]
+        let element = runs[run][places[run]]
         places[run] += 1
         if places[run] == runs[run].count {
             let last = heap.removeLast()
-            if heap.isEmpty { return keyValue }
+            if heap.isEmpty { return element }
             heap[0] = last
         }
         sink()
-        return keyValue
+        return element
     }
 
     private mutating func closeRun() {
         guard !pending.isEmpty else { return }
-        pending.sort { query.precedes($0, $1) }
+        pending.sort { [order] in order.precedes($0, $1) }
         runs.append(pending.count > runLimit ? Array(pending[..<runLimit]) : pending)
         places.append(0)
         pending = []
     }
 
     private func isBefore(_ a: Int, _ b: Int) -> Bool {
-        query.precedes(runs[heap[a]][places[heap[a]]], runs[heap[b]][places[heap[b]]])
+        order.precedes(runs[heap[a]][places[heap[a]]], runs[heap[b]][places[heap[b]]])
     }
 
     private mutating func rise(from start: Int) {
@@ -70,7 +78,9 @@ struct SortedRuns: Sendable {
         var at = 0
         while true {
             var least = at
-            for child in [2 * at + 1, 2 * at + 2] where child < heap.count && isBefore(child, least) { least = child }
+            for child in (2 * at + 1)...(2 * at + 2) where child < heap.count && isBefore(child, least) {
+                least = child
+            }
             if least == at { return }
             heap.swapAt(at, least)
             at = least
@@ -78,9 +88,9 @@ struct SortedRuns: Sendable {
     }
 }
 
-extension RangeQuery {
+extension RangeQuery: RunOrder {
     /// Whether `a` comes before `b` in the result. Equal targets are in ascending order of keys, whatever the order.
-    func precedes(_ a: KeyValue, _ b: KeyValue) -> Bool {
+    public func precedes(_ a: KeyValue, _ b: KeyValue) -> Bool {
         switch target {
         case .key: break
         case .version where a.version != b.version: return (a.version < b.version) != (order == .descending)

@@ -30,6 +30,9 @@ struct TreeCursor: Sendable {
     /// The revision of the record at the cursor, without reading its value.
     var modified: Int64 { leaf.records[index].modified }
 
+    /// Where the record at the cursor is stored.
+    var place: (leaf: Node, index: Int) { (leaf, index) }
+
     /// The key at the cursor, without its revision.
     var key: [UInt8] { Array(leaf.keyBytes[keyBounds]) }
 

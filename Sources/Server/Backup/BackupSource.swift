@@ -89,7 +89,7 @@ extension BackupSource {
         }
     }
 
-    private static func readBool(_ text: String?, of flag: String) throws(SnapshotError) -> Bool? {
+    static func readBool(_ text: String?, of flag: String) throws(SnapshotError) -> Bool? {
         guard let text else { return nil }
         guard let value = SettingsText.readBool(text) else {
             throw SnapshotCommand.usage("--\(flag) \(SettingsText.quoted(text)): use true or false")

@@ -1,26 +1,26 @@
 internal import Bytes
 internal import Coordination
+internal import EtcdFiles
 internal import MVCC
 
 /// The output of `snapshot status`, with etcd's names.
 struct BackupSummary {
-    /// The first four bytes of the SHA-256.
     let hash: UInt32
     let sha256: String
     let revision: Int64
     /// The number of the users' current keys.
     let totalKeys: Int
     let totalBytes: Int
+    /// 0 for a snapshot of etcd, which names no cluster.
     let clusterID: UInt64
 
-    init(_ backup: Backup) {
-        let digest = backup.digest.bytes
-        hash = digest.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }
-        sha256 = digest.map { Self.hexadecimal(UInt64($0), digits: 2) }.joined()
-        revision = backup.header.revision.number
+    init(_ backup: BackupFile) {
+        hash = backup.statusHash
+        sha256 = backup.digest.bytes.map { Self.hexadecimal(UInt64($0), digits: 2) }.joined()
+        revision = backup.revision.number
         totalKeys = backup.state.view.keyCount
-        totalBytes = backup.header.fileBytes
-        clusterID = backup.header.clusterID
+        totalBytes = backup.statusBytes
+        clusterID = backup.clusterID ?? 0
     }
 
     var json: String {

@@ -40,6 +40,11 @@ struct GivenArguments {
 
     subscript(name: String) -> String? { flags[name] }
 
+    /// Whether a flag without a value is given, and not as `--name=false`.
+    func isSet(_ name: String) throws(SnapshotError) -> Bool {
+        try BackupSource.readBool(flags[name], of: name) ?? false
+    }
+
     /// The only argument that is not a flag.
     func file() throws(SnapshotError) -> String {
         guard files.count == 1, let file = files.first, !file.isEmpty, !file.utf8.contains(0) else {

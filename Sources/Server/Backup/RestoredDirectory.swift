@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Coordination
 internal import LinuxSystem
+internal import MVCC
 internal import Raft
 internal import Replica
 internal import ServerConfiguration
@@ -28,6 +29,7 @@ enum RestoredDirectory {
         guard !name.isEmpty, name != ".", name != ".." else {
             throw SnapshotError("--data-dir \(path): use the path of a new directory, such as /var/lib/holdfast")
         }
+        try checkSpace(for: state, in: parentPath)
         let temporary = "\(name).restoring-\(String(SystemRandom.seed(), radix: 36))"
         do throws(SnapshotError) {
             let parent = try SnapshotError.translating { () throws(SystemError) in try Directory.create(parentPath) }
@@ -41,6 +43,8 @@ enum RestoredDirectory {
                     configuration: cluster.configuration)
                 try fill(directory, with: state, as: origin, settings)
                 try SnapshotError.translating { () throws(SystemError) in
+                    // With this file the directory defines the member, whatever the flags of its first start are.
+                    try origin.write(in: try parent.createDirectory(temporary))
                     try parent.rename(temporary, to: name)
                     try parent.flush()
                 }
@@ -52,6 +56,18 @@ enum RestoredDirectory {
         } catch {
             throw SnapshotError("--data-dir \(path): \(error.message); nothing was changed")
         }
+    }
+
+    /// Rejects a state whose keys and values alone are more than the disk has free, before anything is created.
+    private static func checkSpace(for state: CoordinationState, in path: String) throws(SnapshotError) {
+        guard let free = try? Directory.open(path).freeBytes() else {
+            let parent = split(path).parent
+            return parent == path ? () : try checkSpace(for: state, in: parent)
+        }
+        guard state.view.liveBytes > free else { return }
+        throw SnapshotError(
+            "it has \(BackupSummary.size(state.view.liveBytes)) of keys and values, and the disk of \(path) has "
+                + "\(BackupSummary.size(free)) free; nothing was changed")
     }
 
     /// Creates a log in an empty directory that starts with this state.

@@ -1,3 +1,4 @@
+internal import EtcdFiles
 internal import ServerConfiguration
 
 /// A command of `holdfast snapshot`.
@@ -17,6 +18,18 @@ enum SnapshotCommand: Hashable {
         /// By how much to raise revisions, if that is more than the default.
         var raise: Int64
         var checksHash: Bool
+        var keepsRevisions = false
+        var keepsRegistries = false
+        var expiresLeases = false
+
+        var reading: BackupFile.Options {
+            BackupFile.Options(hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
+        }
+
+        /// etcd's restore keeps leases, and its users rely on that. Ours ends them, because a lock may have changed hands since.
+        func keepsLeases(of source: BackupFile.Source) -> Bool {
+            keepsRevisions || (source != .holdfast && !expiresLeases)
+        }
     }
 
     static let helpText = """
@@ -32,19 +45,33 @@ enum SnapshotCommand: Hashable {
               verifies FILE and prints hash, revision, number of keys and size
 
           holdfast snapshot restore FILE --name NAME (--initial-cluster NAME=URL,… | --single-member) --initial-cluster-token TOKEN
-                [--initial-advertise-peer-urls URL,…] [--data-dir DIRECTORY] [--bump-revision N] [--skip-hash-check]
-              creates the data directory of one member of a new cluster. Run it for each member with the same FILE and
-              the same --initial-cluster, and start each member with `holdfast serve` and the same --name, --data-dir and --initial-… flags. For a cluster
-              of one member, --single-member replaces --initial-cluster. The token must differ from that of the cluster
-              that was backed up. Revisions rise by 2^40, or by N if that is more, so that clients never see a lower revision than before; older ones are compacted, and all
-              leases are deleted, together with the keys that are attached to them. Request IDs that were used after the backup may be used again.
+                [--initial-advertise-peer-urls URL,…] [--data-dir DIRECTORY]
+              creates the data directory of one member of a new cluster. Run it for each member with the same FILE, flags
+              and --initial-cluster, and start each member with `holdfast serve` and the same --name, --data-dir and
+              --initial-… flags. For a cluster of one member, --single-member replaces --initial-cluster. The token must
+              differ from that of the cluster that was backed up.
+
+              Revisions rise by 2^40, so that clients never see a lower revision than before, and older ones are compacted.
+              Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
+              Request IDs that were used after the backup may be used again.
+
+              --bump-revision N   raise revisions by N, if that is more
+              --keep-revisions    keep revisions, history and leases. Only if the old cluster took no write after the backup
+              --expire-leases     delete the leases of an etcd snapshot too, with their keys
+              --keep-registries   keep topics, unique names, partitions and fenced locks, although etcd has written since
+              --skip-hash-check   accept a wrong or missing SHA-256, or an etcd database that is behind its log
+
+        Backups have the format of etcd's snapshots, so `etcdutl snapshot restore` starts an etcd cluster from them.
+        FILE may also be a snapshot of etcd, or the data directory of an etcd member that was stopped.
 
         """
 
     /// Parses the arguments after `snapshot`.
     ///
     /// - Parameter environment: variables that replace flags.
-    init(_ arguments: [String], _ environment: [String: String] = [:]) throws(SnapshotError) {
+    init(
+        _ arguments: [String], _ environment: [String: String] = [:], hasEtcdDefaults: Bool = false
+    ) throws(SnapshotError) {
         guard let verb = arguments.first else { throw Self.usage("missing subcommand; use save, status or restore") }
         let rest = Array(arguments.dropFirst())
         switch verb {
@@ -55,11 +82,11 @@ enum SnapshotCommand: Hashable {
         case "status":
             let given = try GivenArguments(
                 rest, valued: BackupSource.flags, bare: BackupSource.bareFlags, short: BackupSource.shortFlags)
-            guard let output = Output(rawValue: given["write-out"] ?? "table") else {
+            guard let output = Output(rawValue: given["write-out"] ?? (hasEtcdDefaults ? "simple" : "table")) else {
                 throw Self.usage("--write-out must be simple, table, json or fields")
             }
             self = .status(file: try given.file(), output)
-        case "restore": self = .restore(try Restore(rest))
+        case "restore": self = .restore(try Restore(rest, hasEtcdDefaults: hasEtcdDefaults))
         case "help", "--help", "-h": self = .help
         default: throw Self.usage("unknown command \(SettingsText.plain(verb)): use save, status or restore")
         }
@@ -72,26 +99,40 @@ extension SnapshotCommand.Restore {
     private static let serveFlagNames = [
         "name", "data-dir", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls",
     ]
+    static let valuedFlagNames = serveFlagNames + ["bump-revision", "wal-dir", "initial-memory-map-size"]
 
-    fileprivate init(_ arguments: [String]) throws(SnapshotError) {
-        // Accepts `--mark-compacted`: etcd's command does that on request, this one always.
+    fileprivate init(_ arguments: [String], hasEtcdDefaults: Bool) throws(SnapshotError) {
+        // Accepts `--mark-compacted`: etcd's command does that on request, this one whenever it raises revisions.
         let given = try GivenArguments(
             arguments,
-            valued: Self.serveFlagNames + ["bump-revision", "wal-dir", "initial-memory-map-size"] + BackupSource.flags,
-            bare: ["skip-hash-check", "mark-compacted", "single-member"] + BackupSource.bareFlags)
+            valued: Self.valuedFlagNames + BackupSource.flags,
+            bare: [
+                "skip-hash-check", "mark-compacted", "single-member", "keep-revisions", "keep-registries",
+                "expire-leases",
+            ] + BackupSource.bareFlags)
         file = try given.file()
         guard given["wal-dir"] == nil else {
             throw SnapshotCommand.usage("--wal-dir is not supported: the log is always in --data-dir. Remove the flag.")
         }
         // Without this check, the command could create three clusters with the same ID if it runs on three machines.
-        guard (given["initial-cluster"] != nil) != (given["single-member"] == "true") else {
+        let isSingle = try given.isSet("single-member") || (hasEtcdDefaults && given["initial-cluster"] == nil)
+        guard (given["initial-cluster"] != nil) != isSingle else {
             throw SnapshotCommand.usage(
                 given["initial-cluster"] == nil
                     ? "restore requires --initial-cluster NAME=URL,… with all members of the new cluster, the same for each. For a cluster of one member, use --single-member."
                     : "--single-member cannot be used with --initial-cluster")
         }
         serveFlags = Self.serveFlagNames.flatMap { name in given[name].map { ["--\(name)", $0] } ?? [] }
+        if hasEtcdDefaults, given["data-dir"] == nil {
+            serveFlags += ["--data-dir", "\(given["name"] ?? "default").etcd"]
+        }
         raise = Int64(try given.number("bump-revision", in: 0...(1 << 61)) ?? 0)
-        checksHash = given["skip-hash-check"] == nil
+        checksHash = !(try given.isSet("skip-hash-check"))
+        keepsRevisions = try given.isSet("keep-revisions")
+        keepsRegistries = try given.isSet("keep-registries")
+        expiresLeases = try given.isSet("expire-leases")
+        if keepsRevisions, raise > 0 || expiresLeases {
+            throw SnapshotCommand.usage("--keep-revisions cannot be used with --bump-revision or --expire-leases")
+        }
     }
 }

@@ -1,4 +1,6 @@
+internal import Bytes
 internal import Coordination
+internal import EtcdFiles
 public import LinuxSystem
 internal import MVCC
 internal import Raft
@@ -10,13 +12,19 @@ public enum SnapshotProgram {
     /// Fetches a backup from the member at an address into a file. Returns an error message, or nil.
     public typealias Fetch = (BackupSource, SocketAddress, TLSSession?, _ file: String) -> String?
 
+    /// The flags with a value that only `restore` has.
+    public static let restoreFlags = SnapshotCommand.Restore.valuedFlagNames.map { "--\($0)" }
+
     /// Runs the command after `snapshot`. Returns the exit code: 0 for success, 1 for a failure, 2 for an invalid command line.
     ///
     /// - Parameter environment: variables that replace the flags of `save`.
-    public static func run(arguments: [String], environment: [String: String] = [:], fetch: Fetch) -> Int32 {
+    /// - Parameter hasEtcdDefaults: for the names `etcdctl` and `etcdutl`: flags that are absent have the defaults of those programs.
+    public static func run(
+        arguments: [String], environment: [String: String] = [:], hasEtcdDefaults: Bool = false, fetch: Fetch
+    ) -> Int32 {
         do throws(SnapshotError) {
             let text =
-                switch try SnapshotCommand(arguments, environment) {
+                switch try SnapshotCommand(arguments, environment, hasEtcdDefaults: hasEtcdDefaults) {
                 case .save(let file, let sources): try save(file, from: sources, fetch)
                 case .status(let file, let output): try status(file, output)
                 case .restore(let restore): try Self.restore(restore)
@@ -25,7 +33,7 @@ public enum SnapshotProgram {
             Terminal.write(text, to: .output)
             return 0
         } catch {
-            Terminal.write("holdfast: \(error.message)\n", to: .error)
+            Terminal.write("holdfast: \(error.message.printable)\n", to: .error)
             return error.code
         }
     }
@@ -71,7 +79,7 @@ public enum SnapshotProgram {
     }
 
     private static func status(_ file: String, _ output: SnapshotCommand.Output) throws(SnapshotError) -> String {
-        let summary = BackupSummary(try BackupFile.read(file))
+        let summary = BackupSummary(try StoredBackup(file, BackupFile.Options(hash: .verifiedIfPresent)).contents)
         return switch output {
         case .json: summary.json
         case .table: summary.table
@@ -86,27 +94,36 @@ public enum SnapshotProgram {
             throw SnapshotCommand.usage("--initial-cluster does not contain --name \(settings.name)")
         }
         try RestoredDirectory.checkIsFree(settings.dataDirectory)
-        let backup = try BackupFile.read(restore.file, checkingHash: restore.checksHash)
+        let stored = try StoredBackup(restore.file, restore.reading)
+        let backup = stored.contents
         // Members of the old and the new cluster recognize each other only by the cluster ID.
-        guard backup.header.clusterID != settings.initialCluster.clusterID else {
+        guard backup.clusterID != settings.initialCluster.clusterID else {
             throw SnapshotError(
                 "--initial-cluster and --initial-cluster-token are the same as in the cluster that was backed up; use another --initial-cluster-token"
             )
         }
         let state: CoordinationState
         do throws(CoordinationState.RestoreError) {
-            state = try backup.state.restored(from: backup.digest, raisedBy: restore.raise)
+            state =
+                restore.keepsRevisions
+                ? try backup.state.restoredAtSameRevision(from: backup.stateDigest)
+                : try backup.state.restored(
+                    from: backup.stateDigest, raisedBy: restore.raise,
+                    keepingLeases: restore.keepsLeases(of: backup.source))
         } catch {
             throw SnapshotError("\(restore.file): its revision cannot be raised by that much")
         }
-        try RestoredDirectory.make(at: settings.dataDirectory, with: state, member: member, settings: settings)
+        do throws(SnapshotError) {
+            try RestoredDirectory.make(at: settings.dataDirectory, with: state, member: member, settings: settings)
+        } catch {
+            throw SnapshotError("\(restore.file) cannot be restored: \(error.message)")
+        }
+        let report = RestoreReport(stored: stored, restored: state, options: restore)
         return """
             restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \
-            \(String(settings.initialCluster.clusterID, radix: 16)) into \(settings.dataDirectory): revision \
-            \(backup.header.revision.number) was raised to \(state.revision.number); leases have expired; request IDs that \
-            were used after the backup may be used again
+            \(String(settings.initialCluster.clusterID, radix: 16)) into \(settings.dataDirectory): \(report.summary)
 
-            """
+            """ + report.notes.map { "note: \($0)\n" }.joined()
     }
 
     /// Parses the flags as `serve` does, so that both mean the same member.
@@ -115,33 +132,6 @@ public enum SnapshotProgram {
         case .run(let settings, _): return settings
         case .rejected(let error): throw SnapshotError("snapshot restore: \(error)", code: 2)
         case .usage, .version: throw SnapshotCommand.usage("restore makes a data directory")
-        }
-    }
-}
-
-/// A backup in a file.
-enum BackupFile {
-    private static let bytesPerRead = 1 << 20
-
-    /// Reads the whole file. Error messages begin with its path.
-    static func read(_ path: String, checkingHash: Bool = true) throws(SnapshotError) -> Backup {
-        var reader = BackupReader()
-        do throws(SystemError) {
-            let file = try File.open(path, .read)
-            var at = 0
-            while !reader.hasFailed {
-                let bytes = try file.read(bytesPerRead, at: at)
-                reader.add(bytes)
-                at += bytes.count
-                if bytes.count < bytesPerRead { break }
-            }
-        } catch {
-            throw SnapshotError("\(error)")
-        }
-        do throws(BackupError) {
-            return try reader.finish(checkingHash: checkingHash)
-        } catch {
-            throw SnapshotError("\(path): \(error.message)")
         }
     }
 }

@@ -59,7 +59,7 @@ extension MemberServer {
     ) throws(StartError) -> MemberIdentity? {
         guard !items.contains(where: { $0.name == "member" && $0.kind == .directory }) else {
             throw StartError(
-                "--data-dir: \(directory.path) holds the data of an etcd member (member/), which cannot be opened directly; nothing was changed; choose another directory; to copy the keys, run both clusters and \"holdfast make-mirror\"",
+                "--data-dir: \(directory.path) holds the data of an etcd member (member/), which cannot be opened directly; nothing was changed; convert it with \"holdfast snapshot restore\", or choose another directory and copy the keys with \"holdfast make-mirror\"",
                 code: 1)
         }
         let bootstrapping = try bootstrapping(settings)
@@ -105,6 +105,15 @@ extension MemberServer {
             let items = try? directory.items(), !items.contains(where: { $0.name == MemberIdentity.fileName })
         {
             try Self.keep(origin, in: directory)
+        }
+        // Restored alone on each of three machines, such members would serve as three clusters.
+        let isRestored = node.raft.lastTerm.number == 0 && node.raft.lastIndex.position > 0
+        if isRestored, origin?.way == .bootstrapping, node.raft.configuration.addresses.count == 1,
+            settings.initialCluster.members.count > 1
+        {
+            throw StartError(
+                "--data-dir: \(settings.dataDirectory) was restored as a cluster of one member, but --initial-cluster lists several; restore it again with this --initial-cluster",
+                code: 1)
         }
         let own = node.state.members[id.rawValue]
         let others = node.state.members.members.filter { $0.id != id.rawValue }

@@ -1,5 +1,6 @@
 internal import Coordination
 internal import EtcdAPI
+internal import EtcdFiles
 internal import Protobuf
 internal import ServerConfiguration
 
@@ -7,12 +8,12 @@ internal import ServerConfiguration
 public struct BackupStreaming: ResponseStream {
     static let pieceBytes = 32 << 10
 
-    private var writer: BackupWriter
+    private var writer: EtcdSnapshotWriter
     private var hasBody = false
     public private(set) var isFinished = false
 
     init(_ state: CoordinationState, clusterID: UInt64) {
-        writer = BackupWriter(state, clusterID: clusterID)
+        writer = EtcdSnapshotWriter(state, clusterID: clusterID)
     }
 
     public mutating func next() -> [UInt8]? {

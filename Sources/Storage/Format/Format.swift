@@ -16,3 +16,8 @@ enum Format {
     @inline(__always)
     static func sectorEnd(_ offset: Int) -> Int { (offset + sectorBytes - 1) / sectorBytes * sectorBytes }
 }
+
+extension DurableLog {
+    /// The newest version of a data directory that this release opens.
+    public static let newestDirectoryVersion = Format.longRecordsVersion
+}

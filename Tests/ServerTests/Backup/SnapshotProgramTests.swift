@@ -1,3 +1,4 @@
+import EtcdFiles
 import LinuxSystem
 import TLS
 import Testing
@@ -50,6 +51,9 @@ import Testing
             ["status", "a", "--write-out"], ["save", "a", "--timeout", "0"], ["save", "a", "--endpoint", "nowhere"],
             ["restore", "a", "--bump-revision", "x"], ["restore", "a", "--colour", "red"],
             ["restore", "a", "--name", "m"], ["restore", "a", "--single-member", "--initial-cluster", "m=http://a:1"],
+            ["restore", "a", "--single-member", "--keep-revisions", "--bump-revision", "5"],
+            ["restore", "a", "--single-member", "--keep-revisions", "--expire-leases"],
+            ["restore", "a", "--single-member", "--keep-revisions=perhaps"],
             ["restore", "a", "--name", "m", "--name", "m"], ["restore", "a", "--name", "m", "--initial-cluster", "x"],
         ] {
             #expect(run(arguments) == 2, "\(arguments)")
@@ -78,6 +82,15 @@ import Testing
         #expect(
             one == .restore(.init(file: "f", serveFlags: ["--name", "m"], raise: 7, checksHash: false)))
         #expect(try SnapshotCommand(["status", "f", "-w", "json"]) == .status(file: "f", .json))
+    }
+
+    @Test("as etcdutl, a restore has etcd's defaults; a flag that is given as false is off")
+    func etcdDefaults() throws {
+        let arguments = ["restore", "f", "--skip-hash-check=false", "--keep-revisions=false"]
+        #expect(
+            try SnapshotCommand(arguments, hasEtcdDefaults: true)
+                == .restore(.init(file: "f", serveFlags: ["--data-dir", "default.etcd"], raise: 0, checksHash: true)))
+        #expect(try SnapshotCommand(["status", "f"], hasEtcdDefaults: true) == .status(file: "f", .simple))
     }
 
     @Test("a backup request supports TLS and authentication")
@@ -181,7 +194,7 @@ import Testing
     @Test("status prints hash, revision, keys and size, as a table and as JSON")
     func summary() throws {
         try withBackup { _, file in
-            let summary = BackupSummary(try BackupFile.read(file))
+            let summary = BackupSummary(try StoredBackup(file).contents)
             #expect(summary.totalBytes == 544)
             #expect(
                 summary.json.hasPrefix("{\"hash\":\(summary.hash),\"revision\":1,\"totalKey\":0,\"totalSize\":544,"))

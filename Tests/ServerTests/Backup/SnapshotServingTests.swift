@@ -1,5 +1,6 @@
 import Bytes
 import EtcdAPI
+import EtcdFiles
 import GRPC
 import LinuxSystem
 import MVCC
@@ -24,11 +25,7 @@ import TimeTestKit
         }
     }
 
-    private func state(of file: [UInt8]) throws -> Backup {
-        var reader = BackupReader()
-        reader.add(file)
-        return try reader.finish()
-    }
+    private func state(of file: [UInt8]) throws -> BackupFile { try BackupFile(FileContents(file)) }
 
     @Test("a backup comes in pieces of 32 KiB with what remains, and ends in its hash")
     func pieces() throws {
@@ -111,11 +108,11 @@ import TimeTestKit
                 try fill(UnaryClient(address: member.address), keys: 10, bytes: 50_000)
                 try BackupDownload(member.address, seconds: 10).save(to: file)
             }
-            let backup = try BackupFile.read(file)
+            let backup = try StoredBackup(file).contents
             #expect(backup.state.view.keyCount == 10)
             let nobody = try #require(SocketAddress("127.0.0.1:1"))
             #expect(throws: CommandError.self) { try BackupDownload(nobody, seconds: 5).save(to: file) }
-            #expect(try BackupFile.read(file).digest == backup.digest)
+            #expect(try StoredBackup(file).contents.digest == backup.digest)
             #expect(try Directory.open(directory).items().map(\.name) == ["backup"])
         }
     }
@@ -136,7 +133,7 @@ import TimeTestKit
                 revision = try client.put(put, timeout: Self.timeLimit).header?.revision ?? 0
                 try BackupDownload(member.address, seconds: 10).save(to: file)
             }
-            let backup = try BackupFile.read(file)
+            let backup = try StoredBackup(file).contents
             let settings = ServedMember.settings("\(directory)/new", token: "another")
             let state = try backup.state.restored(from: backup.digest, raisedBy: 0)
             try RestoredDirectory.make(

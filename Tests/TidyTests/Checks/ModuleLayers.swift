@@ -4,7 +4,7 @@ enum ModuleLayers {
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
         "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "Gateway", "Linearizability", "Security", "YAML",
-        "WebSocket", "Identifiers",
+        "WebSocket", "Identifiers", "EtcdFiles",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -35,6 +35,7 @@ enum ModuleLayers {
         "Protobuf": ["Bytes"],
         "EtcdAPI": ["Protobuf", "Bytes"],
         "HoldfastAPI": ["EtcdAPI", "Protobuf", "Bytes"],
+        "EtcdFiles": ["Coordination", "MVCC", "EtcdAPI", "Protobuf", "Bytes"],
         "JSON": ["Bytes"],
         "Gateway": ["EtcdAPI", "HoldfastAPI", "JSON", "Protobuf", "Bytes"],
         "WebSocket": ["Bytes"],

@@ -84,7 +84,7 @@ extension AuthStore {
         hash.add(record)
     }
 
-    private static func checkHash(_ password: [UInt8]) throws(AuthError) {
+    static func checkHash(_ password: [UInt8]) throws(AuthError) {
         guard password.count <= AuthLimits.hashBytesMax else { throw .malformedHash }
     }
 }

@@ -12,7 +12,8 @@ public struct AuthRole: Hashable, Sendable {
     private(set) var readableOfRegistries = KeyCoverage()
     private(set) var writableOfRegistries = KeyCoverage()
 
-    init(_ name: RoleName, permissions: [KeyPermission] = []) {
+    /// - Parameter permissions: valid ones, in ascending order of keys.
+    public init(_ name: RoleName, permissions: [KeyPermission] = []) {
         self.name = name
         self.permissions = permissions
         cover()

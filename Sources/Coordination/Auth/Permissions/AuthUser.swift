@@ -13,7 +13,8 @@ public struct AuthUser: Hashable, Sendable {
     /// In ascending order.
     public internal(set) var roles: [RoleName]
 
-    init(_ name: UserName, _ credential: Credential, roles: [RoleName] = []) {
+    /// - Parameter roles: in ascending order.
+    public init(_ name: UserName, _ credential: Credential, roles: [RoleName] = []) {
         self.name = name
         self.credential = credential
         self.roles = roles

@@ -20,7 +20,7 @@ public struct KeyPermission: Hashable, Sendable {
     }
 
     /// A permission is for a single key, or for a range that ends after its start.
-    var isValid: Bool {
+    public var isValid: Bool {
         if range.key.isEmpty { return false }
         return range.isSingleKey || range.isOpenEnded || KeyRange.precedes(range.key, range.end)
     }

@@ -48,6 +48,6 @@ extension FuzzTarget {
         PeerFrameTarget.target, PeerMessageTarget.target, RaftTarget.target, CommandTarget.target,
         StateSnapshotTarget.snapshot, StateSnapshotTarget.backup, DirectoryTarget.target, TokenTarget.target,
         SmallFormatsTarget.target, SettingsTargets.file, SettingsTargets.line, SettingsTargets.values,
-        CredentialTarget.target, TestProgramTarget.target,
+        CredentialTarget.target, TestProgramTarget.target, EtcdFileTargets.snapshot, EtcdFileTargets.log,
     ]
 }

@@ -1,0 +1,92 @@
+/// Builds the users' keys of a store from their versions, in the order in which these were written.
+public struct KeyspaceImport: Sendable {
+    private(set) var keyspace = Keyspace()
+    /// The revision and order of the last version.
+    private(set) var last: (revision: Int64, order: UInt32) = (0, .max)
+
+    /// - Parameter compacted: versions that no read at this revision or later can see are dropped.
+    public init(compacted: Revision) {
+        keyspace.floor = compacted
+        keyspace.intactFrom = compacted
+    }
+
+    /// Adds the next version. Returns false if it is out of order, or one that no store can have.
+    public mutating func add(_ version: StoredVersion) -> Bool {
+        let (key, new) = (version.keyValue.key, version.keyValue)
+        let record =
+            version.isDeletion
+            ? .tombstone(modified: new.modified.number, order: version.order)
+            : VersionRecord(
+                value: new.value, created: new.created.number, modified: new.modified.number, version: new.version,
+                lease: new.lease.rawValue, order: version.order)
+        guard last < (record.modified, record.order), record.modified <= SnapshotFormat.numberMax, !key.isEmpty,
+            !SystemKeyspace.contains(key), key.count + record.value.count <= SnapshotFormat.lengthMax,
+            (0...SnapshotFormat.numberMax).contains(record.version),
+            record.isTombstone || (record.created >= 1 && record.created <= record.modified)
+        else { return false }
+        last = (record.modified, record.order)
+        key.withUnsafeBytes { keyspace.import(record, of: $0) }
+        return true
+    }
+
+    /// Removes keys from their leases if these do not exist. Returns the number of such keys.
+    public mutating func detachKeys(unless leaseExists: (LeaseID) -> Bool) -> Int {
+        var keys: [[UInt8]] = []
+        keyspace.forEachLeasedKey { key, lease in if !leaseExists(lease) { keys.append(key) } }
+        for key in keys {
+            guard var record = keyspace.current(key) else { continue }
+            record.lease = LeaseID.none.rawValue
+            key.withUnsafeBytes { _ = keyspace.live.upsert(.before($0)) { _ in record } }
+        }
+        return keys.count
+    }
+}
+
+extension StoreView {
+    /// This store with the registries' keys only.
+    public var withoutUsersKeys: StoreView { StoreView(revision: revision, users: Keyspace(), system: system) }
+
+    /// A store without any keys, and without a history of the registries before `revision`.
+    public init(emptyAt revision: Revision) {
+        var system = Keyspace()
+        (system.floor, system.intactFrom) = (revision, revision)
+        self.init(revision: revision, users: Keyspace(), system: system)
+    }
+
+    /// This store at a later revision, with other users' keys. Nil if anything in either is newer than `revision`.
+    public func withUsersKeys(_ keys: KeyspaceImport, at revision: Revision) -> StoreView? {
+        guard max(self.revision, keys.keyspace.floor, Revision(keys.last.revision)) <= revision else { return nil }
+        return StoreView(revision: revision, users: keys.keyspace, system: system)
+    }
+
+    /// Finds the keys of all leases. This reads every key.
+    public func leasedKeys() -> LeasedKeys {
+        var leased = LeasedKeys()
+        for keyspace in [users, system] { keyspace.forEachLeasedKey { leased.attach($0, to: $1) } }
+        return leased
+    }
+}
+
+extension Keyspace {
+    /// Makes a version or tombstone the newest of its key. Keeps only what a sweep would keep: see ``isReachable(_:_:next:at:)``.
+    fileprivate mutating func `import`(_ record: VersionRecord, of key: UnsafeRawBufferPointer) {
+        let previous = record.isTombstone ? live.remove(.before(key)) : live.upsert(.before(key)) { _ in record }
+        if !record.isTombstone { liveBytes += key.count + record.value.count }
+        if let previous {
+            liveBytes -= key.count + previous.value.count
+            if record.modified > floor.number { remember(key, previous) }
+        }
+        guard record.modified >= floor.number else { return }
+        changes.note(key, at: record.modified, order: record.order)
+        if record.isTombstone { remember(key, record) }
+    }
+
+    fileprivate func forEachLeasedKey(_ visit: ([UInt8], LeaseID) -> Void) {
+        var cursor = TreeCursor(live)
+        while !cursor.isAtEnd {
+            let lease = LeaseID(cursor.record.lease)
+            if lease != .none { visit(cursor.key, lease) }
+            cursor.advance()
+        }
+    }
+}

@@ -1,0 +1,78 @@
+/// One version of a key with its position among the changes of its revision. A deletion has version 0.
+public struct StoredVersion: Hashable, Sendable {
+    public var keyValue: KeyValue
+    public var order: UInt32
+
+    public init(_ keyValue: KeyValue, order: UInt32) {
+        self.keyValue = keyValue
+        self.order = order
+    }
+
+    public var isDeletion: Bool { keyValue.version == 0 }
+}
+
+/// All readable versions of the users' keys, in the order in which they were written. ``KeyspaceImport`` is the reverse.
+///
+/// The trees are ordered by key, so this sorts references into them first: 16 bytes for each version.
+public struct VersionsByRevision: Sendable {
+    private struct Reference: Sendable {
+        var modified: Int64
+        var order: UInt32
+        /// The index in `leaves`, followed by ``VersionsByRevision/slotBits`` bits for the index in that leaf.
+        var place: UInt32
+    }
+
+    private struct Order: RunOrder {
+        func precedes(_ a: Reference, _ b: Reference) -> Bool { (a.modified, a.order) < (b.modified, b.order) }
+    }
+
+    private static let slotBits = UInt32(Int.bitWidth - Node.keysMax.leadingZeroBitCount)
+
+    private let keyspace: Keyspace
+    private var live: TreeCursor
+    private var history: TreeCursor
+    private var leaves: [Node] = []
+    private var sorted = SortedRuns(Order())
+
+    public init(_ view: StoreView) {
+        keyspace = view.users
+        live = TreeCursor(keyspace.live)
+        history = TreeCursor(keyspace.history)
+    }
+
+    /// Collects up to `budget` versions. Returns whether all are collected, and ``next()`` may be called.
+    public mutating func prepare(budget: Int) -> Bool {
+        var key: [UInt8] = []
+        for _ in 0..<budget {
+            if !live.isAtEnd {
+                add(live.place)
+                live.advance()
+                continue
+            }
+            guard !history.isAtEnd else { return true }
+            let (place, record) = (history.place, history.record)
+            history.readKey(into: &key)
+            history.advance()
+            // The history also has compacted versions until they are swept.
+            let isReadable = key.withUnsafeBytes {
+                keyspace.isReachable($0, record, next: history.modifiedIfSame(key: $0), at: keyspace.floor)
+            }
+            if isReadable { add(place) }
+        }
+        return false
+    }
+
+    public mutating func next() -> StoredVersion? {
+        guard let reference = sorted.next() else { return nil }
+        let leaf = leaves[Int(reference.place >> Self.slotBits)]
+        let slot = Int(reference.place & (1 << Self.slotBits - 1))
+        return StoredVersion(leaf.records[slot].keyValue(leaf.withKey(slot) { Array($0) }), order: reference.order)
+    }
+
+    private mutating func add(_ place: (leaf: Node, index: Int)) {
+        if leaves.last !== place.leaf { leaves.append(place.leaf) }
+        let (modified, order) = (place.leaf.records[place.index].modified, place.leaf.records[place.index].order)
+        let number = UInt32((leaves.count - 1) << Self.slotBits | place.index)
+        sorted.add(Reference(modified: modified, order: order, place: number))
+    }
+}
