@@ -17,6 +17,7 @@ public final class EmbeddedMember {
     final class Shared: Sendable {
         struct State {
             var address: SocketAddress?
+            var isReady = false
             var exit: MemberExit?
             var failure: StartError?
             var log: [UInt8] = []
@@ -68,6 +69,11 @@ public final class EmbeddedMember {
             throw shared.state.withLock { $0.ending } ?? StartError("it does not serve clients", code: 1)
         }
         self.address = address
+        // The port opens before the election. Callers expect that a member which needs no other one is the leader.
+        guard settings.initialCluster.members.count == 1 else { return }
+        for _ in 0..<5_000 where shared.state.withLock({ !$0.isReady && $0.ending == nil }) {
+            Clocks.sleep(.milliseconds(2))
+        }
     }
 
     deinit { stop() }
@@ -98,7 +104,11 @@ public final class EmbeddedMember {
     private static func run(_ settings: ServerSettings, _ shared: Shared) {
         let log = Logger(component: "member", now: { 0 }) { line in
             shared.state.withLock { $0.log += line }
-            guard let address = clientAddress(in: String(decoding: line, as: UTF8.self)) else { return }
+            let text = String(decoding: line, as: UTF8.self)
+            if !text.ranges(of: "ready to serve client requests").isEmpty {
+                shared.state.withLock { $0.isReady = true }
+            }
+            guard let address = clientAddress(in: text) else { return }
             shared.state.withLock { $0.address = address }
         }
         do throws(StartError) {
