@@ -13,7 +13,7 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
     // Backtraces need only the line tables, and release builds take less time without the rest.
     .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
-    // The run-time checks of exclusive access take a tenth of a member's time. Debug builds and those with mutations keep them.
+    // The run-time checks of exclusive access cost time on every request. Debug builds and those with mutations keep them.
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
     .unsafeFlags(["-enforce-exclusivity=checked"], .when(traits: ["Mutations"])),
 ]
