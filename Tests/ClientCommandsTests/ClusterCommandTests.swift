@@ -46,7 +46,9 @@ extension ServedCommands {
                         "member nobody does not exist. Members: "))
                 #expect(await shell.run("member", "promote", id).errors.contains("Nothing was changed."))
                 let removed = await shell.run("member", "remove", id)
-                #expect(removed.output.hasPrefix("Member \(id) removed from cluster "), "\(removed.errors)")
+                // Like etcdctl, the command pads the random ID with spaces to 16 characters.
+                let padded = String(repeating: " ", count: 16 - id.count) + id
+                #expect(removed.output.hasPrefix("Member \(padded) removed from cluster "), "\(removed.errors)")
                 #expect(await shell.run("check").code == 0)
             }
         }
