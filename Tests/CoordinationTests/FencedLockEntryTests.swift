@@ -126,10 +126,10 @@ import Testing
             case 0..<2: _ = try log.grant(lease, seconds: 1_000)
             case 2..<6:
                 let mode: FencedLockEntry.Mode = random.below(2) == 0 ? .exclusive : .shared
-                let incarnations = log.state.leases[LeaseID(lease)] != nil
+                let exists = log.state.leases[LeaseID(lease)] != nil
                 let known = waiting.first { $0.lease == lease }
                 let place = try acquire(&log, lease, mode)
-                #expect((place != nil) == (incarnations && (known == nil || known?.mode == mode)))
+                #expect((place != nil) == (exists && (known == nil || known?.mode == mode)))
                 if let place, known == nil { waiting.append((lease, place.token, mode)) }
             case 6:
                 try log.add(.revokeLease(LeaseID(lease)))

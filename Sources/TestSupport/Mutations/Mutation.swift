@@ -158,7 +158,7 @@ extension Mutation {
         case .forgetsVoteOnStepDown, .skipsNoOpOfNewTerm:
             "the core's own invariants, which end the process before anything else can be seen"
         case .candidateIgnoresLeader:
-            "a campaign begins with a pre-vote, which members that have contact with the leader reject; whoever lost it follows again"
+            "a campaign begins with a pre-vote, which members that have contact with the leader reject; a member that loses it is a follower again"
         case .preVotesDespiteLeader:
             "a member that leads or has contact with a leader ignores requests for votes that the leader did not ask for"
         case .leaderAcknowledgesBeforeDurable:

@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test("members join, leave, fail and respond at random, and every rule holds after every entry", arguments: 0..<12)
-    func incarnations(_ seed: UInt64) throws {
+    func randomMembers(_ seed: UInt64) throws {
         var random = Seeded(seed)
         let weights = random.oneIn(2) ? [1] : [1, 2, 5]
         let count = 1 + random.below(80)

@@ -27,7 +27,7 @@ struct Oracle {
         if new.log != old.log { try checkConfigurations(slot, new, safetyHistory) }
         if new.stored != old.stored { try checkLosses(slot, from: old, to: new, safetyHistory) }
         guard new.storedCommit <= safetyHistory.committed.count else {
-            throw Violation(.s6, "\(members[slot]) stores a commit index that nobody reached")
+            throw Violation(.s6, "\(members[slot]) stores a commit index that no leader reached")
         }
         try checkOrder(slot, new, safetyHistory)
     }

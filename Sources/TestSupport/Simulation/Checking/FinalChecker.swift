@@ -21,7 +21,7 @@ struct FinalChecker: WorldPart {
             guard let term = world.consensus.commits.term(at: index),
                 let entry = world.consensus.disks.entries.entry(index: index, term: term)
             else {
-                violate(.s9, "entry \(index) is committed, and nobody ever wrote it")
+                violate(.s9, "entry \(index) is committed, but no member wrote it")
                 return nil
             }
             do throws(ReferenceState.Failure) {

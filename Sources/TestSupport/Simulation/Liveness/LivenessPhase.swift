@@ -167,7 +167,7 @@ struct LivenessPhase: WorldPart {
                 world.run(until: now + world.random.members.draw(below: flappingPeriodMax))
             }
             if world.violations.isEmpty, !isServed {
-                violate(.v5, "m\(index + 1) serves nobody in the liveness phase:\n\(world.memberSummary)")
+                violate(.v5, "m\(index + 1) serves no client in the liveness phase:\n\(world.memberSummary)")
             }
         }
     }

@@ -56,10 +56,12 @@ extension StoreCheck {
         let floor = mark?.number ?? .min
         switch history.operations[position].request {
         case .read(_, let wanted?, _) where wanted >= floor:
-            report(.compaction, "revision \(wanted) was rejected as compacted, which nobody had asked for", [position])
+            report(
+                .compaction, "revision \(wanted) was rejected as compacted, but no client had requested that",
+                [position])
         case .compact(let through) where through > floor:
             report(
-                .compaction, "compaction through \(through) was rejected as done, which nobody had asked for",
+                .compaction, "compaction through \(through) was rejected as done, but no client had requested it",
                 [position]
             )
         case .command, .read(_, nil, _):

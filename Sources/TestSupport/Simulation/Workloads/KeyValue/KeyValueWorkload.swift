@@ -173,7 +173,7 @@ final class KeyValueWorkload: Workload {
             return
         }
         guard operations.indices.contains(number), operations[number].member == member.index else {
-            violate(.k5, "m\(member.index + 1) responds to request \(id), which nobody asked of it")
+            violate(.k5, "m\(member.index + 1) responds to request \(id), which no client sent to it")
             return
         }
         if operations[number].underway != nil {

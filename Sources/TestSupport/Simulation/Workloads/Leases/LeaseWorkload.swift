@@ -264,7 +264,7 @@ final class LeaseWorkload: Workload {
     /// Processes a member's response to a lease request.
     private func receive(_ number: Int, _ response: Reply) {
         guard calls.indices.contains(number) else {
-            return violate(.k5, "a member responds to lease request \(number), which nobody asked")
+            return violate(.k5, "a member responds to lease request \(number), which no client sent")
         }
         guard case .batch(let batched) = calls[number].kind else {
             return respond(to: number, Self.status(of: response))

@@ -37,7 +37,7 @@ struct PermissionModel {
         case .authorised(let principal, let command): check(command, of: principal, index, outcome)
         default:
             guard isEnabled, !outcome.changes.isEmpty else { return }
-            find("entry \(index) changes keys in nobody's name")
+            find("entry \(index) changes keys without a user")
         }
     }
 
@@ -87,7 +87,8 @@ struct PermissionModel {
         switch outcome.result {
         case .success(.denied(.permissionDenied)):
             if isPermitted { find("entry \(index) rejects \(user.text) what it may do") }
-        case .success(.denied): if !isEnabled { find("entry \(index) rejects \(user.text) although nobody is checked") }
+        case .success(.denied):
+            if !isEnabled { find("entry \(index) rejects \(user.text) although authentication is off") }
         case .success, .failure: if !isPermitted { find("entry \(index) does for \(user.text) what it may not do") }
         }
     }
@@ -107,10 +108,15 @@ struct PermissionModel {
             let isPermitted =
                 !isEnabled || user.map { isRoot($0) || may($0, [RequiredAccess(read.range, .read)]) } ?? false
             switch read.rejection {
-            case nil: if !isPermitted { find("\(user?.text ?? "nobody") reads after entry \(index) what it may not") }
+            case nil:
+                if !isPermitted {
+                    find("\(user?.text ?? "a client without a user") reads after entry \(index) what it may not")
+                }
             case .permissionDenied:
-                if isPermitted { find("\(user?.text ?? "nobody") may not read after entry \(index) what it may") }
-            case .some: if !isEnabled { find("a read after entry \(index) is rejected although nobody is checked") }
+                if isPermitted {
+                    find("\(user?.text ?? "a client without a user") may not read after entry \(index) what it may")
+                }
+            case .some: if !isEnabled { find("a read after entry \(index) is rejected although authentication is off") }
             }
         }
     }

@@ -235,7 +235,7 @@ final class RegistryWorkload: Workload {
     private func receive(_ id: UInt64, _ response: Reply) {
         let number = Int(id >> Self.callShift & (1 << 32 - 1))
         guard calls.indices.contains(number) else {
-            return violate(.k5, "a member responds to registry request \(number), which nobody asked")
+            return violate(.k5, "a member responds to registry request \(number), which no client sent")
         }
         var outcome: Outcome?
         if case .applied(let applied) = response { outcome = applied }

@@ -121,7 +121,7 @@ struct ClaimModel {
             let kept = record.flatMap { $0.isOver(at: time) ? nil : $0 }
             let title = titles[name].flatMap { $0.expires == 0 || $0.expires > time ? $0 : nil }
             guard kept?.owner != title?.owner || kept?.token.number != title?.token else { continue }
-            func text(_ owner: [UInt8]?) -> String { owner.map { String(decoding: $0, as: UTF8.self) } ?? "nobody" }
+            func text(_ owner: [UInt8]?) -> String { owner.map { String(decoding: $0, as: UTF8.self) } ?? "no owner" }
             return (invariant, "leaves \(name) with \(text(kept?.owner)), and it is \(text(title?.owner))'s")
         }
         return nil

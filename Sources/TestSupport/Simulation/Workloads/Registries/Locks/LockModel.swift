@@ -112,11 +112,11 @@ struct LockModel {
         var latest = 0
         for write in writes {
             guard let place = places[write.token] else {
-                return (.l5, "client \(write.client + 1) writes with token \(write.token), which nobody gave out")
+                return (.l5, "client \(write.client + 1) writes with token \(write.token), which was never issued")
             }
             guard write.isAccepted == (place >= latest) else {
                 let decision =
-                    write.isAccepted ? "accepted after a newer one" : "rejected, and nobody newer has written"
+                    write.isAccepted ? "accepted after a newer one" : "rejected, although no newer token was used"
                 return (.l5, "a write outside with token \(write.token) is \(decision)")
             }
             latest = max(latest, place)

@@ -27,7 +27,7 @@ struct PartitionChecker {
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
         for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() {
-            if new.owner == .zero, !living.isEmpty { return (.a4, "leaves partition \(index) with nobody") }
+            if new.owner == .zero, !living.isEmpty { return (.a4, "leaves partition \(index) without an owner") }
             guard new.owner != old.owner || new.epoch != old.epoch else { continue }
             if new.owner != .zero, new.epoch == old.epoch { return (.a1, "gives partition \(index) away in its epoch") }
             if new.epoch < old.epoch { return (.a2, "takes the epoch of partition \(index) back") }
