@@ -34,7 +34,7 @@ import Testing
 
     private struct NoResponse: Error { var reply: Reply? }
 
-    private func incarnations(_ lease: Int64, _ cluster: SimulatedCluster) -> Bool {
+    private func exists(_ lease: Int64, _ cluster: SimulatedCluster) -> Bool {
         let nodes = cluster.ids.compactMap { cluster[$0] }
         return nodes.max { $0.appliedIndex < $1.appliedIndex }?.state.leases[LeaseID(lease)] != nil
     }
@@ -44,8 +44,8 @@ import Testing
         _ lease: Int64, within milliseconds: UInt64, _ cluster: inout SimulatedCluster
     ) throws -> UInt64 {
         let began = cluster.now
-        let isGone = cluster.run(milliseconds: milliseconds) { !incarnations(lease, $0) }
-        try #require(isGone, "lease \(lease) still incarnations after \(milliseconds) ms; \(cluster.violations)")
+        let isGone = cluster.run(milliseconds: milliseconds) { !exists(lease, $0) }
+        try #require(isGone, "lease \(lease) still exists after \(milliseconds) ms; \(cluster.violations)")
         return cluster.now.nanosecondsSince(began) / 1_000_000
     }
 
@@ -78,7 +78,7 @@ import Testing
                 cluster.start(leader)
             }
             cluster.run(milliseconds: 300)
-            #expect(incarnations(7, cluster), "round \(round)")
+            #expect(exists(7, cluster), "round \(round)")
             let member = cluster.ids.filter { cluster.isUp($0) && $0 != leader || round < 6 }[round % 2]
             let result = try outcome(renew(7), at: member, &cluster).result
             #expect(result == .success(.renewLeases([TimeToLive(seconds: 1)])), "round \(round)")
@@ -114,11 +114,11 @@ import Testing
             cluster.crash(leader, .losesAll)
             #expect(cluster.run(milliseconds: 1_000) { $0.leader.map { followers.contains($0) } ?? false })
             cluster.run(milliseconds: 60)
-            #expect(incarnations(7, cluster))
+            #expect(exists(7, cluster))
             if keeps {
                 try outcome(renew(7), at: followers[0], &cluster)
                 cluster.run(milliseconds: 1_500)
-                #expect(incarnations(7, cluster))
+                #expect(exists(7, cluster))
             }
             #expect(try ending(7, within: 1_500, &cluster) <= (keeps ? 900 : 500))
         }
@@ -149,7 +149,7 @@ import Testing
         cluster.run(milliseconds: 90)
         let renewal = cluster.operate(renew(7), at: leader)
         cluster.run(milliseconds: 700)
-        #expect(cluster.isApplied(renewal) && incarnations(7, cluster))
+        #expect(cluster.isApplied(renewal) && exists(7, cluster))
         _ = try ending(7, within: 1_000, &cluster)
     }
 
@@ -170,7 +170,30 @@ import Testing
         #expect(cluster[leader]?.raft.isLeader == true)
         cluster.heal()
         cluster.run(milliseconds: 500)
-        #expect(cluster.isApplied(renewal) && incarnations(7, cluster))
+        #expect(cluster.isApplied(renewal) && exists(7, cluster))
+        _ = try ending(7, within: 2_500, &cluster)
+    }
+
+    /// The argument moves the pause across two checks of the leases.
+    @Test(
+        "a paused leader handles queued renewals first, also when an earlier renewal is not applied yet",
+        arguments: Array(stride(from: 100 as UInt64, through: 300, by: 20)))
+    func unappliedRenewal(_ pauseAfter: UInt64) throws {
+        var options = SimulatedCluster.smallOptions
+        options.electionTicks = 50
+        var (cluster, leader, _) = try SimulatedCluster.led(options: options)
+        try outcome(grant(7, seconds: 2), at: leader, &cluster)
+        cluster.run(milliseconds: 1_900)
+        cluster.isolate(leader)
+        cluster.operate(renew(7), at: leader, deadline: 10_000)
+        cluster.run(milliseconds: pauseAfter)
+        cluster.now = cluster.later(3_000_000_000)
+        // Enough ticks for one check of the leases.
+        cluster.run(milliseconds: 90)
+        let queued = cluster.operate(renew(7), at: leader)
+        cluster.heal()
+        cluster.run(milliseconds: 700)
+        #expect(cluster.isApplied(queued) && exists(7, cluster))
         _ = try ending(7, within: 2_500, &cluster)
     }
 
@@ -197,7 +220,7 @@ import Testing
         for id in cluster.ids { cluster.start(id) }
         #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
         cluster.run(milliseconds: 1_000)
-        #expect(incarnations(7, cluster))
+        #expect(exists(7, cluster))
         #expect(try ending(7, within: 2_500, &cluster) > 100)
     }
 

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import MVCC
+public import MVCC
 
 extension Command {
     /// The command; nil if the bytes are not a command that this release knows.
@@ -14,6 +14,14 @@ extension Command {
             var reader = CommandReader(cursor: ByteCursor(buffer))
             return read(&reader)
         }
+    }
+
+    /// The leases that an encoded command renews. Of other commands only the first byte is read.
+    public static func leasesRenewed(by command: ArraySlice<UInt8>) -> [LeaseID] {
+        guard command.first == CommandFormat.Kind.renewLeases.rawValue,
+            case .success(.renewLeases(let leases)) = decode(command)
+        else { return [] }
+        return leases
     }
 
     /// Reads a command that ends where the bytes end.

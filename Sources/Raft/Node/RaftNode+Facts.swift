@@ -47,6 +47,11 @@ extension RaftNode {
     /// The terms of the entries from ``firstIndex`` to ``lastIndex``.
     public var terms: [Term] { log.terms }
 
+    /// The entries after ``appliedIndex``, committed or not.
+    public var unappliedEntries: [Entry] {
+        appliedIndex < lastIndex ? log.entries(from: appliedIndex.next, through: lastIndex) : []
+    }
+
     /// The last entries that lead to the named one, at most `bytesMax` bytes but at least one entry.
     /// Nil unless the named entry is in memory and durable.
     public func durableRun(to name: LogEnd, bytesMax: Int) -> EntryRun? {

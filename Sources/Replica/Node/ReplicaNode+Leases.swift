@@ -3,6 +3,7 @@
 #endif
 
 internal import Coordination
+internal import MVCC
 internal import Raft
 internal import Storage
 
@@ -25,8 +26,21 @@ extension ReplicaNode {
         guard raft.facts.isLeader, raft.mayServeReads, raft.transferTarget == nil, mode != .closing, !isDiskFull else {
             return
         }
-        if !due.isEmpty, !leaseWatch.isUnderway { end(due, by: evaluated, &effects) }
+        if !due.isEmpty, !leaseWatch.isUnderway {
+            // The state does not know these renewals yet. An expiry behind one would be judged by its own stamp, which is later than `evaluated`.
+            let renewed = unappliedRenewals
+            end(due.filter { !renewed.contains($0.grant.lease) }, by: evaluated, &effects)
+        }
         if raft.lastStamp.nanoseconds + Self.stampInterval <= time { _ = proposeOwn(.stamp, &effects) }
+    }
+
+    /// The leases that entries in the log will renew.
+    private var unappliedRenewals: Set<LeaseID> {
+        var renewed: Set<LeaseID> = []
+        for entry in raft.unappliedEntries where entry.kind == .command {
+            renewed.formUnion(Command.leasesRenewed(by: entry.payload.dropFirst(ProposalHeader.byteCount)))
+        }
+        return renewed
     }
 
     #if Mutations
