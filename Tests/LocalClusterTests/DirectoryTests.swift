@@ -116,9 +116,10 @@ import Testing
 
     @Test("a port in use is reported with its member, and with what to do")
     func portInUse() throws {
-        let taken = try Socket.listen(on: .loopback(port: 0))
-        let port = Int(try taken.localAddress().port)
-        let other = port < 40_000 ? 50_000 : 20_000
+        // The ports around it must be free. No other test listens here, and outgoing connections use ports from 32768 on.
+        let port = Int.random(in: 30_010..<32_700)
+        let taken = try Socket.listen(on: .loopback(port: UInt16(port)))
+        let other = port + 10
         func message(_ layout: ClusterLayout, peerFlag: String?) -> String {
             do throws(CommandError) {
                 try UpCommand.checkPorts(of: layout, peerFlag: peerFlag)
