@@ -64,6 +64,18 @@ import Testing
         #expect(throws: BackupFileError.backup(.damagedHeader)) { try BoltContents(reading: both) }
     }
 
+    @Test("a database of another version of bbolt is rejected")
+    func otherVersion() {
+        var file = contents(entries: 2, keyBytes: 4, valueBytes: 4).database
+        for page in [0, 4_096] {
+            file[page + 20] = 3
+            var checksum: [UInt8] = []
+            checksum.appendLittleEndian(BoltFormat.checksum(file[(page + 16)..<(page + 72)]))
+            file.replaceSubrange((page + 72)..<(page + 80), with: checksum)
+        }
+        #expect(throws: BackupFileError.unknownDatabaseFormat(3)) { try BoltContents(reading: file) }
+    }
+
     @Test("a branch that refers to itself, and keys that are out of order, are damage")
     func structure() throws {
         let file = contents(entries: 2, keyBytes: 4, valueBytes: 4_000).database

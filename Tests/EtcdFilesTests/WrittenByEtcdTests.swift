@@ -96,6 +96,16 @@ import Testing
         #expect(role?.permissions == [KeyPermission(.read, .all)])
     }
 
+    @Test("users above the limits are rejected")
+    mutating func authLimits() throws {
+        let long = [UInt8](repeating: 0x61, count: AuthLimits.nameBytesMax + 1)
+        file.buckets["authUsers"] = [long: User(name: long).encoded()]
+        #expect(rejection == .auth(.nameTooLong))
+        let roles = (0...AuthLimits.rolesPerUserMax).map { "role \($0)" }
+        file.buckets["authUsers"] = [bytes("u"): User(name: bytes("u"), roles: roles).encoded()]
+        #expect(rejection == .auth(.tooManyRoles))
+    }
+
     @Test("a newer etcd, a reserved key and a record that contradicts its place are rejected")
     mutating func rejected() throws {
         let intact = file

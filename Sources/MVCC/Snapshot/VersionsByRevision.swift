@@ -9,11 +9,21 @@ public struct StoredVersion: Hashable, Sendable {
     }
 
     public var isDeletion: Bool { keyValue.version == 0 }
+
+    /// Whether the users' keyspace of a store can have this version.
+    public var isValid: Bool {
+        let (key, modified) = (keyValue.key, keyValue.modified.number)
+        return (1...SnapshotFormat.numberMax).contains(modified) && !key.isEmpty && !SystemKeyspace.contains(key)
+            && key.count + keyValue.value.count <= SnapshotFormat.lengthMax
+            && (0...SnapshotFormat.numberMax).contains(keyValue.version)
+            && (isDeletion || (1...modified).contains(keyValue.created.number))
+    }
 }
 
 /// All readable versions of the users' keys, in the order in which they were written. ``KeyspaceImport`` is the reverse.
 ///
-/// The trees are ordered by key, so this sorts references into them first: 16 bytes for each version.
+/// The trees are ordered by key, so this sorts references into them first: 20 bytes for each version, of which 4 stay.
+/// A copy that is made after ``prepare(budget:)`` shares the order.
 public struct VersionsByRevision: Sendable {
     private struct Reference: Sendable {
         var modified: Int64
@@ -33,6 +43,9 @@ public struct VersionsByRevision: Sendable {
     private var history: TreeCursor
     private var leaves: [Node] = []
     private var sorted = SortedRuns(Order())
+    /// The places of the versions in order, and how many of them were returned.
+    private var places: [UInt32] = []
+    private var returned = 0
 
     public init(_ view: StoreView) {
         keyspace = view.users
@@ -40,7 +53,7 @@ public struct VersionsByRevision: Sendable {
         history = TreeCursor(keyspace.history)
     }
 
-    /// Collects up to `budget` versions. Returns whether all are collected, and ``next()`` may be called.
+    /// Collects or sorts up to `budget` versions. Returns whether all are sorted, and ``next()`` may be called.
     public mutating func prepare(budget: Int) -> Bool {
         var key: [UInt8] = []
         for _ in 0..<budget {
@@ -49,7 +62,14 @@ public struct VersionsByRevision: Sendable {
                 live.advance()
                 continue
             }
-            guard !history.isAtEnd else { return true }
+            guard !history.isAtEnd else {
+                guard let reference = sorted.next() else {
+                    sorted = SortedRuns(Order())
+                    return true
+                }
+                places.append(reference.place)
+                continue
+            }
             let (place, record) = (history.place, history.record)
             history.readKey(into: &key)
             history.advance()
@@ -63,10 +83,12 @@ public struct VersionsByRevision: Sendable {
     }
 
     public mutating func next() -> StoredVersion? {
-        guard let reference = sorted.next() else { return nil }
-        let leaf = leaves[Int(reference.place >> Self.slotBits)]
-        let slot = Int(reference.place & (1 << Self.slotBits - 1))
-        return StoredVersion(leaf.records[slot].keyValue(leaf.withKey(slot) { Array($0) }), order: reference.order)
+        guard returned < places.count else { return nil }
+        let place = places[returned]
+        returned += 1
+        let (leaf, slot) = (leaves[Int(place >> Self.slotBits)], Int(place & (1 << Self.slotBits - 1)))
+        let record = leaf.records[slot]
+        return StoredVersion(record.keyValue(leaf.withKey(slot) { Array($0) }), order: record.order)
     }
 
     private mutating func add(_ place: (leaf: Node, index: Int)) {

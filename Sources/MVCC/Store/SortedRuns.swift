@@ -18,7 +18,8 @@ public struct SortedRuns<Order: RunOrder>: Sendable {
     /// The index of the next element of each run.
     private var places: [Int] = []
     /// During the merge: the runs that are not exhausted, as a heap ordered by their next element.
-    private var heap: [Int] = []
+    /// It has a copy of that element, because looking it up in its run would miss the cache in most comparisons.
+    private var heap: [(run: Int, next: Order.Element)] = []
     private var isMerging = false
 
     /// - Parameter limit: the caller reads no more than this many elements.
@@ -37,18 +38,19 @@ public struct SortedRuns<Order: RunOrder>: Sendable {
         if !isMerging {
             closeRun()
             isMerging = true
-            for run in runs.indices {
-                heap.append(run)
+            for run in runs.indices where !runs[run].isEmpty {
+                heap.append((run, runs[run][0]))
                 rise(from: heap.count - 1)
             }
         }
-        guard let run = heap.first else { return nil }
-        let element = runs[run][places[run]]
+        guard let (run, element) = heap.first else { return nil }
         places[run] += 1
         if places[run] == runs[run].count {
             let last = heap.removeLast()
             if heap.isEmpty { return element }
             heap[0] = last
+        } else {
+            heap[0].next = runs[run][places[run]]
         }
         sink()
         return element
@@ -63,7 +65,7 @@ public struct SortedRuns<Order: RunOrder>: Sendable {
     }
 
     private func isBefore(_ a: Int, _ b: Int) -> Bool {
-        order.precedes(runs[heap[a]][places[heap[a]]], runs[heap[b]][places[heap[b]]])
+        order.precedes(heap[a].next, heap[b].next)
     }
 
     private mutating func rise(from start: Int) {
