@@ -118,14 +118,21 @@ let shells: [Target] = [
             "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
             "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles",
         ]),
+    module("LiveMigration", ["Coordination", "MVCC"]).optimisedForSize,
     module(
         "Holdfast",
         [
             "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
             "Bytes", "HoldfastAPI",
         ]),
-    module("ClientCommands", ["EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI"])
-        .optimisedForSize,
+    module(
+        "ClientCommands",
+        [
+            "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
+            "EtcdFiles", "LiveMigration", "MVCC",
+        ]
+    )
+    .optimisedForSize,
     module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf", "TLS"]).optimisedForSize,
 ]
 
@@ -214,6 +221,7 @@ let testTargets: [Target] = [
     tests("ProtobufTests", ["Protobuf"]),
     tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
     tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
+    tests("LiveMigrationTests", ["LiveMigration", "Coordination", "Determinism", "MVCC"]),
     tests("JSONTests", ["JSON"]),
     tests("YAMLTests", ["YAML"]),
     tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),

@@ -222,6 +222,21 @@ def invalid_files(lab):
     expect_rejected(lab, "a pipe", "pipe.db", "not a regular file")
 
 
+def full_disk(lab):
+    """In a mount namespace of its own, so that nothing stays mounted."""
+    os.mkdir("small")
+    small = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs -o size=1m none small && { "$@"; echo "exit $?"; ls -A small; }', "sh"]
+    if subprocess.run([*small, "true"], capture_output=True, check=False).returncode != 0:
+        with open(os.environ.get("SKIPS_FILE", os.devnull), "a", encoding="ascii") as skips:
+            print("etcd-files: a restore to a full disk: no file system can be mounted", file=skips)
+        return
+    flags = [f"small/{flag}" if before == "--data-dir" else flag for before, flag in zip([""] + lab.identity("full"), lab.identity("full"))]
+    done = subprocess.run([*small, lab.holdfast, "snapshot", "restore", "etcd.db", *flags],
+                          capture_output=True, text=True, timeout=120, check=False)
+    missing = [word for word in ("etcd.db", "free") if word not in done.stderr]
+    expect("rejected: a snapshot that is larger than the free disk", (done.stdout, done.stderr if missing else ""), ("exit 1\n", ""))
+
+
 def kubernetes_habit(lab):
     """The command of Kubernetes' documentation names only a directory; the member then starts with its usual flags."""
     os.symlink(lab.holdfast, "etcdutl")
@@ -244,7 +259,9 @@ def main():
         back_to_etcd(lab, *from_etcd(lab))
         data_directories(lab)
         invalid_files(lab)
+        full_disk(lab)
         kubernetes_habit(lab)
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -10,43 +10,31 @@ import sys
 import threading
 import time
 
-from servers import Lab, Member, run
+from servers import Cluster, Lab, Member, run, wait_until
 
-NAMES = ["m0", "m1", "m2"]
 OBJECTS = "/api/v1/namespaces/default/configmaps"
 
 
-class Store:
-    """Three members. Every cluster has the same addresses, so the API server needs no new list."""
+def move_by_snapshot(store, token, restore, program):
+    """The next cluster has the same addresses, so the API server needs no new list."""
+    store.members[0].call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
+    run(store.lab.holdfast, "snapshot", "save", f"{token}.db", "--endpoints", store.members[0].endpoint)
+    store.kill()
+    following = Cluster(store.lab, token, program)
+    for number in range(3):
+        run(*restore, f"{token}.db", *following.identity(number))
+    return following.start()
 
-    def __init__(self, lab):
-        self.lab, self.members = lab, []
-        self.clients = [f"http://127.0.0.1:{lab.port + number}" for number in range(3)]
-        self.peers = [f"http://127.0.0.1:{lab.port + 3 + number}" for number in range(3)]
 
-    def identity(self, token, number):
-        return ["--name", NAMES[number], "--data-dir", f"{token}-{number}", "--initial-cluster-token", token,
-                "--initial-cluster", ",".join(f"{name}={url}" for name, url in zip(NAMES, self.peers)),
-                "--initial-advertise-peer-urls", self.peers[number]]
-
-    def start(self, token, program):
-        self.members = [
-            Member(f"{token}-{number}", program + self.identity(token, number) + [
-                "--listen-client-urls", self.clients[number], "--advertise-client-urls", self.clients[number],
-                "--listen-peer-urls", self.peers[number]], self.lab.port + number)
-            for number in range(3)]
-        self.lab.members += self.members
-        for member in self.members:
-            member.wait_until_ready()
-
-    def move(self, token, restore, program):
-        self.members[0].call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
-        run(self.lab.holdfast, "snapshot", "save", f"{token}.db", "--endpoints", self.members[0].endpoint)
-        for member in self.members:
-            member.kill()
-        for number in range(3):
-            run(*restore, f"{token}.db", *self.identity(token, number))
-        self.start(token, program)
+def move_live(store):
+    """Holdfast starts on other ports, and restarts with the client addresses of etcd."""
+    lab = store.lab
+    target = Cluster(lab, "live", [lab.holdfast, "serve"], offset=10).start()
+    run(lab.holdfast, "migrate", "--from", store.endpoints, "--to", target.endpoints)
+    store.kill()
+    target.kill()
+    target.ports = store.ports
+    return target.start()
 
 
 class APIServer:
@@ -55,7 +43,7 @@ class APIServer:
         run("openssl", "genrsa", "-out", "accounts.key", "2048")
         pathlib.Path("tokens.csv").write_text("secret,admin,admin,system:masters\n", encoding="ascii")
         store.lab.members.append(Member("apiserver", [
-            program, f"--etcd-servers={','.join(store.clients)}", "--service-account-issuer=https://kubernetes.default.svc",
+            program, f"--etcd-servers={','.join(f'http://127.0.0.1:{port}' for port in store.ports)}", "--service-account-issuer=https://kubernetes.default.svc",
             "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key",
             "--service-cluster-ip-range=10.96.0.0/16", f"--secure-port={self.port}", "--bind-address=127.0.0.1",
             "--advertise-address=10.0.0.1", "--endpoint-reconciler-type=none", "--cert-dir=served",
@@ -83,18 +71,9 @@ class APIServer:
         return {item["metadata"]["name"] for item in json.loads(self.call("GET", OBJECTS + query)[1]).get("items", [])}
 
 
-def wait_until(what, condition):
-    deadline = time.monotonic() + 180
-    while not condition():
-        if time.monotonic() > deadline:
-            raise SystemExit(f"FAILED: {what}")
-        time.sleep(0.2)
-
-
 def main():
     with Lab(*sys.argv[1:4]) as lab:
-        store = Store(lab)
-        store.start("first", [lab.etcd])
+        store = Cluster(lab, "first", [lab.etcd]).start()
         server = APIServer(sys.argv[4], store)
         created = {}
 
@@ -106,14 +85,15 @@ def main():
 
         threading.Thread(target=create, daemon=True).start()
         wait_until("objects are created", lambda: len(created) > 300)
+        to_holdfast = [lab.holdfast, "snapshot", "restore", "--keep-revisions"], [lab.holdfast, "serve"]
+        to_etcd = [lab.etcdutl, "snapshot", "restore", "--bump-revision", "1000000000", "--mark-compacted"], [lab.etcd]
         moves = [
-            ("to Holdfast", "ours", [lab.holdfast, "snapshot", "restore", "--keep-revisions"], [lab.holdfast, "serve"]),
-            ("back to etcd", "second", [lab.etcdutl, "snapshot", "restore", "--bump-revision", "1000000000", "--mark-compacted"],
-             [lab.etcd]),
+            ("to Holdfast by a snapshot", move_by_snapshot, "ours", *to_holdfast),
+            ("back to etcd", move_by_snapshot, "second", *to_etcd), ("to Holdfast with `migrate`", move_live),
         ]
-        for what, *move in moves:
+        for what, move, *arguments in moves:
             first, lists = len(created) - 1, server.lists()
-            store.move(*move)
+            store = move(store, *arguments)
             count = len(created)
             wait_until("objects are created again", lambda count=count: len(created) > count + 500)
             acknowledged = dict(created)

@@ -6,7 +6,7 @@ import sys
 import threading
 import time
 
-from servers import ALL_KEYS, Lab
+from servers import ALL_KEYS, Cluster, Lab
 
 VALUE_BYTES = int(os.environ.get("FILES_VALUE_BYTES", "64"))
 QUOTA = ["--quota-backend-bytes", str(8 << 30)]
@@ -16,9 +16,9 @@ def row(step, seconds, text=""):
     print(f"{step:<28} {seconds:7.2f} s   {text}", flush=True)
 
 
-def timed(step, *command):
+def timed(step, *command, output=subprocess.DEVNULL):
     began = time.monotonic()
-    process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    process = subprocess.Popen(command, stdout=output, stderr=subprocess.DEVNULL)
     _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
         raise SystemExit(f"failed: {' '.join(command)}")
@@ -76,7 +76,11 @@ def main():
         timed("etcd: restore", lab.etcdutl, "snapshot", "restore", "ours.db", *lab.identity("theirs"))
         save("etcd: save", lab, start("etcd: start, first write", lab.start_etcd, "theirs", keys), "theirs.db")
         timed("Holdfast: restore etcd's", lab.holdfast, "snapshot", "restore", "theirs.db", "--keep-revisions", *lab.identity("back"))
-        start("Holdfast: start, first write", lab.start_holdfast, "back", keys)
+        start("Holdfast: start, first write", lab.start_holdfast, "back", keys).stop()
+        source = lab.start_etcd("theirs", *QUOTA)
+        target = Cluster(lab, "target", [lab.holdfast, "serve", *QUOTA], offset=10).start()
+        timed("migrate to three members", lab.holdfast, "migrate", "--from", source.endpoint, "--to", target.endpoints,
+              "--timeout", "60s", output=None)
 
 
 main()

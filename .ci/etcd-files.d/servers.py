@@ -1,4 +1,4 @@
-"""Single members of etcd and of Holdfast, and a client for their JSON API."""
+"""Members and clusters of etcd and of Holdfast, and a client for their JSON API."""
 
 import base64
 import contextlib
@@ -63,6 +63,42 @@ class Lab:
         self.members.append(Member(name, program + self.identity(name) + urls + list(flags), self.port))
         self.members[-1].wait_until_ready()
         return self.members[-1]
+
+
+class Cluster:
+    """Three members, on six ports from the lab's plus `offset` on."""
+
+    def __init__(self, lab, token, program, offset=0):
+        self.lab, self.token, self.program = lab, token, program
+        self.members = [None] * 3
+        self.ports = [lab.port + offset + number for number in range(3)]
+        self.peers = [f"http://127.0.0.1:{port + 3}" for port in self.ports]
+
+    @property
+    def endpoints(self):
+        return ",".join(f"127.0.0.1:{port}" for port in self.ports)
+
+    def identity(self, number):
+        return ["--name", f"m{number}", "--data-dir", f"{self.token}-{number}", "--initial-cluster-token", self.token,
+                "--initial-cluster", ",".join(f"m{index}={url}" for index, url in enumerate(self.peers)),
+                "--initial-advertise-peer-urls", self.peers[number]]
+
+    def start_member(self, number):
+        client = f"http://127.0.0.1:{self.ports[number]}"
+        urls = ["--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", self.peers[number]]
+        self.members[number] = Member(f"{self.token}-{number}", self.program + self.identity(number) + urls, self.ports[number])
+        self.lab.members.append(self.members[number])
+
+    def start(self):
+        for number in range(3):
+            self.start_member(number)
+        for member in self.members:
+            member.wait_until_ready()
+        return self
+
+    def kill(self):
+        for member in self.members:
+            member.kill()
 
 
 class Member:
@@ -131,6 +167,14 @@ class Member:
     def kill(self):
         self.process.kill()
         self.process.wait(60)
+
+
+def wait_until(what, condition):
+    deadline = time.monotonic() + 180
+    while not condition():
+        if time.monotonic() > deadline:
+            raise SystemExit(f"FAILED: {what}")
+        time.sleep(0.2)
 
 
 def run(*command):

@@ -54,6 +54,7 @@ extension ServerSettings {
                 "needs --election-timeout to be at least five times as long, that is \(electionMin) milliseconds, "
                     + "which is \(electionMilliseconds) by default")
         }
+        finishesUpgrades = try Self.boolean(.autoFinishUpgrade, values) ?? finishesUpgrades
         leaderLeaseReads = try Self.boolean(.leaderLeaseReads, values) ?? leaderLeaseReads
         watchProgressMilliseconds = try values.milliseconds(
             .watchProgressInterval, in: SettingsLimits.watchProgressMilliseconds, else: watchProgressMilliseconds)

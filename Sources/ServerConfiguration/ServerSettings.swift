@@ -33,6 +33,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var electionMilliseconds: Int
     /// Whether this member keeps its vote for an election timeout. Once all voters do, leaders can serve reads without a round trip.
     public var leaderLeaseReads: Bool
+    /// Whether the feature level rises without `holdfast upgrade finish`.
+    public var finishesUpgrades = false
     /// The minimum number of applied entries between two snapshots.
     public var snapshotCount: Int
     /// How often all files of the data directory are scrubbed and repaired, in milliseconds; 0 for never.

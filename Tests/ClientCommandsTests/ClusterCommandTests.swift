@@ -53,6 +53,16 @@ extension ServedCommands {
             }
         }
 
+        @Test func `a new cluster has no upgrade to finish`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                let finished = await shell.run("upgrade", "finish")
+                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 4: no upgrade is in progress\n"))
+                #expect(await shell.run("upgrade", "status") == finished)
+                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":4,"#))
+            }
+        }
+
         @Test func `a cluster in which no member responds is critical`() async {
             let check = await TestShell(endpoint: "127.0.0.1:1").run("check", "--timeout", "200ms")
             #expect(check.code == 2 && check.output.hasPrefix("critical: no member responds: "))

@@ -7,15 +7,17 @@ import Testing
 @testable import Replica
 
 /// Entries that are too long for older releases, simulated with short ones.
-@Suite("Long commands") struct LongCommandTests {
+@Suite("Long commands, and the end of an upgrade") struct LongCommandTests {
     private static let shortBytesMax = 500
     private static let older = CommandSet.withoutLongCommands(shortCommandBytesMax: shortBytesMax)
     private static let newer = CommandSet.current(shortCommandBytesMax: shortBytesMax)
 
-    private func cluster(_ commandSet: CommandSet, seed: UInt64 = 1) throws -> (SimulatedCluster, MemberID, [MemberID])
-    {
+    private func cluster(_ commandSet: CommandSet, seed: UInt64 = 1, finishesUpgrades: Bool = false) throws -> (
+        SimulatedCluster, MemberID, [MemberID]
+    ) {
         var options = SimulatedCluster.smallOptions
         options.commandSet = commandSet
+        options.finishesUpgrades = finishesUpgrades
         var storage = SimulatedCluster.smallStorage
         storage.longEntryBytesMax = 100_000
         var (cluster, leader, followers) = try SimulatedCluster.led(
@@ -36,49 +38,76 @@ import Testing
         if case .applied(let outcome) = reply, case .success = outcome.result { true } else { false }
     }
 
-    @Test("the cluster keeps the older level until a client writes a long command, at any member", arguments: 0...2)
-    func onDemand(_ place: Int) throws {
-        var (cluster, _, _) = try cluster(Self.newer, seed: UInt64(place) + 1)
-        #expect(levels(cluster) == [Self.older.level])
-        let short = cluster.operate(put(400), at: cluster.ids[place], deadline: 3_000)
-        #expect(isApplied(cluster.settle(short)))
-        cluster.run(milliseconds: 1_000)
-        #expect(levels(cluster) == [Self.older.level])
-        let long = cluster.operate(put(60_000), at: cluster.ids[place], deadline: 3_000)
-        #expect(isApplied(cluster.settle(long)))
-        cluster.becomesLevel()
-        #expect(levels(cluster) == [Self.newer.level])
-    }
+    private let finish = Request.Operation.write(command: Command.raiseFeatureLevel(newer.level).encode())
 
-    @Test("while a member runs an older release a long command is rejected, with that member's name")
-    func mixed() throws {
-        var (cluster, leader, followers) = try cluster(Self.older)
-        for id in [followers[0], leader] {
+    private func upgrade(_ ids: [MemberID], _ cluster: inout SimulatedCluster) {
+        for id in ids {
             cluster.stop(id)
             cluster.machine(id).commandSet = Self.newer
             cluster.start(id)
             #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
             cluster.run(milliseconds: 1_000)
         }
-        for id in [followers[0], leader] {
-            let requested = cluster.operate(put(600), at: id, deadline: 3_000)
-            guard case .rejected(let rejection) = cluster.settle(requested) else {
-                Issue.record("\(String(describing: cluster.replies[requested]))")
-                return
-            }
-            #expect(rejection == .featureLevel(needed: Self.newer.level, heldBackBy: [followers[1]]))
-            #expect(rejection.isDefinite)
-            let short = cluster.operate(put(400), at: id, deadline: 3_000)
-            #expect(isApplied(cluster.settle(short)))
-        }
-        cluster.stop(followers[1])
-        cluster.machine(followers[1]).commandSet = Self.newer
-        cluster.start(followers[1])
-        #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
+    }
+
+    private func rejection(of operation: Request.Operation, at id: MemberID, _ cluster: inout SimulatedCluster)
+        -> RequestFailureReason?
+    {
+        let requested = cluster.operate(operation, at: id, deadline: 3_000)
+        return if case .rejected(let reason) = cluster.settle(requested) { reason } else { nil }
+    }
+
+    @Test("a new cluster has the newest level")
+    func newCluster() throws {
+        let (cluster, _, _) = try cluster(Self.newer)
+        #expect(levels(cluster) == [Self.newer.level])
+    }
+
+    @Test("an upgraded cluster keeps the older level until the upgrade is finished, at any member", arguments: 0...2)
+    func finishedOnRequest(_ place: Int) throws {
+        var (cluster, _, _) = try cluster(Self.older, seed: UInt64(place) + 1)
+        let id = cluster.ids[place]
+        upgrade(cluster.ids, &cluster)
+        #expect(rejection(of: put(400), at: id, &cluster) == nil)
+        #expect(
+            rejection(of: put(60_000), at: id, &cluster)
+                == .featureLevel(needed: Self.newer.longCommandLevel, heldBackBy: []))
         cluster.run(milliseconds: 1_000)
         #expect(levels(cluster) == [Self.older.level])
-        let requested = cluster.operate(put(600), at: leader, deadline: 3_000)
-        #expect(isApplied(cluster.settle(requested)))
+        for operation in [finish, finish, put(60_000)] {
+            let requested = cluster.operate(operation, at: id, deadline: 3_000)
+            #expect(isApplied(cluster.settle(requested)))
+        }
+        cluster.becomesLevel()
+        #expect(levels(cluster) == [Self.newer.level])
+    }
+
+    @Test("with the option, the level rises as soon as the last member is upgraded")
+    func finishedByItself() throws {
+        var (cluster, _, _) = try cluster(Self.older, finishesUpgrades: true)
+        upgrade(cluster.ids.dropLast(), &cluster)
+        #expect(levels(cluster) == [Self.older.level])
+        upgrade(cluster.ids.suffix(1), &cluster)
+        #expect(levels(cluster) == [Self.newer.level])
+    }
+
+    @Test(
+        "while a member runs an older release, long commands and the end of the upgrade are rejected, with that member's name"
+    )
+    func mixed() throws {
+        var (cluster, leader, followers) = try cluster(Self.older)
+        upgrade([followers[0], leader], &cluster)
+        for id in [followers[0], leader] {
+            for (operation, level) in [(put(600), Self.newer.longCommandLevel), (finish, Self.newer.level)] {
+                let reason = rejection(of: operation, at: id, &cluster)
+                #expect(
+                    reason == .featureLevel(needed: level, heldBackBy: [followers[1]]) && reason?.isDefinite == true)
+            }
+            #expect(rejection(of: put(400), at: id, &cluster) == nil)
+        }
+        // The rejected request has no effect later.
+        upgrade([followers[1]], &cluster)
+        #expect(levels(cluster) == [Self.older.level])
     }
 
     @Test(

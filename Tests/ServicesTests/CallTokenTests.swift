@@ -33,11 +33,11 @@ import Testing
         let root: Set<EtcdMethod> = [
             .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .defragment, .hash, .hashKV, .snapshot,
             .moveLeader,
-            .downgrade,
+            .downgrade, .migrationApply, .migrationDigest, .upgradeFinish,
         ]
         #expect(Set(EtcdMethod.allCases.filter { $0.rule == .root }) == root)
         let everybody: Set<EtcdMethod> = [
-            .authStatus, .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha,
+            .authStatus, .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha, .migrationStatus,
         ]
         #expect(Set(EtcdMethod.allCases.filter { $0.rule == .everybody }) == everybody)
     }

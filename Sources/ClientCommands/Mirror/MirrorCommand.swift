@@ -8,6 +8,9 @@ struct MirrorCommand: ClientCommand {
         "copy only the changes since this revision (default: all keys, then their changes)")
     private static let operationsMax = Flag(
         "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
+    private static let newPrefix = Flag(
+        "dest-prefix", .text("PREFIX"), "prefix in the destination instead of --prefix")
+    private static let hasNoPrefix = Flag("no-dest-prefix", "remove --prefix from the keys in the destination")
 
     static let entry = CommandEntry(
         "make-mirror", ["DESTINATION"], "copy keys to another cluster, and follow their changes",
@@ -15,7 +18,7 @@ struct MirrorCommand: ClientCommand {
             DESTINATION is the endpoint of the other cluster, or several, separated by commas. Keys that exist only in the destination are kept. Leases are not copied: a key that
             expires is deleted in both. It prints the number of copied changes every 30 seconds, and runs until Ctrl-C or an error; the message then names the revision from which to continue.
             """,
-        flags: [prefix, revision, operationsMax] + MirrorDestination.flags,
+        flags: [prefix, revision, operationsMax, newPrefix, hasNoPrefix] + DestinationCluster.flags,
         examples: [
             .init("make-mirror 10.1.0.1:2379", "copy all keys to a second cluster"),
             .init(
@@ -28,14 +31,22 @@ struct MirrorCommand: ClientCommand {
     /// The last revision that was already copied; nil to copy all keys first.
     private let after: Revision?
     private let operationsMax: Int
-    private let destination: MirrorDestination
+    private let destination: DestinationCluster
+    /// The prefix that replaces the source's prefix.
+    private let newPrefix: Key
 
     init(_ line: ParsedArguments) throws(UsageError) {
         let prefix = Key(try line.value(of: Self.prefix) ?? "")
         self.prefix = prefix
         after = try line.value(of: Self.revision).flatMap { $0 > 1 ? Revision(Int64($0 - 1)) : nil }
         operationsMax = try line.value(of: Self.operationsMax) ?? 128
-        destination = try MirrorDestination(line, source: prefix)
+        try line.reject([Self.newPrefix, Self.hasNoPrefix])
+        let isRemoved = try line.has(Self.hasNoPrefix)
+        newPrefix = isRemoved ? Key("") : try line.value(of: Self.newPrefix).map { Key($0) } ?? prefix
+        guard let endpoints = ClientOptions.endpoints.kind.read(line.words[0]) else {
+            throw line.problem("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
+        }
+        destination = try DestinationCluster(endpoints, line)
     }
 
     var formats: [OutputFormat] { [.simple] }
@@ -46,7 +57,7 @@ struct MirrorCommand: ClientCommand {
         return try await context.withClient { source in
             try await other.withClient { target in
                 let copy = MirrorCopy(
-                    source: source, target: target, prefix: prefix, newPrefix: destination.prefix,
+                    source: source, target: target, prefix: prefix, newPrefix: newPrefix,
                     operationsMax: operationsMax)
                 return try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask {

@@ -22,7 +22,8 @@ struct CommandTable: Sendable {
                 "Cluster",
                 [
                     CheckCommand.entry, EndpointHealthCommand.group, MemberListCommand.group, AlarmCommand.group,
-                    MoveLeaderCommand.entry, DefragmentCommand.entry, MirrorCommand.entry, BenchCommand.group,
+                    MoveLeaderCommand.entry, DefragmentCommand.entry, UpgradeCommand.group, MigrateCommand.entry,
+                    MirrorCommand.entry, BenchCommand.group,
                 ]
             ),
             ("Users and permissions", [AuthCommand.group, UserCommands.group, RoleCommands.group]),

@@ -24,6 +24,14 @@ extension Command {
         return leases
     }
 
+    /// The feature level that an encoded command raises the cluster to. Of other commands only the first byte is read.
+    public static func featureLevelRaised(by command: ArraySlice<UInt8>) -> UInt32? {
+        guard command.first == CommandFormat.Kind.raiseFeatureLevel.rawValue,
+            case .success(.raiseFeatureLevel(let level)) = decode(command)
+        else { return nil }
+        return level
+    }
+
     /// Reads a command that ends where the bytes end.
     private static func read(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
         guard let number = try? reader.byte() else { return .failure(.empty) }
@@ -100,6 +108,7 @@ extension Command {
         case .alarm:
             let flags = try reader.flags(3)
             return .alarm(AlarmChange(try reader.alarm(), isRaised: flags & 1 != 0, isOwn: flags & 2 != 0))
+        case .migration: return .migration(try MigrationCommand(&reader))
         case .openOperations: return .operation(.open)
         case .closeOperations: return .operation(.close(client: try reader.varint()))
         case .settleOperation:

@@ -79,6 +79,9 @@ extension Command {
             bytes.begin(.alarm)
             bytes.append((change.isRaised ? 1 : 0) | (change.isOwn ? 2 : 0))
             bytes.append(change.alarm)
+        case .migration(let command):
+            bytes.begin(.migration)
+            command.encode(to: &bytes)
         case .operation(.open): bytes.begin(.openOperations)
         case .operation(.close(let client)):
             bytes.begin(.closeOperations)

@@ -38,6 +38,9 @@ public enum Command: Hashable, Sendable {
     /// A client's command that is executed only under conditions.
     indirect case conditional(Conditions, Command)
 
+    /// A part of a migration from etcd.
+    case migration(MigrationCommand)
+
     /// A change of users, roles or tokens.
     case auth(AuthCommand)
     /// A client's command with its user. Members add the user only while authentication is enabled, so that there is no cost without it.
@@ -56,5 +59,5 @@ public enum Command: Hashable, Sendable {
     public static let featureLevel = max(CommandFormat.newestKindLevel, CommandFormat.longCommandLevel)
 
     /// The feature level of every cluster before its first entry. It never changes, because logs are read again from their first entry.
-    static let firstFeatureLevel: UInt32 = 1
+    public static let firstFeatureLevel: UInt32 = 1
 }

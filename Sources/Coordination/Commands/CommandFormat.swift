@@ -25,6 +25,7 @@ enum CommandFormat {
         case openOperations = 19
         case closeOperations = 20
         case settleOperation = 21
+        case migration = 22
         /// A principal, followed by a complete command of a client.
         case authorised = 32
         case authEnable = 33
@@ -71,7 +72,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .topic, .hold, .unique, .partitions:
+            .topic, .hold, .unique, .partitions, .migration:
             1
         }
     }
@@ -88,11 +89,15 @@ enum CommandFormat {
         case .pledgeVote, .conditional, .openOperations, .closeOperations, .settleOperation, .fence, .topic, .hold,
             .unique, .partitions:
             2
+        case .migration: 4
         }
     }
 
     /// The highest level that introduced a kind.
     static let newestKindLevel = Kind.allCases.map(featureLevel).max() ?? Command.firstFeatureLevel
+
+    /// The level of the first release.
+    static let firstReleaseLevel: UInt32 = 2
 
     /// The feature level that introduced commands longer than ``shortCommandBytesMax``. Older releases store no entries of that length.
     static let longCommandLevel: UInt32 = 3

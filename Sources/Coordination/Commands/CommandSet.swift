@@ -4,9 +4,9 @@ internal import Bytes
 public struct CommandSet: Hashable, Sendable {
     /// The highest feature level that the release supports.
     public let level: UInt32
-    /// The highest level that any kind of command in this set needs.
+    /// The highest level that any command in this set needs.
     public let newestLevel: UInt32
-    /// The leader raises the cluster to this level as soon as every member supports it. Higher levels are raised only for a command that needs them:
+    /// The leader raises every cluster to this level as soon as every member supports it. After an upgrade, higher levels wait for the operator:
     /// until then, members can go back to an older release.
     public let levelRaisedAtOnce: UInt32
     /// An encoded command longer than this needs ``longCommandLevel``.
@@ -33,13 +33,13 @@ public struct CommandSet: Hashable, Sendable {
 
     /// The release before long commands, for tests with ``current(shortCommandBytesMax:)``.
     public static func withoutLongCommands(shortCommandBytesMax: Int) -> CommandSet {
-        CommandSet(shortCommandBytesMax: shortCommandBytesMax, level: CommandFormat.newestKindLevel)
+        CommandSet(shortCommandBytesMax: shortCommandBytesMax, level: CommandFormat.firstReleaseLevel)
     }
 
     private init(shortCommandBytesMax: Int, level: UInt32 = Command.featureLevel) {
         self.level = level
-        newestLevel = CommandFormat.newestKindLevel
-        levelRaisedAtOnce = CommandFormat.newestKindLevel
+        newestLevel = level
+        levelRaisedAtOnce = CommandFormat.firstReleaseLevel
         self.shortCommandBytesMax = shortCommandBytesMax
         longCommandLevel = CommandFormat.longCommandLevel
         countsLeasesAsNewest = false

@@ -81,7 +81,12 @@ public struct LeaseTable: Sendable {
         #if Mutations
             if lease.deadline <= stamp, hasMutation(.acceptsLateRenewal) { return lease.timeToLive }
         #endif
-        lease.deadline = Lease.deadline(lease.timeToLive, from: stamp)
+        let deadline = Lease.deadline(lease.timeToLive, from: stamp)
+        // The first renewal after a migration ends its grace period. The wheel would notice that only at the old deadline.
+        if deadline < lease.deadline, !lease.isDeferred {
+            wheel.add(LeaseGrant(id, generation: lease.generation), at: deadline)
+        }
+        lease.deadline = deadline
         lease.isDeferred = false
         shards[Self.shard(of: id)][id] = lease
         counts.renewed &+= 1

@@ -28,6 +28,7 @@ public struct StateSnapshotDecoder: Sendable {
     private var auth: AuthStore?
     private var registryHistory: RegistryHistory?
     private var operations: ClientRequestTable?
+    private var migration: Migration?
     private var store = SnapshotDecoder()
     private var failure: StateSnapshotError?
 
@@ -82,13 +83,12 @@ public struct StateSnapshotDecoder: Sendable {
         case .needsMore: return .needsMore
         case .malformed: return reject(.malformed)
         case .complete(let rest):
-            guard let place, let members, let view = store.view, let leases = leasesWithKeys() else {
-                return reject(.malformed)
-            }
+            guard let place, let members, let (view, leases) = storeAndLeases() else { return reject(.malformed) }
             state = CoordinationState(
                 appliedIndex: place.appliedIndex, appliedTerm: place.appliedTerm, time: place.time, hash: place.hash,
                 featureLevel: place.featureLevel, members: members, store: VersionedStore(view), leases: leases,
                 alarms: alarms ?? AlarmTable())
+            state?.migration = migration
             if let auth { state?.auth = auth }
             #if Mutations
                 if operations != nil, hasMutation(.snapshotLacksRequestTable) { operations = nil }
@@ -97,6 +97,15 @@ public struct StateSnapshotDecoder: Sendable {
             if let operations { state?.operations = operations }
             return .complete(rest: rest)
         }
+    }
+
+    /// While a migration copies, the decoded keys are its copy, and the cluster has no keys and leases of its own.
+    private mutating func storeAndLeases() -> (StoreView, LeaseTable)? {
+        guard let view = store.view else { return nil }
+        guard case .copying(let copy) = migration else { return leasesWithKeys().map { (view, $0) } }
+        guard let copy = copy.with(view), leases?.count ?? 0 == 0 else { return nil }
+        migration = .copying(copy)
+        return (StoreView(), leases ?? LeaseTable())
     }
 
     /// The leases with the keys that are attached to them in the store; nil if a key names a lease that does not exist.
@@ -180,12 +189,13 @@ public struct StateSnapshotDecoder: Sendable {
             }
         case .registryHistory where registryHistory == nil: registryHistory = try RegistryHistory(&reader)
         case .auth where auth == nil: auth = try AuthStore(&reader)
+        case .migration where migration == nil: migration = try Migration(&reader)
         case .issued where operations == nil:
             operations = ClientRequestTable()
             operations?.issued = try reader.varint()
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
-            .pledges, .end:
+            .pledges, .migration, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

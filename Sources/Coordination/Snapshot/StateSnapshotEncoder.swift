@@ -35,8 +35,12 @@ public struct StateSnapshotEncoder: Sendable {
         if !state.registryHistory.isPristine { head.append(section: .registryHistory, Self.registryHistory(of: state)) }
         if !state.members.pledges.isEmpty { head.append(section: .pledges, Self.pledges(of: state)) }
         if !state.auth.isPristine { head.append(section: .auth, state.auth.encode()) }
+        if let migration = state.migration { head.append(section: .migration, migration.encode()) }
         checksum.add(head)
-        store = SnapshotEncoder(state.view)
+        store =
+            if case .copying(let copy) = state.migration { SnapshotEncoder(copy.view) } else {
+                SnapshotEncoder(state.view)
+            }
     }
 
     /// The next bytes, at least one and at most `bytesMax`; nil at the end.

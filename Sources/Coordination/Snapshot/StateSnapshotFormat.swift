@@ -15,6 +15,7 @@
 ///     registry history: revision of the mark · changes and bytes since (varints)     absent if registries never changed anything
 ///     pledges: member (8 bytes) · nanoseconds of each, in ascending order of members      absent if there is none
 ///     auth:    users, roles and tokens                                 absent if there were never any
+///     migration: see ``Migration``; while it copies, the store is the copy     absent if there was none
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
 /// without that part, its state would differ from that of other members.
@@ -33,6 +34,7 @@ enum StateSnapshotFormat {
         case registryHistory = 8
         case auth = 16
         case pledges = 17
+        case migration = 18
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

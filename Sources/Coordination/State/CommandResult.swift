@@ -23,6 +23,7 @@ public enum CommandResult: Hashable, Sendable {
     case alarm(Alarm?)
     case auth(AuthResult)
     case operation(ClientRequestResult)
+    case migration(MigrationStatus)
     case registry(RegistryResult)
     /// The state does not allow the command: nothing was changed.
     case rejected(RegistryError)

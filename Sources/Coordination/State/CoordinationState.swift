@@ -23,6 +23,8 @@ public struct CoordinationState: Sendable {
     public internal(set) var operations = ClientRequestTable()
     /// The size of the history of the registries' keys.
     var registryHistory = RegistryHistory()
+    /// The migration from etcd into this cluster; nil if there was none.
+    public internal(set) var migration: Migration?
     /// The entry that is being applied in slices.
     private var unfinished: Place?
     /// The client's request that the current entry executes. Its result is stored when the entry is complete.
@@ -100,6 +102,9 @@ public struct CoordinationState: Sendable {
         if let rejection = auth.admit(&decoded, leases.attached) {
             return finish(.denied(rejection), at: place, about: payload)
         }
+        if isMigrating, case .success(let command) = decoded, command.isForbiddenDuringMigration {
+            return finish(.rejected(Self.closedForMigration), at: place, about: payload)
+        }
         if case .success(.conditional(let conditions, let command)) = decoded {
             switch settle(conditions, by: user, at: place) {
             case .decided(let outcome): return conclude(outcome, at: place, about: payload)
@@ -149,6 +154,7 @@ public struct CoordinationState: Sendable {
         case .success(.checkpoint(let checkpoint)):
             return finish(.checkpoint(checkpoint), at: place, about: payload)
         case .success(.compareStates(let result)): return compare(result, at: place, about: payload)
+        case .success(.migration(let command)): return apply(command, at: place, about: payload, &budget)
         case .success(.stamp): return finish(.stamp, at: place, about: payload)
         case .success(.auth(let command)): return change(command, at: place)
         case .success(.authorised), .success(.conditional):
@@ -213,6 +219,7 @@ public struct CoordinationState: Sendable {
         self.hash = hash
         self.store = store
         members = MemberTable()
+        migration = nil
     }
 
     /// For a state that is being put together from a backup.
@@ -220,7 +227,9 @@ public struct CoordinationState: Sendable {
 
     /// Frees compacted data. See ``VersionedStore/sweep(budget:)``.
     @discardableResult
-    public mutating func sweep(budget: Int) -> Bool { store.sweep(budget: budget) }
+    public mutating func sweep(budget: Int) -> Bool {
+        isMigrating ? sweepMigration(budget: budget) : store.sweep(budget: budget)
+    }
 
     /// Reads without a budget. The header of the response contains ``revision``.
     public func range(_ query: RangeQuery) throws(StoreError) -> RangeResult { try view.range(query) }

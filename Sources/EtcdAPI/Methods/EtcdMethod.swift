@@ -107,6 +107,15 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case partitionsPlan = "/holdfast.v1.Partitions/Plan"
     case partitionsFind = "/holdfast.v1.Partitions/Find"
 
+    // holdfast.v1.Migration
+    case migrationStatus = "/holdfast.v1.Migration/Status"
+    case migrationApply = "/holdfast.v1.Migration/Apply"
+    case migrationDigest = "/holdfast.v1.Migration/Digest"
+
+    // holdfast.v1.Upgrade
+    case upgradeStatus = "/holdfast.v1.Upgrade/Status"
+    case upgradeFinish = "/holdfast.v1.Upgrade/Finish"
+
     // grpc.health.v1.Health
     case healthCheck = "/grpc.health.v1.Health/Check"
     case healthWatch = "/grpc.health.v1.Health/Watch"

@@ -21,6 +21,25 @@ extension HoldfastClient {
     }
 }
 
+extension HoldfastClient {
+    /// Downloads a snapshot from one member.
+    package func downloadSnapshot(_ receive: ([UInt8]) -> Void) async throws {
+        let time = try await runtime.awaitRun(within: configuration.requestTimeout)
+        let inbox = StreamInbox()
+        let ticket = runtime.open(CallRequest(method: .snapshot, message: [], timeout: time), into: inbox)
+        defer { runtime.withdraw(ticket) }
+        // etcd reports 0 remaining bytes with the last piece of the database, and again with the hash that follows it.
+        var ends = 0
+        while ends < 2 {
+            let next = try await inbox.next()
+            if next.mayResume { runtime.resume(ticket) }
+            let response = try SnapshotResponse(decoding: next.message, limits: .response)
+            receive(response.blob)
+            if response.remainingBytes == 0 { ends += 1 }
+        }
+    }
+}
+
 extension WatchEvents {
     /// The header of the last response: the member that sent it, and the revision of its store.
     package var header: ResponseHeader? { reader.header }

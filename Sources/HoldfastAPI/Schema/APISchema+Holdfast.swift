@@ -9,7 +9,7 @@ extension APISchema {
                 "holdfast.v1.Header",
                 [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
         ] + messagesOfOperations + messagesOfFences + messagesOfTopics + messagesOfLocks + messagesOfUnique
-            + messagesOfPartitions,
+            + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade,
         enums: [
             EnumDescriptor("holdfast.v1.OutcomeResponse.State", ["UNKNOWN", "APPLIED", "NOT_APPLIED"]),
             EnumDescriptor("holdfast.v1.LockMode", ["EXCLUSIVE", "SHARED", "PERMIT"]),
@@ -21,6 +21,7 @@ extension APISchema {
             EnumDescriptor("holdfast.v1.PartitionSettings.Assignor", ["STICKY", "RANGE", "RENDEZVOUS", "MANUAL"]),
             EnumDescriptor("holdfast.v1.PartitionSettings.Approval", ["NONE", "REBALANCING", "EVERYTHING"]),
             EnumDescriptor("holdfast.v1.PartitionDecision.Verdict", ["APPROVE", "REJECT", "ROLL_BACK"]),
+            EnumDescriptor("holdfast.v1.MigrationResponse.State", ["NONE", "COPYING", "FINISHED"]),
         ])
 
     private static let messagesOfOperations = [
@@ -34,6 +35,15 @@ extension APISchema {
     ]
 
     private static let messagesOfFences = [FenceRequest.descriptor, FenceResponse.descriptor]
+
+    private static let messagesOfMigration = [
+        MigrationStatusRequest.descriptor, MigrationApplyRequest.descriptor, MigrationResponse.descriptor,
+        MigrationDigestRequest.descriptor, MigrationDigestResponse.descriptor,
+    ]
+
+    private static let messagesOfUpgrade = [
+        UpgradeRequest.descriptor, UpgradeResponse.descriptor, MemberRelease.descriptor,
+    ]
 
     private static let messagesOfTopics = [
         ConfigureTopicRequest.descriptor, ConfigureTopicResponse.descriptor, PublishRequest.descriptor,

@@ -2,12 +2,34 @@
 public struct KeyspaceImport: Sendable {
     private(set) var keyspace = Keyspace()
     /// The revision and order of the last version.
-    private(set) var last: (revision: Int64, order: UInt32) = (0, .max)
+    public private(set) var last: (revision: Int64, order: UInt32) = (0, .max)
 
     /// - Parameter compacted: versions that no read at this revision or later can see are dropped.
     public init(compacted: Revision) {
         keyspace.floor = compacted
         keyspace.intactFrom = compacted
+    }
+
+    /// Continues an import from its ``view``, and the position of its ``last`` version.
+    public init(resuming view: StoreView, after last: (revision: Int64, order: UInt32)) {
+        keyspace = view.users
+        self.last = last
+    }
+
+    /// A store with the versions so far. Its last revision may be incomplete.
+    public var view: StoreView {
+        StoreView(revision: max(.initial, keyspace.floor, Revision(last.revision)), users: keyspace, system: Keyspace())
+    }
+
+    /// Drops the versions that no read at this revision or later can see. ``sweep(budget:)`` frees their memory.
+    public mutating func compact(to revision: Revision) {
+        if revision > keyspace.floor { keyspace.compact(to: revision) }
+    }
+
+    /// See ``VersionedStore/sweep(budget:)``.
+    public mutating func sweep(budget: Int) -> Bool {
+        _ = keyspace.sweep(budget)
+        return keyspace.sweep == nil
     }
 
     /// Adds the next version. Returns false if it is out of order, or one that no store can have.
@@ -19,11 +41,7 @@ public struct KeyspaceImport: Sendable {
             : VersionRecord(
                 value: new.value, created: new.created.number, modified: new.modified.number, version: new.version,
                 lease: new.lease.rawValue, order: version.order)
-        guard last < (record.modified, record.order), record.modified <= SnapshotFormat.numberMax, !key.isEmpty,
-            !SystemKeyspace.contains(key), key.count + record.value.count <= SnapshotFormat.lengthMax,
-            (0...SnapshotFormat.numberMax).contains(record.version),
-            record.isTombstone || (record.created >= 1 && record.created <= record.modified)
-        else { return false }
+        guard version.isValid, last < (record.modified, record.order) else { return false }
         last = (record.modified, record.order)
         key.withUnsafeBytes { keyspace.import(record, of: $0) }
         return true

@@ -47,6 +47,8 @@ public struct Options: Sendable {
     public var membershipRules = MembershipRules.lenient
     /// The commands that this member supports. Tests set older or newer ones to simulate upgrades.
     public var commandSet = CommandSet.current
+    /// Whether this member, as the leader, raises the feature level as soon as every member has been upgraded.
+    public var finishesUpgrades = false
     /// Number of cached results per client, for retried requests. Simulations set other values. All members must have the same value.
     public var resultsKept = ClientRequestLimits.sequencesMax
     /// Whether each step of the consensus core is reported in ``Effects/consensusSteps``. This copies the log's index at every step.

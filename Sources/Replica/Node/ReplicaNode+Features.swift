@@ -12,12 +12,18 @@ internal import Raft
 /// A member proposes a command only after it has applied the raise that allows it. The raise is committed then and precedes the command in every
 /// leader's log, so the leader that appends the command need not check the level again.
 ///
-/// A leader raises the level automatically up to ``Coordination/CommandSet/levelRaisedAtOnce``.
-/// Any member requests a higher one when a client's command needs it.
+/// After an upgrade the level stays, so that members can go back to the older release, until an operator requests the raise at any member.
+/// That request is a write of ``Coordination/Command/raiseFeatureLevel(_:)``. It is held until the member's own raise has been applied.
 extension ReplicaNode {
+    /// The level that the cluster gets without a request. A new cluster has no older release to go back to.
+    private var automaticFeatureLevel: UInt32 {
+        options.finishesUpgrades || state.featureLevel == Command.firstFeatureLevel
+            ? options.commandSet.level : options.commandSet.levelRaisedAtOnce
+    }
+
     /// Raises the cluster's feature level as far as requested, if all members, learners included, are recorded as supporting it.
     mutating func keepFeatureLevel(_ effects: inout Effects) {
-        let wanted = max(options.commandSet.levelRaisedAtOnce, featureLevelWanted)
+        let wanted = max(automaticFeatureLevel, featureLevelWanted)
         guard state.featureLevel < wanted, mode == .serving, !isDiskFull,
             let common = state.members.featureLevel(of: raft.configuration.members.map(\.rawValue))
         else { return }
@@ -63,8 +69,11 @@ extension ReplicaNode {
         if options.commandSet.allowsEverything(at: state.featureLevel, bytesMax: longest) { return writes }
         var allowed: [Request] = []
         for request in writes {
-            if case .write(let command) = request.operation, !mayLog(command[...]) {
-                withhold(request, options.commandSet.levelNeeded(by: command[...]), &effects)
+            guard case .write(let command) = request.operation else { continue }
+            if let level = Command.featureLevelRaised(by: command[...]), level > state.featureLevel {
+                withhold(request, level, raises: true, &effects)
+            } else if !mayLog(command[...]) {
+                withhold(request, options.commandSet.levelNeeded(by: command[...]), raises: false, &effects)
             } else {
                 allowed.append(request)
             }
@@ -72,13 +81,13 @@ extension ReplicaNode {
         return allowed
     }
 
-    private mutating func withhold(_ request: Request, _ level: UInt32, _ effects: inout Effects) {
+    private mutating func withhold(_ request: Request, _ level: UInt32, raises: Bool, _ effects: inout Effects) {
         let behind = raft.configuration.members.filter { (state.members[$0.rawValue]?.featureLevel ?? 0) < level }
         // Members are recorded soon after a leader is elected. So a new cluster holds requests that it will support in a moment.
         let isNew = ticks - ledSince < 2 * UInt64(options.electionTicks)
         let isExpected = behind.allSatisfy { isNew && state.members[$0.rawValue] == nil }
-        if isExpected {
-            if level > options.commandSet.levelRaisedAtOnce { featureLevelWanted = max(featureLevelWanted, level) }
+        if isExpected, raises || level <= automaticFeatureLevel {
+            if raises { featureLevelWanted = max(featureLevelWanted, level) }
             hold([request], &effects)
         } else {
             effects.reject(request.id, .featureLevel(needed: level, heldBackBy: behind))

@@ -75,7 +75,7 @@ public struct ReplicaNode: Sendable {
     var introduced: [MemberID: MemberAttributes] = [:]
     /// The feature level that this member has requested; on a leader, in this term.
     var featureLevelRequested: UInt32 = 0
-    /// The highest feature level that a client's command on this member has needed.
+    /// The highest feature level that an operator has requested at this member.
     var featureLevelWanted: UInt32 = 0
     /// The tick at which this member last learned of a leader.
     var ledSince: UInt64 = 0

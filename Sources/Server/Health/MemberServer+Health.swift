@@ -28,8 +28,10 @@ extension MemberServer {
             session.respond(request, given: facts)
             return
         }
-        host.submit(.read, deadline: loop.now + Self.probeTimeout) { reply in
+        host.submit(.read, deadline: loop.now + Self.probeTimeout) { [unowned self] reply in
             switch reply {
+            case .readable where host.node?.state.isMigrating == true:
+                facts.linearizableRead = .failed(reason: "no clients are served until `holdfast migrate` has finished")
             case .readable: facts.linearizableRead = .succeeded
             case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)
             case .applied, .configuration, .leader: unreachable("a read is made")

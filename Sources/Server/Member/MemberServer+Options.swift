@@ -32,6 +32,7 @@ extension MemberServer {
             (UInt64(settings.logVerifyMilliseconds) * 1_000_000 + options.tickNanoseconds - 1)
             / options.tickNanoseconds
         options.membershipRules = .etcd
+        options.finishesUpgrades = settings.finishesUpgrades
         options.pledgesVote = settings.leaderLeaseReads
         // A member that missed one long entry should not need a snapshot for it.
         options.retainedBytesMax = max(

@@ -112,6 +112,10 @@ extension FlagTable {
             "milliseconds without a heartbeat before a follower starts an election, \(SettingsLimits.heartbeatsPerElectionMin) heartbeats to \(SettingsLimits.electionMillisecondsMax)",
             default: .value("1000")),
         .init(
+            .autoFinishUpgrade, "BOOL",
+            "finish an upgrade as soon as every member runs the new release; there is then no way back to the older one",
+            default: .value("false")),
+        .init(
             .leaderLeaseReads, "BOOL",
             "answer reads from the leader lease, without a round trip; needs true on all members and clock drift below 5 %",
             default: .value("false")),

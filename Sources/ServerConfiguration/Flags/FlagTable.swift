@@ -24,6 +24,7 @@ enum FlagTable {
         FlagRule(.discoveryService),
         FlagRule(.heartbeatInterval, .integer),
         FlagRule(.electionTimeout, .integer),
+        FlagRule(.autoFinishUpgrade, .boolean),
         FlagRule(.leaderLeaseReads, .boolean),
         FlagRule(.snapshotCount, .integer),
         FlagRule(.logVerifyInterval, .duration),

@@ -15,6 +15,7 @@ enum SupportedFlag: String, CaseIterable {
     case forceNewCluster = "force-new-cluster"
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
+    case autoFinishUpgrade = "auto-finish-upgrade"
     case leaderLeaseReads = "leader-lease-reads"
     case snapshotCount = "snapshot-count"
     case logVerifyInterval = "log-verify-interval"

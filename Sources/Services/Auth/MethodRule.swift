@@ -45,6 +45,10 @@ extension EtcdMethod {
             .partitionsTable, .partitionsPlan, .partitionsFind:
             .byContents
         case .operationsOpen, .operationsClose, .operationsOutcome, .operationsTime: .anyUser
+        // A finished migration has replaced the users, and `holdfast migrate` must still be able to learn that.
+        case .migrationStatus: .everybody
+        case .migrationApply, .migrationDigest, .upgradeFinish: .root
+        case .upgradeStatus: .anyUser
         case .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
         }
     }

@@ -71,10 +71,11 @@ public struct RequestError: Error, Hashable {
         case .membership(let reason): self.init(reason)
         case .featureLevel(let needed, let members):
             let names = members.map(\.description).joined(separator: ", ")
-            self.init(
-                .failedPrecondition,
-                "holdfast: this needs feature level \(needed): every member must run a release that supports it; upgrade: \(names)",
-                outcome: outcome)
+            let remedy =
+                members.isEmpty
+                ? "the upgrade of the cluster is not finished; run `holdfast upgrade finish`"
+                : "every member must run a release that supports it; upgrade: \(names)"
+            self.init(.failedPrecondition, "holdfast: this needs feature level \(needed): \(remedy)", outcome: outcome)
         case .stopping: self.init(.stopped, outcome: outcome)
         }
     }

@@ -33,6 +33,7 @@ enum WriteResponse {
         case .operation(let result): HoldfastResponse.operation(result, header)
         case .registry(let result): HoldfastResponse.registry(result, header)
         case .auth(.authenticated), .auth(.checkAgain): unreachable("a login has its own response")
+        case .migration: unreachable("a migration has its own response")
         case .rejected, .denied: unreachable("an error is thrown")
         case .publish, .raiseFeatureLevel, .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint,
             .compareStates, .pledgeVote:

@@ -27,7 +27,9 @@ extension ServiceHost {
     /// Writes that are not a single command: they may take several, or none.
     static func isServedWithoutConditions(_ method: EtcdMethod) -> Bool {
         switch method {
-        case .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader: true
+        case .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader,
+            .migrationApply, .upgradeFinish:
+            true
         default: false
         }
     }

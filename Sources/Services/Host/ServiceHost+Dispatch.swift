@@ -19,6 +19,7 @@ extension ServiceHost {
         let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
             if isLearner { try checkLearnerServes(method) }
+            if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             if isAuthEnabled {
                 if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
                 try admit(method, call)
@@ -40,6 +41,7 @@ extension ServiceHost {
         let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
             if isLearner { throw RequestError(.notSupportedForLearner) }
+            if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             if isAuthEnabled {
                 if mayWait, services.auth.waitsForToken(call, methodIndex) { return }
                 try admit(method, call)

@@ -96,5 +96,10 @@ public final class ServiceHost {
     /// Rejects reads and writes if this member's data differs from the majority's, or if no version of the data has a majority.
     func checkReliable() throws(RequestError) {
         if node?.state.alarms.isCorrupt(id.rawValue) == true { throw RequestError(EtcdError.corrupt) }
+        // A read may have been admitted before this member applied the start of the migration.
+        if isMigrating { throw .closedForMigration }
     }
+
+    /// Whether the cluster is the target of an unfinished migration.
+    var isMigrating: Bool { node?.state.isMigrating == true }
 }

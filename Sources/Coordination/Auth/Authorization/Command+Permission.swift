@@ -7,7 +7,7 @@ extension Command {
         switch self {
         // A lease without keys affects no other user, so every user may grant one.
         case .put, .deleteRange, .transaction, .grantLease, .revokeLease: .effects
-        case .compact: .administration
+        case .compact, .migration: .administration
         case .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .compactByItself:
             .membership
         case .alarm(let change): change.isOwn ? .membership : .administration
@@ -38,7 +38,7 @@ extension Command {
         case .pledgeVote: true
         case .compact, .publish, .raiseFeatureLevel, .auth, .grantLease, .renewLeases, .expireLeases, .deferLeases,
             .stamp,
-            .checkpoint, .compareStates, .compactByItself, .alarm, .operation:
+            .checkpoint, .compareStates, .compactByItself, .alarm, .operation, .migration:
             true
         }
     }
@@ -48,7 +48,7 @@ extension Command {
         switch self {
         case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .registry: true
         case .renewLeases, .expireLeases, .deferLeases, .stamp, .alarm, .compactByItself, .checkpoint, .compareStates,
-            .publish, .raiseFeatureLevel, .pledgeVote, .operation, .conditional, .auth, .authorised:
+            .publish, .raiseFeatureLevel, .pledgeVote, .operation, .conditional, .auth, .authorised, .migration:
             false
         }
     }

@@ -6,7 +6,7 @@ internal import MVCC
 enum CommandSeeds {
     /// Short logs, each complete from its first entry.
     static let stories: [[Command]] = [
-        keys, leases, topics + fences, claims, partitions, users, members,
+        keys, leases, topics + fences, claims, partitions, users, members, migration,
         operations, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
     ]
 
@@ -37,6 +37,19 @@ enum CommandSeeds {
         .expireLeases(LeaseExpiry(term: 1, grants: [LeaseGrant(lease, generation: 1)])), .grantLease(lease, second),
         .revokeLease(lease),
     ]
+
+    private static let migration: [Command] = {
+        let put = KeyValue(key: key, value: key, created: Revision(2), modified: Revision(4), version: 2, lease: lease)
+        let deletion = KeyValue(key: text("gone"), modified: Revision(5))
+        let steps: [MigrationStep] = [
+            .restart(compacted: Revision(3)),
+            .add([StoredVersion(put, order: 0), StoredVersion(deletion, order: 1)], completing: Revision(5)),
+            .compact(Revision(4)), .tables(MigrationTables(leases: [.init(lease, second)], auth: AuthStore()).encode()),
+            .finish(at: Revision(5), leaseGrace: second), .abort,
+        ]
+        return [.migration(.claim(source: 9))]
+            + zip(1..., steps).map { .migration(.step(attempt: 1, number: UInt64($0), $1)) }
+    }()
 
     private static let topics: [Command] = {
         guard let topic = Topic(text("orders")) else { return [] }

@@ -1,10 +1,7 @@
 internal import Holdfast
 
-/// The cluster that `make-mirror` writes to.
-struct MirrorDestination: Sendable {
-    private static let newPrefix = Flag(
-        "dest-prefix", .text("PREFIX"), "prefix in the destination instead of --prefix")
-    private static let hasNoPrefix = Flag("no-dest-prefix", "remove --prefix from the keys in the destination")
+/// The second cluster of a command that copies keys, with its own certificates and user.
+struct DestinationCluster: Sendable {
     private static let authorities = Flag(
         "dest-cacert", .text("FILE"), "PEM file with the CA certificates that verify the destination")
     private static let certificate = Flag("dest-cert", .text("FILE"), "PEM file with the client's certificate for it")
@@ -13,23 +10,15 @@ struct MirrorDestination: Sendable {
     private static let user = Flag("dest-user", .text("NAME[:PASSWORD]"), "user of the destination")
     private static let password = Flag("dest-password", .text("PASSWORD"), "password for --dest-user")
     static let flags: [any FlagDescription] = [
-        newPrefix, hasNoPrefix, authorities, certificate, certificateKey, isPlain, user, password,
+        authorities, certificate, certificateKey, isPlain, user, password,
     ]
 
-    /// The prefix that replaces the source's prefix.
-    let prefix: Key
     private var endpoints: [String]
     private var security = HoldfastClient.Configuration.TLSSettings()
     private let user: String?
     private let password: String?
 
-    init(_ line: ParsedArguments, source prefix: Key) throws(UsageError) {
-        try line.reject([Self.newPrefix, Self.hasNoPrefix])
-        let isRemoved = try line.has(Self.hasNoPrefix)
-        self.prefix = isRemoved ? Key("") : try line.value(of: Self.newPrefix).map { Key($0) } ?? prefix
-        guard let endpoints = ClientOptions.endpoints.kind.read(line.words[0]) else {
-            throw line.problem("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
-        }
+    init(_ endpoints: [String], _ line: ParsedArguments) throws(UsageError) {
         self.endpoints = endpoints
         security.trustedCAFile = try line.value(of: Self.authorities)
         security.certificateFile = try line.value(of: Self.certificate)

@@ -1,0 +1,79 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import HoldfastAPI
+internal import JSON
+
+/// `upgrade status` and `upgrade finish`: shows and raises the feature level of the cluster.
+struct UpgradeCommand: ClientCommand {
+    static let group = CommandEntry(
+        group: "upgrade", "finish a rolling upgrade",
+        [
+            CommandEntry(
+                "status", [], "show the feature level of the cluster and of each member",
+                details: "A member supports the features up to its level. The cluster uses only those up to its own.",
+                examples: [.init("upgrade status", "which members are left to upgrade")]
+            ) { line throws(UsageError) in UpgradeCommand(finishes: false) },
+            CommandEntry(
+                "finish", [], "enable the features of the new release; this cannot be undone",
+                details: """
+                    Until then the cluster stores nothing that the older release cannot read, and members can go back to it.
+                    Fails if a member does not run the new release yet.
+                    """,
+                examples: [.init("upgrade finish", "after the last member, once the new release has proved itself")]
+            ) { line throws(UsageError) in UpgradeCommand(finishes: true) },
+        ])
+
+    let finishes: Bool
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let response: UpgradeResponse
+        do {
+            // Both calls can be repeated.
+            response = try await context.withClient {
+                try await $0.ask(finishes ? .upgradeFinish : .upgradeStatus, UpgradeRequest())
+            }
+        } catch let error as HoldfastError where error.code == .unsupported {
+            throw CommandError(
+                "a member at these endpoints runs an older release, or etcd: upgrade it, or ask another member. Nothing was changed."
+            )
+        } catch let error as HoldfastError where finishes {
+            let isCertain = [.failedPrecondition, .permissionDenied].contains(error.code)
+            let effect =
+                isCertain ? "Nothing was changed." : "The level may have been raised: see `holdfast upgrade status`."
+            throw CommandError("\(error.code): \(error.message)\n\(effect)")
+        }
+        let members = response.members.map { [String($0.id, radix: 16), $0.memberName, "\($0.featureLevel)"] }
+        try context.show(
+            Lines([Self.summary(of: response)] + members.map { "\($0[0]), \($0[1]), supports level \($0[2])" }),
+            json: Self.json(of: response), table: TextTable(["id", "name", "supports level"], members))
+        return .done
+    }
+
+    private static func summary(of response: UpgradeResponse) -> String {
+        let newest = response.members.map(\.featureLevel).max() ?? 0
+        let older = response.members.filter { $0.featureLevel < newest }.map {
+            $0.memberName.isEmpty ? String($0.id, radix: 16) : $0.memberName
+        }
+        let advice =
+            if response.featureLevel >= newest {
+                "no upgrade is in progress"
+            } else if older.isEmpty {
+                "all members are upgraded; `holdfast upgrade finish` raises it to \(newest)"
+            } else {
+                "left to upgrade: \(older.joined(separator: ", "))"
+            }
+        return "feature level \(response.featureLevel): \(advice)"
+    }
+
+    private static func json(of response: UpgradeResponse) -> JSONValue {
+        let members: [JSONValue] = response.members.map {
+            .object([
+                ("id", .text(String($0.id, radix: 16))), ("name", .text($0.memberName)),
+                ("feature_level", .number(Int64(clamping: $0.featureLevel))),
+            ])
+        }
+        return .object([
+            ("feature_level", .number(Int64(clamping: response.featureLevel))), ("members", .array(members)),
+        ])
+    }
+}

@@ -1,0 +1,89 @@
+internal import Holdfast
+internal import LiveMigration
+
+/// `migrate`: moves a running etcd into a new cluster.
+struct MigrateCommand: ClientCommand {
+    private static let from = Flag("from", .endpoints, "client addresses of the etcd (default: --endpoints)")
+    private static let to = Flag("to", .endpoints, "client addresses of the new Holdfast cluster")
+    private static let followsOnly = Flag("follow-only", "copy and follow until Ctrl-C, and do not switch over")
+    private static let aborts = Flag("abort", "drop the copy of an unfinished migration; etcd stays in use")
+    private static let leaseGrace = Flag(
+        "lease-grace", .timeLimit,
+        "extra time for leases until their first renewal in the new cluster; stop etcd within it (default: 5m)")
+
+    static let entry = CommandEntry(
+        "migrate", [], "move a running etcd into a new Holdfast cluster",
+        details: """
+            Copies a snapshot and follows every change at the same revision. Then it stops the writes of etcd with a CORRUPT alarm, compares all keys, and opens the new
+            cluster, which serves no clients until then. etcd stays closed; if a step fails, it is opened again. An interrupted migration continues when you run it again.
+            The flags for TLS and users apply to etcd; those that begin with --dest- apply to the new cluster. With authentication, both users need the role root.
+            """,
+        flags: [from, to, followsOnly, aborts, leaseGrace] + DestinationCluster.flags,
+        examples: [
+            .init("migrate --from 10.0.0.1:2379 --to 10.0.1.1:2379 --follow-only", "copy in advance"),
+            .init("migrate --from 10.0.0.1:2379 --to 10.0.1.1:2379", "copy what is missing, and switch over"),
+        ]
+    ) { line throws(UsageError) in try MigrateCommand(line) }
+
+    private enum Goal {
+        case move(leaseGrace: Duration)
+        case follow
+        case abort
+    }
+
+    private let sourceEndpoints: [String]?
+    private let destination: DestinationCluster
+    private let goal: Goal
+
+    init(_ line: ParsedArguments) throws(UsageError) {
+        try line.reject([Self.followsOnly, Self.aborts, Self.leaseGrace])
+        guard let endpoints = try line.value(of: Self.to) else {
+            throw line.problem("missing --to: the client addresses of the new cluster")
+        }
+        destination = try DestinationCluster(endpoints, line)
+        let isSecure = try line.value(of: ClientOptions.isPlain) == false
+        sourceEndpoints = try line.value(of: Self.from)?.map { isSecure && !$0.contains("://") ? "https://\($0)" : $0 }
+        let grace = try line.value(of: Self.leaseGrace) ?? .seconds(300)
+        goal = try line.has(Self.aborts) ? .abort : line.has(Self.followsOnly) ? .follow : .move(leaseGrace: grace)
+    }
+
+    var formats: [OutputFormat] { [.simple] }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        var other = context
+        other.options = try await destination.options(context)
+        let grace: Duration? = if case .move(let grace) = goal { grace } else { nil }
+        let progress = MigrationProgress(context, leaseGrace: grace)
+        do {
+            try await context.withClient(of: sourceEndpoints) { source in
+                try await other.withClient { target in
+                    let etcd = EtcdSource(client: source, timeout: context.options.timeout)
+                    let migrator = Migrator(from: etcd, to: HoldfastTarget(client: target), report: progress.report)
+                    // The clients outlive the cancellation, so that the source can be opened again.
+                    try await context.interruption.cancelling {
+                        try await etcd.checkIsEtcd()
+                        try await run(migrator, context)
+                    }
+                }
+            }
+        } catch let error as MigrationError {
+            throw CommandError("\(error.text)\n\(progress.situation)")
+        } catch let error as CommandError {
+            throw CommandError("\(error.text)\n\(progress.situation)")
+        } catch let interruption as Interrupted {
+            context.note(progress.situation)
+            throw interruption
+        }
+        return .done
+    }
+
+    private func run(_ migrator: Migrator, _ context: CommandContext) async throws {
+        switch goal {
+        case .move(let grace): try await migrator.move(leaseGraceMilliseconds: UInt64(grace / .milliseconds(1)))
+        case .follow: try await migrator.follow(every: .milliseconds(100))
+        case .abort:
+            try await migrator.abort()
+            try context.write(Lines("No migration is in progress, and the new cluster holds no copy."))
+        }
+    }
+}

@@ -1,0 +1,144 @@
+internal import MVCC
+
+/// Applies the commands of a migration.
+///
+///     none ── claim ──► copying ── finish ──► finished
+///       ▲                │   ▲ │
+///       └──── abort ─────┘   └─┘ claim, other steps
+extension CoordinationState {
+    /// Whether the cluster is the target of an unfinished migration, and serves no clients.
+    public var isMigrating: Bool { if case .copying = migration { true } else { false } }
+
+    /// The error for commands of clients meanwhile.
+    static let closedForMigration = RegistryError(.busy, "a migration into this cluster is not finished")
+
+    mutating func apply(
+        _ command: MigrationCommand, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
+    ) -> ApplyProgress {
+        do throws(RegistryError) {
+            switch command {
+            case .claim(let source): try claim(source, at: place)
+            case .step(let attempt, let number, let step):
+                if case .add(let versions, _) = step { budget -= versions.count }
+                try take(step, number, of: attempt, at: place)
+            }
+        } catch {
+            return finish(.success(.rejected(error)), at: place, about: payload, result: UInt64(error.code.rawValue))
+        }
+        return finish(.migration(migration?.status ?? .none), at: place, about: payload)
+    }
+
+    /// A claim of a finished migration changes nothing: its result says that it is finished.
+    private mutating func claim(_ source: UInt64, at place: Place) throws(RegistryError) {
+        switch migration {
+        case nil:
+            guard revision == .initial, leases.count == 0 else {
+                throw RegistryError(.exists, "this cluster has been written to; a migration needs a new one")
+            }
+            // An empty store may have been compacted, and a snapshot does not record that while it holds the copy.
+            replaceStore(with: StoreView())
+            migration = .copying(MigrationCopy(source: source, attempt: place.index))
+        case .copying(var copy) where copy.source == source:
+            (copy.attempt, copy.steps, copy.tables) = (place.index, 0, [])
+            migration = .copying(copy)
+        case .finished(source, _): break
+        case .copying(let copy): throw Self.otherSource(copy.source)
+        case .finished(let other, _): throw Self.otherSource(other)
+        }
+    }
+
+    private static func otherSource(_ source: UInt64) -> RegistryError {
+        RegistryError(.exists, "this cluster is the target of a migration from cluster \(String(source, radix: 16))")
+    }
+
+    private mutating func take(
+        _ step: MigrationStep, _ number: UInt64, of attempt: UInt64, at place: Place
+    ) throws(RegistryError) {
+        guard case .copying(var copy) = migration, copy.attempt == attempt else {
+            throw RegistryError(.staleToken, "the migration has ended, or another `holdfast migrate` has taken it over")
+        }
+        guard number > copy.steps else { return }
+        guard number - 1 == copy.steps, copy.allows(step) else { throw Self.contradiction }
+        // Leaves `copy` as the only reference, so that its trees are changed in place.
+        migration = nil
+        switch step {
+        case .restart(let compacted): (copy.keys, copy.complete) = (KeyspaceImport(compacted: compacted), .zero)
+        case .add(let versions, let complete):
+            for version in versions { _ = copy.keys.add(version) }
+            copy.complete = complete
+        case .compact(let revision): copy.keys.compact(to: revision)
+        case .tables(let piece): copy.tables += piece
+        case .abort: return
+        case .finish(let revision, let grace):
+            guard open(copy, at: revision, leasesFrom: Lease.deadline(grace, from: time(at: place))) else {
+                migration = .copying(copy)
+                throw Self.contradiction
+            }
+            migration = .finished(source: copy.source, revision: revision)
+            return
+        }
+        copy.steps = number
+        migration = .copying(copy)
+    }
+
+    private static let contradiction = RegistryError(.stalePlan, "the step does not fit what was copied before")
+
+    /// Replaces the empty store by the copy. Returns false, and changes nothing, if the copy is newer than `revision` or lacks its tables.
+    private mutating func open(_ copy: MigrationCopy, at revision: Revision, leasesFrom start: UInt64) -> Bool {
+        guard let tables = MigrationTables(decoding: copy.tables) else { return false }
+        var table = LeaseTable(grants: leases.grants)
+        for lease in tables.leases { _ = table.grant(lease.id, lease.timeToLive, at: start) }
+        var keys = copy.keys
+        _ = keys.detachKeys { table[$0] != nil }
+        guard let view = StoreView(emptyAt: revision).withUsersKeys(keys, at: revision) else { return false }
+        table.attach(view.leasedKeys())
+        replaceStore(with: view)
+        leases = table
+        if let imported = tables.auth { auth = imported.replacing(auth) }
+        return true
+    }
+
+    /// Frees compacted versions of the copy. Returns whether none is left.
+    mutating func sweepMigration(budget: Int) -> Bool {
+        guard case .copying(var copy) = migration else { return true }
+        migration = nil
+        defer { migration = .copying(copy) }
+        return copy.keys.sweep(budget: budget)
+    }
+}
+
+extension MigrationCopy {
+    fileprivate func allows(_ step: MigrationStep) -> Bool {
+        switch step {
+        case .restart, .abort: true
+        case .add(let versions, let next):
+            next >= complete && versions.first.map { $0.keyValue.modified > complete } ?? true
+        case .compact(let revision): revision <= complete
+        case .tables(let piece): tables.count + piece.count <= MigrationTables.bytesMax
+        case .finish(let revision, _): revision == complete
+        }
+    }
+}
+
+extension AuthStore {
+    /// These users and roles instead of `old` ones. The revision rises, so that no token of an old user passes for a new user of the same name.
+    fileprivate func replacing(_ old: AuthStore) -> AuthStore {
+        var store = self
+        if !old.isPristine { store.revision = AuthRevision(max(revision.number, old.revision.number &+ 1)) }
+        return store
+    }
+}
+
+extension Command {
+    /// Whether the command would change the store or the leases of a cluster whose store is about to be replaced.
+    var isForbiddenDuringMigration: Bool {
+        switch self {
+        case .put, .deleteRange, .transaction, .compact, .compactByItself, .grantLease, .revokeLease, .registry,
+            .operation, .conditional:
+            true
+        case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .publish, .raiseFeatureLevel, .alarm,
+            .checkpoint, .compareStates, .auth, .authorised, .migration:
+            false
+        }
+    }
+}

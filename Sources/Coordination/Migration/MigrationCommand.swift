@@ -1,0 +1,125 @@
+internal import Bytes
+public import MVCC
+
+/// A command of `holdfast migrate`, which copies a running etcd into a new cluster.
+public enum MigrationCommand: Hashable, Sendable {
+    /// Begins a migration from the etcd cluster with this ID, or takes it over. Steps of earlier attempts are rejected from here on.
+    case claim(source: UInt64)
+    /// The steps of an attempt are numbered from 1. A step that was applied before changes nothing.
+    case step(attempt: UInt64, number: UInt64, MigrationStep)
+}
+
+public enum MigrationStep: Hashable, Sendable {
+    /// Drops all keys that were copied. The next versions are those of a snapshot that was compacted at this revision.
+    case restart(compacted: Revision)
+    /// Adds versions in ascending order, and skips those that are there already.
+    /// With them the copy has every revision up to `completing`, which is 0 within a snapshot.
+    case add([StoredVersion], completing: Revision)
+    case compact(Revision)
+    /// Adds the next bytes of the encoded ``MigrationTables``.
+    case tables([UInt8])
+    /// Makes the copy the store of the cluster, if it ends at this revision. Leases get the grace period on top of their TTL, until they are renewed.
+    case finish(at: Revision, leaseGrace: TimeToLive)
+    /// Drops the copy. The cluster is empty and serves clients again.
+    case abort
+
+    /// The maximum number of versions in one step, which is applied at once.
+    public static let versionsMax = 2_048
+}
+
+/// The format: action (1 byte) · source for a claim, otherwise attempt · number · the fields of the step, all as varints or length-prefixed bytes.
+extension MigrationCommand {
+    private enum Action: UInt8 { case claim = 1, restart, add, compact, tables, finish, abort }
+
+    func encode(to bytes: inout [UInt8]) {
+        switch self {
+        case .claim(let source):
+            bytes.append(Action.claim.rawValue)
+            bytes.appendVarint(source)
+        case .step(let attempt, let number, let step):
+            func begin(_ action: Action, _ numbers: Int64...) {
+                bytes.append(action.rawValue)
+                for field in [attempt, number] + numbers.map(UInt64.init(bitPattern:)) { bytes.appendVarint(field) }
+            }
+            switch step {
+            case .restart(let compacted): begin(.restart, compacted.number)
+            case .add(let versions, let complete):
+                begin(.add, complete.number, Int64(versions.count))
+                for version in versions { version.encode(to: &bytes) }
+            case .compact(let revision): begin(.compact, revision.number)
+            case .tables(let piece):
+                begin(.tables)
+                bytes.appendLengthPrefixed(piece)
+            case .finish(let revision, let grace): begin(.finish, revision.number, Int64(grace.milliseconds))
+            case .abort: begin(.abort)
+            }
+        }
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        guard let action = Action(rawValue: try reader.byte()) else { throw CommandReader.Malformed() }
+        let first = try reader.varint()
+        let number = action == .claim ? 0 : try reader.varint()
+        let step: MigrationStep
+        switch action {
+        case .claim:
+            self = .claim(source: first)
+            return
+        case .restart: step = .restart(compacted: try reader.revision(atLeast: .nothingCompacted))
+        case .add:
+            let complete = try reader.revision(atLeast: .zero)
+            step = .add(try reader.versions(), completing: complete)
+        case .compact: step = .compact(try reader.revision(atLeast: .initial))
+        case .tables: step = .tables(try reader.bytes())
+        case .finish:
+            let (revision, grace) = (try reader.revision(atLeast: .initial), try reader.varint())
+            guard grace <= TimeToLive.millisecondsMax else { throw CommandReader.Malformed() }
+            step = .finish(at: revision, leaseGrace: TimeToLive(milliseconds: grace))
+        case .abort: step = .abort
+        }
+        self = .step(attempt: first, number: number, step)
+    }
+}
+
+extension StoredVersion {
+    /// A deletion ends after its version number, which is 0.
+    fileprivate func encode(to bytes: inout [UInt8]) {
+        bytes.appendLengthPrefixed(keyValue.key)
+        bytes.appendVarint(UInt64(bitPattern: keyValue.modified.number))
+        bytes.appendVarint(UInt64(order))
+        bytes.appendVarint(UInt64(bitPattern: keyValue.version))
+        guard !isDeletion else { return }
+        bytes.appendVarint(UInt64(bitPattern: keyValue.created.number))
+        bytes.appendVarint(UInt64(bitPattern: keyValue.lease.rawValue))
+        bytes.appendLengthPrefixed(keyValue.value)
+    }
+}
+
+extension CommandReader {
+    mutating func revision(atLeast lowest: Revision) throws(Malformed) -> Revision {
+        let number = try signed()
+        guard (lowest.number...VersionedStore.revisionMax).contains(number) else { throw Malformed() }
+        return Revision(number)
+    }
+
+    fileprivate mutating func versions() throws(Malformed) -> [StoredVersion] {
+        let count = try varint()
+        guard count <= MigrationStep.versionsMax else { throw Malformed() }
+        var versions: [StoredVersion] = []
+        var last: (revision: Revision, order: UInt32) = (.zero, 0)
+        for _ in 0..<count {
+            var keyValue = KeyValue(key: try bytes(), modified: try revision(atLeast: .initial))
+            let order = try uint32()
+            keyValue.version = try signed()
+            if keyValue.version != 0 {
+                (keyValue.created, keyValue.lease) = (Revision(try signed()), LeaseID(try signed()))
+                keyValue.value = try bytes()
+            }
+            let version = StoredVersion(keyValue, order: order)
+            guard version.isValid, last < (keyValue.modified, order) else { throw Malformed() }
+            last = (keyValue.modified, order)
+            versions.append(version)
+        }
+        return versions
+    }
+}

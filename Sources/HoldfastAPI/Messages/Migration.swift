@@ -1,0 +1,76 @@
+public import EtcdAPI
+public import Protobuf
+
+// holdfast.v1.Migration
+
+public struct MigrationStatusRequest: DescribedMessage {
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationStatusRequest"
+    public static let fields: [MessageField<Self>] = []
+}
+
+/// Proposes a command of a migration.
+public struct MigrationApplyRequest: DescribedMessage {
+    /// The command as the log stores it.
+    public var command: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationApplyRequest"
+    public static let fields: [MessageField<Self>] = [.bytes(1, "command", \.command)]
+}
+
+public struct MigrationResponse: DescribedMessage {
+    public struct State: ProtobufEnum {
+        public let rawValue: Int32
+
+        public init(rawValue: Int32) { self.rawValue = rawValue }
+
+        public static let none = State(rawValue: 0)
+        public static let copying = State(rawValue: 1)
+        public static let finished = State(rawValue: 2)
+        public static let definedNumbers: ClosedRange<Int32> = 0...2
+    }
+
+    public var header: ResponseHeader?
+    public var state = State.none
+    /// The ID of the etcd cluster.
+    public var source: UInt64 = 0
+    public var attempt: UInt64 = 0
+    /// Every revision up to this one is copied; 0 until a whole snapshot is.
+    public var revision: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .enumeration(2, "state", "holdfast.v1.MigrationResponse.State", \.state),
+        .uint64(3, "source", \.source), .uint64(4, "attempt", \.attempt), .int64(5, "revision", \.revision),
+    ]
+}
+
+/// Requests the hash of the copied keys from `key` on.
+public struct MigrationDigestRequest: DescribedMessage {
+    public var key: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationDigestRequest"
+    public static let fields: [MessageField<Self>] = [.bytes(1, "key", \.key)]
+}
+
+public struct MigrationDigestResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The end of the range that the hash covers.
+    public var rangeEnd: [UInt8] = []
+    public var count: Int64 = 0
+    public var hash: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationDigestResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .bytes(2, "range_end", \.rangeEnd), .int64(3, "count", \.count), .uint64(4, "hash", \.hash),
+    ]
+}

@@ -1,0 +1,39 @@
+public import EtcdAPI
+
+// holdfast.v1.Upgrade
+
+public struct UpgradeRequest: DescribedMessage {
+    public init() {}
+
+    public static let name = "holdfast.v1.UpgradeRequest"
+    public static let fields: [MessageField<Self>] = []
+}
+
+public struct UpgradeResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The feature level of the cluster.
+    public var featureLevel: UInt64 = 0
+    public var members: [MemberRelease] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.UpgradeResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .uint64(2, "feature_level", \.featureLevel), .messages(3, "members", \.members),
+    ]
+}
+
+/// What a member supported at its last start.
+public struct MemberRelease: DescribedMessage {
+    public var id: UInt64 = 0
+    public var memberName = ""
+    /// The highest feature level that it supports; 0 if it never started.
+    public var featureLevel: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MemberRelease"
+    public static let fields: [MessageField<Self>] = [
+        .uint64(1, "id", \.id), .string(2, "name", \.memberName), .uint64(3, "feature_level", \.featureLevel),
+    ]
+}

@@ -1,0 +1,127 @@
+internal import Coordination
+internal import MVCC
+
+/// The work of a ``Migrator`` under one claim of the target: copies keys and follows their changes.
+final class Attempt {
+    /// The size of a step, far below any usual limit of requests. A single version may be larger.
+    static let stepBytes = 256 << 10
+    /// The target counts as level with the source if it was at most this many revisions behind in the last round.
+    private static let levelRevisions: Int64 = 2_000
+
+    let migrator: Migrator
+    let sourceID: UInt64
+    let stop: WriteStop
+    /// The target has every revision up to this one.
+    var complete = Revision.zero
+    /// The users and roles of the last snapshot.
+    var auth: AuthStore?
+    private var steps: UInt64 = 0
+    /// The last compaction that the target is known to have, and how complete it was when the source's was last looked up.
+    private var compacted = Revision.initial
+    private var compactionChecked = Revision.zero
+
+    init(_ migrator: Migrator, sourceID: UInt64, _ stop: WriteStop) {
+        self.migrator = migrator
+        self.sourceID = sourceID
+        self.stop = stop
+    }
+
+    var source: any MigrationSource { migrator.source }
+
+    func send(_ step: MigrationStep) async throws {
+        steps += 1
+        _ = try await migrator.target.apply(.step(attempt: stop.attempt, number: steps, step))
+    }
+
+    /// Copies a snapshot, unless the source still has all changes since an earlier copy.
+    func prepare(mayResume: Bool) async throws {
+        // A watch from the compacted revision itself is not enough: etcd before 3.5.16 omits its deletions.
+        if mayResume, complete > .zero, try await !source.isCompacted(complete) {
+            return migrator.report(.resuming(complete))
+        }
+        migrator.report(.downloading)
+        let (view, auth) = try await source.snapshot()
+        self.auth = auth
+        try await send(.restart(compacted: view.compacted))
+        var versions = VersionsByRevision(view)
+        while !versions.prepare(budget: 1 << 16) { try Task.checkCancellation() }
+        var (batch, count) = (VersionBatch(), 0)
+        while let version = versions.next() {
+            if let full = batch.add(version) {
+                try await send(.add(full, completing: .zero))
+                count += full.count
+                migrator.report(.copying(versions: count, keys: view.keyCount))
+            }
+        }
+        try await send(.add(batch.versions, completing: view.revision))
+        (complete, compacted) = (view.revision, max(view.compacted, .initial))
+    }
+
+    /// Follows until the target is level with the source.
+    func catchUp(_ feed: any MigrationFeed) async throws {
+        var behind = Int64.max
+        while behind > Self.levelRevisions {
+            let goal = try await source.position().revision
+            behind = goal.number - complete.number
+            try await follow(feed, through: goal)
+            if complete.number - compactionChecked.number > Self.levelRevisions { try await copyCompaction() }
+        }
+    }
+
+    func follow(_ feed: any MigrationFeed, through goal: Revision) async throws {
+        while true {
+            migrator.report(.following(complete, behind: max(goal.number - complete.number, 0)))
+            guard complete < goal else { return }
+            var batch = VersionBatch()
+            var (revision, order) = (complete, UInt32(0))
+            for change in try await feed.next(through: goal, bytes: Self.stepBytes) {
+                // Every revision of etcd has a change.
+                if change.modified == revision.next {
+                    (revision, order) = (change.modified, 0)
+                } else if change.modified == revision, revision > complete {
+                    order += 1
+                } else {
+                    throw MigrationError.historyLost
+                }
+                if let full = batch.add(StoredVersion(change, order: order)) {
+                    try await send(.add(full, completing: Revision(revision.number - 1)))
+                }
+            }
+            try await send(.add(batch.versions, completing: revision))
+            complete = revision
+        }
+    }
+
+    /// Compacts the copy as far as the source is compacted. No watch reports that, so this searches for the first readable revision.
+    func copyCompaction() async throws {
+        compactionChecked = complete
+        guard compacted < complete, try await source.isCompacted(compacted) else { return }
+        var (gone, kept) = (compacted.number, complete.number)
+        while kept - gone > 1 {
+            let middle = gone + (kept - gone) / 2
+            if try await source.isCompacted(Revision(middle)) { gone = middle } else { kept = middle }
+        }
+        compacted = Revision(kept)
+        try await send(.compact(compacted))
+    }
+}
+
+/// Collects the versions of one step.
+private struct VersionBatch {
+    /// An upper bound for the encoded size of a version without its key and value.
+    private static let overheadBytes = 56
+
+    private(set) var versions: [StoredVersion] = []
+    private var bytes = 0
+
+    /// Returns the earlier versions if this one does not fit into the same step.
+    mutating func add(_ version: StoredVersion) -> [StoredVersion]? {
+        let size = Self.overheadBytes + version.keyValue.key.count + version.keyValue.value.count
+        let isFull = versions.count == MigrationStep.versionsMax || bytes + size > Attempt.stepBytes
+        let full = isFull && !versions.isEmpty ? versions : nil
+        if full != nil { self = VersionBatch() }
+        versions.append(version)
+        bytes += size
+        return full
+    }
+}

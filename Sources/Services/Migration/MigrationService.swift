@@ -1,0 +1,99 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Replica
+internal import ServerConfiguration
+
+/// holdfast.v1.Migration: the target's side of `holdfast migrate`.
+final class MigrationService: Service {
+    static let methods: [EtcdMethod] = [.migrationStatus, .migrationApply, .migrationDigest]
+
+    /// A step may be this much longer than `--max-request-bytes`, so that every value fits which an etcd with the same limit has accepted.
+    private static let stepOverheadBytes = 4 << 10
+
+    private unowned let member: ServiceHost
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .migrationApply: try apply(try member.decode(message), call)
+        case .migrationDigest:
+            let request: MigrationDigestRequest = try member.decode(message)
+            member.read(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
+        default: member.read(call) { [unowned self] in respond(member.node?.state.migration?.status ?? .none, call) }
+        }
+    }
+
+    private var copy: StoreView? {
+        if case .copying(let copy) = member.node?.state.migration { copy.view } else { nil }
+    }
+
+    private func apply(_ request: MigrationApplyRequest, _ call: Call) throws(RequestError) {
+        guard case .migration(let command) = Command(decoding: request.command) else {
+            throw RequestError(
+                .invalidArgument, "holdfast: invalid command of a migration; use the `holdfast` of the members' release"
+            )
+        }
+        guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
+            throw RequestError(.requestTooLarge)
+        }
+        if case .step(_, _, .add) = command, let copy, !member.quota.hasRoom(for: request.command.count, in: copy) {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: the keys and their history exceed --quota-backend-bytes; raise it, or compact the source")
+        }
+        let encoded = try member.authorised(.migration(command), call).encode()
+        member.submit(
+            .write(command: encoded), call,
+            .write { [unowned self] outcome throws(RequestError) in
+                if case .migration(let status) = try outcome.success() { respond(status, call) }
+            })
+    }
+
+    private func respond(_ status: MigrationStatus, _ call: Call) {
+        var response = MigrationResponse()
+        response.header = member.header()
+        switch status {
+        case .none: break
+        case .copying(let source, let attempt, let complete):
+            (response.state, response.source, response.revision) = (.copying, source, complete.number)
+            response.attempt = attempt
+        case .finished(let source, let revision):
+            (response.state, response.source, response.revision) = (.finished, source, revision.number)
+        }
+        call.respond(response.encoded())
+    }
+
+    private func digest(from key: [UInt8], _ call: Call) throws(RequestError) {
+        guard let copy else { throw RequestError(.failedPrecondition, "holdfast: no migration is in progress") }
+        let digest = RangeDigest(copy, from: key.isEmpty ? RangeDigest.unbounded : key)
+        var response = MigrationDigestResponse()
+        response.header = member.header()
+        (response.rangeEnd, response.count, response.hash) = (digest.end, Int64(digest.count), digest.hash)
+        call.respond(response.encoded())
+    }
+}
+
+extension RequestError {
+    /// Clients try another endpoint after this code.
+    static var closedForMigration: RequestError {
+        RequestError(.unavailable, "holdfast: this cluster serves no clients until `holdfast migrate` has finished")
+    }
+}
+
+extension EtcdMethod {
+    /// Whether operators need the method while the cluster is the target of an unfinished migration.
+    var isServedDuringMigration: Bool {
+        switch self {
+        case .migrationStatus, .migrationApply, .migrationDigest, .upgradeStatus, .upgradeFinish, .status, .alarm,
+            .moveLeader, .memberList, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .authStatus,
+            .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha:
+            true
+        default: false
+        }
+    }
+}

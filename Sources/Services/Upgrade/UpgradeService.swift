@@ -1,0 +1,46 @@
+internal import Coordination
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Protobuf
+internal import Raft
+internal import Replica
+
+/// holdfast.v1.Upgrade: shows and raises the feature level of the cluster.
+final class UpgradeService: Service {
+    static let methods: [EtcdMethod] = [.upgradeStatus, .upgradeFinish]
+
+    private unowned let member: ServiceHost
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        guard method == .upgradeFinish, let level = member.node?.options.commandSet.level else {
+            return member.read(call) { [unowned self] in respond(call) }
+        }
+        // The replica holds this write until it has checked all members and raised the level.
+        try member.propose(
+            .raiseFeatureLevel(level), call,
+            .reply { [unowned self] reply throws(RequestError) in
+                guard case .rejected(let reason) = reply else { return respond(call) }
+                var error = RequestError(reason)
+                // The raise is an entry of its own, which may be applied although this write never was.
+                if case .featureLevel = reason {} else { error.outcome = .unknown }
+                throw error
+            })
+    }
+
+    private func respond(_ call: Call) {
+        guard let node = member.node else { return }
+        var response = UpgradeResponse()
+        response.header = member.header()
+        response.featureLevel = UInt64(node.state.featureLevel)
+        response.members = node.raft.configuration.members.map { id in
+            let published = node.state.members[id.rawValue]
+            var release = MemberRelease()
+            (release.id, release.memberName) = (id.rawValue, published?.name ?? "")
+            release.featureLevel = UInt64(published?.featureLevel ?? 0)
+            return release
+        }
+        call.respond(response.encoded())
+    }
+}

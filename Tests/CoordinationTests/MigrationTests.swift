@@ -1,0 +1,142 @@
+import MVCC
+import Testing
+
+@testable import Coordination
+
+/// The target of a migration. `LiveMigrationTests` run whole migrations against it.
+@Suite("Migration commands") struct MigrationTests {
+    private var state = CoordinationState()
+    private var attempt: UInt64 = 0
+    private var steps: UInt64 = 0
+    private let lease = MigrationTables.Lease(LeaseID(5), TimeToLive(seconds: 2))
+
+    @discardableResult
+    private mutating func apply(_ command: Command, atSecond second: UInt64 = 0) -> CommandResult? {
+        let progress = state.apply(
+            index: state.appliedIndex + 1, term: 1, stamp: second * 1_000_000_000, payload: command.encode()[...])
+        return if case .done(let outcome) = progress { try? outcome.result.get() } else { nil }
+    }
+
+    private mutating func rejection(of command: Command) -> RegistryError.Code? {
+        if case .rejected(let error) = apply(command) { error.code } else { nil }
+    }
+
+    private mutating func claim() {
+        apply(.migration(.claim(source: 1)))
+        (attempt, steps) = (state.appliedIndex, 0)
+    }
+
+    @discardableResult
+    private mutating func take(_ step: MigrationStep) -> RegistryError.Code? {
+        let code = rejection(of: .migration(.step(attempt: attempt, number: steps + 1, step)))
+        if code == nil { steps += 1 }
+        return code
+    }
+
+    private func version(_ key: UInt8, at revision: Int64, lease: Int64 = 0) -> StoredVersion {
+        let modified = Revision(revision)
+        return StoredVersion(
+            KeyValue(
+                key: [key], value: [key], created: modified, modified: modified, version: 1, lease: LeaseID(lease)),
+            order: 0)
+    }
+
+    private mutating func migrate(graceSeconds: UInt64 = 0) {
+        claim()
+        take(.add([version(1, at: 2, lease: 5), version(2, at: 3, lease: 6)], completing: Revision(9)))
+        take(.tables(MigrationTables(leases: [lease], auth: nil).encode()))
+        #expect(take(.finish(at: Revision(9), leaseGrace: TimeToLive(seconds: graceSeconds))) == nil)
+    }
+
+    private let put = Command.put(PutOperation(key: [9], value: []))
+
+    @Test("only a cluster without writes and leases can be claimed", arguments: [false, true])
+    mutating func onlyNew(byLease: Bool) {
+        apply(byLease ? .grantLease(lease.id, lease.timeToLive) : put)
+        #expect(rejection(of: .migration(.claim(source: 1))) == .exists)
+    }
+
+    @Test("clients change nothing until the migration is aborted, and another source is rejected")
+    mutating func closed() {
+        claim()
+        take(.add([version(1, at: 2)], completing: Revision(2)))
+        for command in [put, .grantLease(lease.id, lease.timeToLive), .operation(.open)] {
+            #expect(rejection(of: command) == .busy)
+        }
+        #expect(rejection(of: .migration(.claim(source: 2))) == .exists)
+        #expect(state.revision == .initial && state.view.keyCount == 0)
+        take(.abort)
+        #expect(rejection(of: put) == nil && state.view.keyCount == 1 && state.revision == Revision(2))
+    }
+
+    @Test("a claim rejects the steps of the attempt before it")
+    mutating func fenced() {
+        claim()
+        let old = attempt
+        claim()
+        #expect(rejection(of: .migration(.step(attempt: old, number: 1, .abort))) == .staleToken && state.isMigrating)
+    }
+
+    @Test("steps that contradict the copy are rejected")
+    mutating func contradictions() {
+        claim()
+        take(.add([version(1, at: 2), version(2, at: 4)], completing: Revision(3)))
+        let grace = lease.timeToLive
+        #expect(rejection(of: .migration(.step(attempt: attempt, number: steps + 2, .abort))) == .stalePlan)
+        #expect(take(.add([version(1, at: 3)], completing: Revision(3))) == .stalePlan)
+        #expect(take(.add([], completing: Revision(2))) == .stalePlan)
+        #expect(take(.compact(Revision(4))) == .stalePlan)
+        take(.tables(MigrationTables(leases: [], auth: nil).encode()))
+        // Revision 4 is incomplete, and revision 3 is not the last one.
+        for revision in [3, 4] as [Int64] {
+            #expect(take(.finish(at: Revision(revision), leaseGrace: grace)) == .stalePlan)
+        }
+        take(.add([], completing: Revision(4)))
+        take(.tables([0xFF]))
+        #expect(take(.finish(at: Revision(4), leaseGrace: grace)) == .stalePlan && state.isMigrating)
+    }
+
+    @Test("versions that are invalid or out of order are no command")
+    func malformed() {
+        var reserved = version(1, at: 2)
+        reserved.keyValue.key = SystemKeyspace.prefix + [1]
+        for versions in [[version(1, at: 3), version(2, at: 2)], [version(1, at: 0)], [reserved]] {
+            let command = Command.migration(.step(attempt: 1, number: 1, .add(versions, completing: .zero)))
+            #expect(Command(decoding: command.encode()) == nil)
+        }
+    }
+
+    @Test("the store continues at the revision of the source, and a key whose lease is missing has none")
+    mutating func finished() {
+        migrate()
+        #expect(state.view.get([1])?.lease == lease.id && state.view.get([2])?.lease == LeaseID.none)
+        #expect(rejection(of: put) == nil && state.revision == Revision(10))
+        #expect(apply(.migration(.claim(source: 1))) == .migration(.finished(source: 1, revision: Revision(9))))
+        apply(.revokeLease(lease.id))
+        #expect(state.view.get([1]) == nil)
+    }
+
+    @Test("a lease has its grace period until it is renewed", arguments: [false, true])
+    mutating func grace(isRenewed: Bool) {
+        migrate(graceSeconds: 300)
+        if isRenewed { apply(.renewLeases([lease.id]), atSecond: 10) }
+        let due = ([11, 13, 301, 303] as [UInt64]).map { !state.leasesDue(by: $0 * 1_000_000_000).isEmpty }
+        #expect(due == [false, isRenewed, isRenewed, true])
+    }
+
+    @Test("ranges of the comparison have a bounded size, and cover every key")
+    func digests() {
+        var keys = KeyspaceImport(compacted: .nothingCompacted)
+        for number in 1...5_000 {
+            var added = version(1, at: Int64(number))
+            added.keyValue.key = Array("\(10_000 + number)".utf8)
+            if number <= 3 { added.keyValue.value = [UInt8](repeating: 1, count: 1 << 20) }
+            _ = keys.add(added)
+        }
+        var digests = [RangeDigest(keys.view, from: RangeDigest.unbounded)]
+        while let end = digests.last?.end, end != RangeDigest.unbounded {
+            digests.append(RangeDigest(keys.view, from: end))
+        }
+        #expect(digests.map(\.count) == [2, 4_096, 902])
+    }
+}

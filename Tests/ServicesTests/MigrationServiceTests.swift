@@ -1,0 +1,61 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import HoldfastAPI
+import MVCC
+import Protobuf
+import Testing
+
+@Suite struct MigrationServiceTests {
+    private let member: MemberInMemory
+
+    init() throws { member = try MemberInMemory() }
+
+    private func call(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
+        let call = try member.request(method, request)
+        member.settle()
+        return call
+    }
+
+    @discardableResult
+    private func apply(_ command: MigrationCommand) throws -> MigrationResponse {
+        var request = MigrationApplyRequest()
+        request.command = Command.migration(command).encode()
+        return try MigrationResponse(decoding: #require(call(.migrationApply, request).responses.first))
+    }
+
+    @Test("clients are rejected during a migration, and a watcher from before it gets the migrated keys")
+    func closedUntilFinished() throws {
+        let watch = try member.stream(.watch, [WatchRequest(request: .create(WatchCreateRequest(key: [1])))])
+        let attempt = try apply(.claim(source: 7)).attempt
+        #expect(try call(.kvRange, RangeRequest(key: [1])).status == .unavailable)
+        #expect(try call(.kvPut, PutRequest(key: [1], value: [])).status == .unavailable)
+        #expect(try call(.snapshot, SnapshotRequest()).status == .unavailable)
+        let key = MVCC.KeyValue(key: [1], value: [2], created: Revision(40), modified: Revision(50), version: 3)
+        let steps: [MigrationStep] = [
+            .add([StoredVersion(key, order: 0)], completing: Revision(50)),
+            .tables(MigrationTables(leases: [], auth: nil).encode()),
+            .finish(at: Revision(50), leaseGrace: TimeToLive(seconds: 0)),
+        ]
+        for (number, step) in zip(1..., steps) {
+            let digest = try call(.migrationDigest, MigrationDigestRequest())
+            #expect(
+                try MigrationDigestResponse(decoding: #require(digest.responses.first)).count == (number == 1 ? 0 : 1))
+            try apply(.step(attempt: attempt, number: UInt64(number), step))
+        }
+        let status = try MigrationResponse(
+            decoding: #require(call(.migrationStatus, MigrationStatusRequest()).responses.first))
+        #expect(status.state == .finished && status.source == 7 && status.revision == 50)
+        let read = try RangeResponse(decoding: #require(call(.kvRange, RangeRequest(key: [1])).responses.first))
+        #expect(read.header?.revision == 50 && read.kvs.map(\.createRevision) == [40])
+        let events = try watch.responses.flatMap { try WatchResponse(decoding: $0).events }
+        #expect(events.map(\.kv) == read.kvs)
+    }
+
+    @Test("no other command gets into the log through the migration service")
+    func otherCommand() throws {
+        var request = MigrationApplyRequest()
+        request.command = Command.raiseFeatureLevel(99).encode()
+        #expect(try call(.migrationApply, request).status == .invalidArgument)
+    }
+}
