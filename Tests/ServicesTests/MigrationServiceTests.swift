@@ -31,6 +31,8 @@ import Testing
         #expect(try call(.kvRange, RangeRequest(key: [1])).status == .unavailable)
         #expect(try call(.kvPut, PutRequest(key: [1], value: [])).status == .unavailable)
         #expect(try call(.snapshot, SnapshotRequest()).status == .unavailable)
+        let errors = try StatusResponse(decoding: #require(call(.status, StatusRequest()).responses.first)).errors
+        #expect(errors.count == 1 && errors[0].contains("holdfast migrate"))
         let key = MVCC.KeyValue(key: [1], value: [2], created: Revision(40), modified: Revision(50), version: 3)
         let steps: [MigrationStep] = [
             .add([StoredVersion(key, order: 0)], completing: Revision(50)),

@@ -63,6 +63,7 @@ final class MaintenanceService: Service {
             response.errors.append("memberID:\(raised.alarm.member) alarm:\(kind) ")
         }
         if node.isOutOfSpace { response.errors.append("holdfast: no space left on this member's disk") }
+        if member.isMigrating { response.errors.append(RequestError.closedForMigration.message) }
         return response
     }
 
