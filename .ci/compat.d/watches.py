@@ -95,6 +95,9 @@ def scenario(pair, ledger, what, requests, writes, events, before=(), allowed=No
             stream.say(made)
             if "create" in made:
                 stream.wait_for(lambda heard: any("created" in answer for answer in heard[known:]))
+            # The writes use another connection, and could overtake a cancellation. That of an unknown watcher gets no response.
+            elif "cancel" in made and made["cancel"]["watch_id"] in told(stream.heard, base):
+                stream.wait_for(lambda heard: any("canceled" in answer for answer in heard[known:]))
     for path, request in writes:
         pair.write(path, request(bases) if callable(request) else request)
     for stream in streams:
