@@ -28,17 +28,24 @@ extension ReplicaNode {
         }
         if !due.isEmpty, !leaseWatch.isUnderway {
             // The state does not know these renewals yet. An expiry behind one would be judged by its own stamp, which is later than `evaluated`.
+            // It has no effect unless the renewal has run out by that stamp, too.
             let renewed = unappliedRenewals
-            end(due.filter { !renewed.contains($0.grant.lease) }, by: evaluated, &effects)
+            let stamp = max(time, raft.lastStamp.nanoseconds)
+            let safe = due.filter { grant, lease in
+                renewed[grant.lease].map { stamp - min(stamp, $0) < lease.timeToLive.nanoseconds } ?? true
+            }
+            end(safe, by: evaluated, &effects)
         }
         if raft.lastStamp.nanoseconds + Self.stampInterval <= time { _ = proposeOwn(.stamp, &effects) }
     }
 
-    /// The leases that entries in the log will renew.
-    private var unappliedRenewals: Set<LeaseID> {
-        var renewed: Set<LeaseID> = []
+    /// The leases that entries in the log will renew, each with the stamp of its last renewal.
+    private var unappliedRenewals: [LeaseID: UInt64] {
+        var renewed: [LeaseID: UInt64] = [:]
         for entry in raft.unappliedEntries where entry.kind == .command {
-            renewed.formUnion(Command.leasesRenewed(by: entry.payload.dropFirst(ProposalHeader.byteCount)))
+            for lease in Command.leasesRenewed(by: entry.payload.dropFirst(ProposalHeader.byteCount)) {
+                renewed[lease] = entry.stamp.nanoseconds
+            }
         }
         return renewed
     }
