@@ -49,7 +49,7 @@ public enum FastCatches {
         (ChosenMutation("Z98"), 0),
         (ChosenMutation("Z99"), 0),
         (ChosenMutation("Z102"), 0),
-        (ChosenMutation("Z107"), 273),
+        (ChosenMutation("Z107"), 620),
         (ChosenMutation("Z108"), 1),
         (ChosenMutation("Z109"), 1),
         (ChosenMutation("Z110"), 1),
