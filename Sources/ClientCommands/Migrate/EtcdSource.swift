@@ -176,7 +176,7 @@ struct EtcdSource: MigrationSource {
         let timeout: Duration
 
         func next(through goal: MVCC.Revision, bytes: Int) async throws -> [MVCC.KeyValue] {
-            // A watch waits for ever while no member can be reached.
+            // A watch has no timeout, and retries while no member is reachable.
             try await withThrowingTaskGroup(of: [MVCC.KeyValue].self) { group in
                 group.addTask { try await read(through: goal, bytes: bytes) }
                 group.addTask {

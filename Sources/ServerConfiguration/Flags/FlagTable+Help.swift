@@ -113,7 +113,7 @@ extension FlagTable {
             default: .value("1000")),
         .init(
             .autoFinishUpgrade, "BOOL",
-            "finish an upgrade as soon as every member runs the new release; there is then no way back to the older one",
+            "finish an upgrade as soon as every member runs the new release; a downgrade is not possible afterwards",
             default: .value("false")),
         .init(
             .leaderLeaseReads, "BOOL",
