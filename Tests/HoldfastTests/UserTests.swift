@@ -1,3 +1,4 @@
+import Dispatch
 import Holdfast
 import HoldfastTestKit
 import Testing
@@ -35,5 +36,71 @@ import TimeTestKit
                 #expect(second == 2)
             }
         }
+    }
+
+    @Test func `a call goes on when its new token is invalid too`() async throws {
+        try await Self.withUser { root, client, line in
+            Self.invalidateTokens(beforeCalls: await line.countCalls() + 1, count: 5, on: line, root)
+            let value = try await client.get("k").content?.value
+            #expect(value == "1")
+        }
+    }
+
+    @Test func `a write with a lost response stays unknown when the new login fails`() async throws {
+        try await Self.withUser { root, client, line in
+            line.delayResponses(by: .seconds(600))
+            let write = Task.onOwnThread { try await client.put("k", "2") }
+            for _ in 0..<6_000 where try await root.get("k").content?.value != "2" {
+                try await Task.sleep(for: .milliseconds(10))
+            }
+            try await root.users.changePassword(of: "ann", to: "another")
+            line.delayResponses(by: .zero)
+            line.cut()
+            let error = await #expect(throws: HoldfastError.self) { try await write.value }
+            #expect(error?.outcome == .unknown && error?.request != nil)
+        }
+    }
+
+    /// Runs `body` with a client of root, and one of the user ann that has written "k" through the line.
+    private static func withUser(
+        _ body: (_ root: HoldfastClient, _ client: HoldfastClient, Line) async throws -> Void
+    ) async throws {
+        try await TestServer.run { server in
+            try await HoldfastClient.connected(to: [server.endpoint]) { anonymous in
+                for name in ["root", "ann"] {
+                    try await anonymous.users.add(name, password: "secret")
+                    try await anonymous.users.grant("root", to: name)
+                }
+                try await anonymous.users.enableAuthentication()
+            }
+            let line = try Line(to: server.endpoint)
+            defer { line.stop() }
+            func configuration(_ name: String, _ endpoint: String) throws -> HoldfastClient.Configuration {
+                var configuration = try HoldfastClient.Configuration(endpoints: [endpoint])
+                (configuration.user, configuration.requestTimeout) = (.init(name, password: "secret"), .seconds(120))
+                return configuration
+            }
+            try await HoldfastClient.connected(with: configuration("root", server.endpoint)) { root in
+                try await HoldfastClient.connected(with: configuration("ann", line.endpoint)) { client in
+                    try await client.put("k", "1")
+                    try await body(root, client, line)
+                }
+            }
+        }
+    }
+
+    /// Sets the password of ann again before each of these calls.
+    private static func invalidateTokens(beforeCalls first: Int, count: Int, on line: Line, _ root: HoldfastClient) {
+        guard count > 0 else { return }
+        let fault = CallFault.precede {
+            let done = DispatchSemaphore(value: 0)
+            _ = Task.detachedOnOwnThread {
+                defer { done.signal() }
+                try await root.users.changePassword(of: "ann", to: "secret")
+            }
+            done.wait()
+            invalidateTokens(beforeCalls: first + 1, count: count - 1, on: line, root)
+        }
+        line.plan(fault, at: first)
     }
 }

@@ -112,7 +112,8 @@ extension Engine {
         let isWrite = call.request.isWrite || !call.request.isRepeatable
         var error = HoldfastError(last.status, trailers: last.trailers, mayBeApplied: mayBeApplied && isWrite)
         if login.mustRenew(after: last.status, call) {
-            call.hasNewToken = true
+            call.staleTokens += 1
+            if error.outcome == .unknown { call.mayHaveBeenApplied = true }
             return begin(call)
         }
         if error.code == .requestForgotten, call.attempts == 1, let id = call.id {
@@ -144,6 +145,12 @@ extension Engine {
 
     func end(_ call: PendingCall, _ result: CallResult) {
         calls[call.ticket] = nil
+        let result = result.mapError { error in
+            guard call.mayHaveBeenApplied else { return error }
+            var error = error
+            (error.outcome, error.request) = (.unknown, call.id.map { RequestID(text: $0.text) })
+            return error
+        }
         if let id = call.id {
             if case .failure(let error) = result, error.outcome == .unknown {
                 numbering.giveUp(id.number)

@@ -21,6 +21,9 @@ struct Login {
         case unneeded
     }
 
+    /// A new token can be invalid by the time of the retry: users changed again, or the retry went to an etcd member that restarted.
+    private static let renewalsMax = 10
+
     private var state = State.unknown
     private var waiting: [PendingCall] = []
 
@@ -64,7 +67,7 @@ struct Login {
         let isStale = [EtcdError.invalidAuthToken, .authOldRevision, .userEmpty].contains {
             $0.message == status.message
         }
-        guard isStale, !call.hasNewToken, call.request.method != .authenticate else { return false }
+        guard isStale, call.staleTokens < Self.renewalsMax, call.request.method != .authenticate else { return false }
         // Another call may have led to a new token already.
         if call.token == token, !isRequested { state = .unknown }
         return true

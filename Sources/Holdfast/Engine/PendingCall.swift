@@ -21,8 +21,10 @@ final class PendingCall {
     let inbox: StreamInbox?
     /// The user's authentication token in the last attempt.
     var token: String?
-    /// Whether the user has already logged in again for this call, which happens only once.
-    var hasNewToken = false
+    /// How often the call was rejected because of its token.
+    var staleTokens = 0
+    /// Whether an attempt before the last such rejection may have been applied. The router does not know these attempts.
+    var mayHaveBeenApplied = false
     let deliver: (CallResult) -> Void
 
     init(
