@@ -200,13 +200,20 @@ struct LivenessPhase: WorldPart {
             if !members.contains(where: { $0.stallEnds > start }) { break }
         }
         let after = highestTerm
-        if let leader, members[leader].process?.replica.raft.configuration.isJoint == true {
-            violate(.v8, "a change of the membership does not end:\n\(world.memberSummary)")
-        }
         if after > before + 1 + 2 * flaps {
             violate(.v4, "terms go from \(before) to \(after) while nothing happens:\n\(world.memberSummary)")
         }
         if flaps == 0, !hasLeader { violate(.v1, "the leader does not stay:\n\(world.memberSummary)") }
+        checkMembershipChangeEnds()
+    }
+
+    /// V8: a joint configuration ends. It may have to wait for a new voter that receives a snapshot in small pieces.
+    private func checkMembershipChangeEnds() {
+        func hasEnded() -> Bool { leader.flatMap { members[$0].process?.replica.raft.configuration.isJoint } != true }
+        guard world.violations.isEmpty, !hasEnded(),
+            !runWhileProgressing(each: 10 * world.options.electionNanoseconds, until: hasEnded)
+        else { return }
+        violate(.v8, "a change of the membership does not end:\n\(world.memberSummary)")
     }
 
     /// The highest term of the running members, including one that only some others receive messages from: pre-vote (§9.6) keeps it from starting a
