@@ -106,10 +106,12 @@ final class DiskChecker: WorldPart {
         }
         // A snapshot received since then may end after the promised end. The member compares candidates with the later of both.
         let end = max(promised, LogEnd(Term(lastTerm), LogIndex(lastIndex)))
-        if end < LogEnd(Term(durable.lastTerm), LogIndex(durable.lastIndex)) {
+        let written = LogEnd(Term(durable.lastTerm), LogIndex(durable.lastIndex))
+        let had = max(member.oracle.endBeforeStart ?? written, written)
+        if end < had {
             violate(
                 .s16,
-                "\(name) promises \(promised.index.position)/\(promised.term.number) and had \(durable.lastIndex)/\(durable.lastTerm)"
+                "\(name) promises \(promised.index.position)/\(promised.term.number) and had \(had.index.position)/\(had.term.number)"
             )
         }
     }

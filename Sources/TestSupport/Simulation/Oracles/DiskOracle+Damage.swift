@@ -6,9 +6,11 @@ extension DiskOracle {
 
     /// Whether no log could distinguish the damage from a torn tail. That is the case if it hits the last batch, which nothing confirms yet,
     /// or removes the whole last segment before the previous one is closed, or after the batch that closed it was lost.
+    /// It is also the case if the last segment is replaced by a file that has received one of its batches: that batch then looks like the last one.
     func isBeyondModel(_ damage: DiskDamage) -> Bool {
         if takesLastSegment(damage) {
-            return lastBatch.offset < 1_024 || damages.contains { hits(closingBatch, $0) }
+            return lastBatch.offset < 1_024
+                || damages.contains { hits(closingBatch, $0) || copiesFromLastSegment($0, to: damage.file) }
         }
         if hits(closingBatch, damage), damages.contains(where: takesLastSegment) { return true }
         return hits(lastBatch, damage) || hits(flushedBatch, damage)
@@ -22,6 +24,10 @@ extension DiskOracle {
             .batchMisdirected:
             false
         }
+    }
+
+    private func copiesFromLastSegment(_ damage: DiskDamage, to file: FileName) -> Bool {
+        Self.segment(damage.file) == lastBatch.segment && damage.target == file
     }
 
     /// Whether damage within files reaches a batch or data behind it.

@@ -47,6 +47,8 @@ struct DiskOracle {
     private(set) var forgottenPromise: String?
     /// The logs that the disk may contain since a power loss, until a start shows which one it is; otherwise empty.
     private var candidates: [LogImage] = []
+    /// The earliest end of a log that the current start may find. Its own writes change `durable` before it reports.
+    private(set) var endBeforeStart: LogEnd?
 
     /// Whether the entry is on the disk, covered by a snapshot, or lost but still promised.
     func holds(index: UInt64, term: UInt64) -> Bool {
@@ -227,12 +229,20 @@ struct DiskOracle {
         flushedTemporaries = []
     }
 
+    /// A start that follows an interrupted one has to find as much as that one.
+    mutating func beginStart() {
+        guard endBeforeStart == nil else { return }
+        endBeforeStart = (candidates.isEmpty ? images : candidates)
+            .map { LogEnd(Term($0.lastTerm), LogIndex($0.lastIndex)) }.min()
+    }
+
     /// Whether a start may find this log. After a power loss, the log that it finds becomes the expected one.
     mutating func recovered(lastIndex: UInt64, lastTerm: UInt64, term: UInt64, vote: UInt64) -> Bool {
         let found = (candidates.isEmpty ? images : candidates).last { image in
             image.lastIndex == lastIndex && image.lastTerm == lastTerm && image.term == term && image.vote == vote
         }
         guard let found else { return false }
+        endBeforeStart = nil
         damages = []
         if !candidates.isEmpty {
             durable = found
@@ -245,6 +255,7 @@ struct DiskOracle {
     mutating func adopt(_ image: LogImage) {
         if image.promised != durable.promised { promisedLog = durable }
         durable = image
+        endBeforeStart = nil
         candidates = []
         pending = []
         damages = []

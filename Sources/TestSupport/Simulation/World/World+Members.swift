@@ -20,6 +20,7 @@ extension World {
         member.ticks = 0
         member.lastContact = [UInt64](repeating: 0, count: RunOptions.membersMax)
         member.configuredAt = 0
+        member.oracle.beginStart()
         trace.happened(now, .started, member.index)
         let identity = Identity(
             clusterID: Self.clusterID, memberID: member.id, storeID: random.members.next() | 1)
