@@ -46,6 +46,23 @@ import TimeTestKit
         }
     }
 
+    @Test func `a watch begins and resumes when its token has ended`() async throws {
+        try await Self.withUser { root, client, line in
+            try await root.users.changePassword(of: "ann", to: "secret")
+            try await client.withWatch(of: "k") { changes in
+                var iterator = changes.makeAsyncIterator()
+                for value in 1...12 {
+                    try await root.users.changePassword(of: "ann", to: "secret")
+                    line.cut()
+                    let revision = try await root.put("k", Value("\(value)"))
+                    var batch = try await iterator.next()
+                    while batch?.events.isEmpty == true { batch = try await iterator.next() }
+                    #expect(batch?.events.count == 1 && batch?.revision == revision)
+                }
+            }
+        }
+    }
+
     @Test func `a write with a lost response stays unknown when the new login fails`() async throws {
         try await Self.withUser { root, client, line in
             line.delayResponses(by: .seconds(600))

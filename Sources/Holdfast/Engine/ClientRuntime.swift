@@ -132,6 +132,13 @@ final class ClientRuntime: Sendable {
 
     func withdraw(_ ticket: RoutedCallID) { post { $0?.withdraw(ticket) } }
 
+    /// Makes the next call log in again, because the token of this one was rejected.
+    func forgetToken(of ticket: RoutedCallID) {
+        post { engine in
+            if let engine, let call = engine.calls[ticket] { engine.login.forgetToken(of: call) }
+        }
+    }
+
     func resume(_ ticket: RoutedCallID) { post { $0?.resume(ticket) } }
 
     func send(_ message: [UInt8], on ticket: RoutedCallID) { post { $0?.send(message, on: ticket) } }

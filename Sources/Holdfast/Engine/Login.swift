@@ -22,7 +22,7 @@ struct Login {
     }
 
     /// A new token can be invalid by the time of the retry: users changed again, or the retry went to an etcd member that restarted.
-    private static let renewalsMax = 10
+    static let renewalsMax = 10
 
     private var state = State.unknown
     private var waiting: [PendingCall] = []
@@ -64,13 +64,21 @@ struct Login {
 
     /// Whether a call was rejected only because of its token, and is worth a retry with a new one. The next call then requests the token.
     mutating func mustRenew(after status: Status, _ call: PendingCall) -> Bool {
-        let isStale = [EtcdError.invalidAuthToken, .authOldRevision, .userEmpty].contains {
-            $0.message == status.message
-        }
-        guard isStale, call.staleTokens < Self.renewalsMax, call.request.method != .authenticate else { return false }
+        guard Self.isStaleToken(status.message), call.staleTokens < Self.renewalsMax,
+            call.request.method != .authenticate
+        else { return false }
+        forgetToken(of: call)
+        return true
+    }
+
+    /// Whether an error or the reason for a canceled watch, which ends with the error, is about the token.
+    static func isStaleToken(_ message: String) -> Bool {
+        [EtcdError.invalidAuthToken, .authOldRevision, .userEmpty].contains { message.hasSuffix($0.message) }
+    }
+
+    mutating func forgetToken(of call: PendingCall) {
         // Another call may have led to a new token already.
         if call.token == token, !isRequested { state = .unknown }
-        return true
     }
 
     private var isRequested: Bool {

@@ -86,6 +86,12 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         open(within: end.map { ContinuousClock.now.duration(to: $0) } ?? .seconds(1 << 30))
     }
 
+    /// Opens the stream again with a new token.
+    func logInAgain() async throws(HoldfastError) {
+        if let stream = state.withLock({ $0.stream }) { runtime.forgetToken(of: stream.ticket) }
+        try await beginAgain()
+    }
+
     private func open(within time: Duration) {
         let message = state.withLock { $0.course.begin().encoded() }
         var request = CallRequest(method: method, message: message, timeout: time)

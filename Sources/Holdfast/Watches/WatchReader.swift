@@ -6,9 +6,13 @@ internal import Synchronization
 final class WatchReader: Sendable {
     private let stream: ResumingStream<WatchProgress>
     private let awaitsProgress = Atomic(false)
+    private let hasUser: Bool
+    /// How often in a row the watch was rejected because of its token.
+    private let staleTokens = Atomic(0)
 
     init(_ client: HoldfastClient, _ course: WatchProgress) {
         stream = ResumingStream(.watch, course, of: client.runtime)
+        hasUser = client.configuration.user != nil
     }
 
     /// Starts the watch, and waits until a member has accepted it.
@@ -46,6 +50,7 @@ final class WatchReader: Sendable {
         switch step {
         case .nothing, .changes, .unchanged: return step
         case .begun:
+            staleTokens.store(0, ordering: .relaxed)
             // Request it again, because the first request may have been lost with the previous connection.
             if awaitsProgress.load(ordering: .relaxed) { requestProgress() }
             return step
@@ -56,6 +61,12 @@ final class WatchReader: Sendable {
             )
             error.restartAt = Revision(revision)
             throw error
+        // A watch is rejected with a response, so the engine sees no error.
+        case .ended(let reason, _)
+        where hasUser && Login.isStaleToken(reason)
+            && staleTokens.add(1, ordering: .relaxed).newValue <= Login.renewalsMax:
+            try await stream.logInAgain()
+            return .nothing
         case .ended(let reason, let isPassing):
             guard isPassing else { throw HoldfastError(.failedPrecondition, .notApplied, reason) }
             try await stream.beginAgain()
