@@ -70,6 +70,11 @@ let basics: [Target] = [
 
 // MARK: Pure cores
 
+let webFiles = [
+    "index.html", "style.css", "icon.svg", "app.js", "dom.js", "format.js", "stream.js", "overview.js", "keys.js",
+    "values.js", "coordination.js", "registries.js",
+]
+
 let cores: [Target] = [
     module("Raft", ["Determinism", "Bytes", "Identifiers", mutations]),
     module("MVCC", ["Bytes", mutations]),
@@ -90,6 +95,8 @@ let cores: [Target] = [
     module("WebSocket", ["Bytes"]),
     module("Security", ["JSON", "Bytes"]),
     module("YAML").unoptimised,
+    .target(name: "WebPage", resources: webFiles.map { .embedInCode("Files/\($0)") }, swiftSettings: strict)
+        .unoptimised,
     module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
 ]
 
@@ -116,7 +123,8 @@ let shells: [Target] = [
         [
             "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1", "HTTP2",
             "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
-            "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles",
+            "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
+            "WebPage",
         ]),
     module("LiveMigration", ["Coordination", "MVCC"]).optimisedForSize,
     module(

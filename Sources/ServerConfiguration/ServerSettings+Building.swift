@@ -111,6 +111,7 @@ extension ServerSettings {
         origins = try AllowedOrigins.read(values)
         hosts = try AllowedHosts.read(values)
         servesGateway = values.text(.enableGateway).flatMap { SettingsText.readBool($0) } ?? servesGateway
+        servesWebPage = try Self.boolean(.webPage, values) ?? servesWebPage
         guard let text = values.text(.listenMetricsURLs), !text.isEmpty else { return }
         listenMetricsURLs = try values.endpoints(.listenMetricsURLs, hosts: .numeric) ?? []
         for endpoint in listenMetricsURLs

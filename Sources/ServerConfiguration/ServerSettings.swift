@@ -57,6 +57,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var hosts: AllowedHosts
     /// Whether calls are also accepted as JSON.
     public var servesGateway: Bool
+    /// Whether the client port serves the web page.
+    public var servesWebPage = true
     /// Additional addresses that serve only health and metrics.
     public var listenMetricsURLs: [Endpoint]
     /// TLS for clients: the member's certificate, and the CAs that verify theirs; nil if no certificate is given.

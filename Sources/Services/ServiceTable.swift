@@ -8,7 +8,7 @@ public final class ServiceTable {
         KVService.self, WatchService.self, LeaseService.self, ClusterService.self, MaintenanceService.self,
         AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
         OperationsService.self, FencesService.self, FencedLocksService.self, TopicsService.self, UniqueService.self,
-        PartitionsService.self, MigrationService.self, UpgradeService.self,
+        PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self,
     ]
 
     /// The supported methods. All others fail with `Unimplemented`. Sessions refer to a method by its place in this list.

@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import HoldfastAPI
 
 /// The problems of a cluster, determined from the status of its members.
 struct ClusterDiagnosis: Sendable {
@@ -38,11 +39,6 @@ struct ClusterDiagnosis: Sendable {
         var status: MemberStatus? { try? result?.get() }
         var name: String { member.name.isEmpty ? "member \(member.id)" : member.name }
     }
-
-    /// The number of entries that a healthy follower may be behind.
-    static let entriesBehindMax: UInt64 = 1_000
-    /// The limit for the store's size, in percent of its quota.
-    static let fullnessMax: Int64 = 80
 
     let findings: [Finding]
 
@@ -106,12 +102,8 @@ struct ClusterDiagnosis: Sendable {
             let name = visits.first { $0.member.id == alarm.member }?.name ?? "member \(alarm.member)"
             let text =
                 switch alarm.kind {
-                case .noSpace:
-                    "NOSPACE alarm: the store of \(name) has reached its quota; writes fail, reads and deletions work. Delete keys and compact, or raise --quota-backend-bytes. If the alarm stays, run: holdfast alarm disarm"
-                case .corrupt where alarm.member.number == 0:
-                    "CORRUPT alarm: the members' data differs and no version has a majority; all requests are rejected. Stop all members, keep every data directory and restore a backup."
-                case .corrupt:
-                    "CORRUPT alarm: the data of \(name) differs from the other members'. Remove the member, add it again with an empty data directory, and run: holdfast alarm disarm"
+                case .noSpace: Advice.noSpace(of: name)
+                case .corrupt: Advice.corrupt(alarm.member.number == 0 ? nil : name)
                 case .other(let number):
                     "unknown alarm \(number) of \(name): use the holdfast program of the release that the members run"
                 }
@@ -129,7 +121,8 @@ struct ClusterDiagnosis: Sendable {
                         "\(visit.name) does not catch up: it has applied \(applied) of \(missed) log entries, and one more failure may stop all writes. Read its log, or remove the member and add it again."
                 )
             }
-            guard let applied = visit.status?.appliedIndex, applied < furthest, furthest - applied > entriesBehindMax
+            guard let applied = visit.status?.appliedIndex, applied < furthest,
+                furthest - applied > Advice.entriesBehindMax
             else { return nil }
             return Finding(
                 severity: .warning,
@@ -141,11 +134,11 @@ struct ClusterDiagnosis: Sendable {
         visits.compactMap { visit in
             guard let status = visit.status, status.storeBytesMax > 0 else { return nil }
             let percent = status.storeBytes / max(status.storeBytesMax / 100, 1)
-            guard percent >= fullnessMax else { return nil }
+            guard percent >= Advice.fullnessMax else { return nil }
             return Finding(
                 severity: .warning,
                 text:
-                    "the store of \(visit.name) is \(percent) % full: \(ByteCount.text(status.storeBytes)) of \(ByteCount.text(status.storeBytesMax)). Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+                    "the store of \(visit.name) is \(percent) % full: \(ByteCount.text(status.storeBytes)) of \(ByteCount.text(status.storeBytesMax)). \(Advice.nearlyFull)"
             )
         }
     }

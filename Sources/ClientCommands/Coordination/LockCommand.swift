@@ -14,6 +14,7 @@ struct LockCommand: ClientCommand {
         "wait", .timeLimit, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
     private static let isCompatible = Flag(
         "etcd", "use the lock of `etcdctl lock`, so that both exclude each other")
+    private static let showsHolders = Flag("who", "show who holds the lock and who waits, instead of taking it")
 
     static let entry = CommandEntry(
         "lock", ["NAME"], child: .words, "hold a lock while a program runs",
@@ -31,13 +32,19 @@ struct LockCommand: ClientCommand {
             It is killed before another process can get the lock, and the exit code is then 1.
             `etcdctl lock NAME` takes a different lock, without fencing tokens. --etcd uses that one, and sets ETCD_LOCK_KEY and ETCD_LOCK_REV.
             """,
-        flags: [isShared, permits, timeToLive, timeLimit, isCompatible],
+        flags: [isShared, permits, timeToLive, timeLimit, isCompatible, showsHolders],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
             .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
             .init("lock downloads --permits 3 -- ./fetch.sh", "up to three at a time"),
+            .init("lock --who jobs/nightly", "show the holder and the queue"),
         ]
-    ) { line throws(UsageError) in try LockCommand(line) }
+    ) { line throws(UsageError) in
+        let command = try LockCommand(line)
+        guard try line.has(showsHolders) else { return command }
+        guard command.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }
+        return LockHoldersCommand(name: command.name)
+    }
 
     let name: String
     let mode: LockMode

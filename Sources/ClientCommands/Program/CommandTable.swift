@@ -21,7 +21,8 @@ struct CommandTable: Sendable {
             (
                 "Cluster",
                 [
-                    CheckCommand.entry, EndpointHealthCommand.group, MemberListCommand.group, AlarmCommand.group,
+                    CheckCommand.entry, TopCommand.entry, EndpointHealthCommand.group, MemberListCommand.group,
+                    AlarmCommand.group,
                     MoveLeaderCommand.entry, DefragmentCommand.entry, UpgradeCommand.group, MigrateCommand.entry,
                     MirrorCommand.entry, BenchCommand.group,
                 ]

@@ -19,7 +19,8 @@ public struct FencedLockQueue: Hashable, Sendable {
         self.name = name
     }
 
-    private static let places = SystemKeyspace.prefix + Array("lock/".utf8)
+    /// The prefix of the entries of all locks.
+    public static let places = SystemKeyspace.prefix + Array("lock/".utf8)
     private static let delays = SystemKeyspace.prefix + Array("lock-delay/".utf8)
 
     /// The keys of all entries.

@@ -52,6 +52,9 @@ public struct PartitionGroup: Sendable {
     /// All keys of a group.
     public static func range(of name: [UInt8]) -> KeyRange { .prefix(PartitionKeys(name).prefix) }
 
+    /// The prefix of the keys of all groups.
+    public static let prefix = PartitionKeys.all
+
     /// The partitions as encoded messages `holdfast.v1.PartitionBlock`.
     public var blocks: [[UInt8]] { blockRanges.map { PartitionBlock.encoded(partitions[$0]) } }
 

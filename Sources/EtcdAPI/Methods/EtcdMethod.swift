@@ -116,6 +116,14 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case upgradeStatus = "/holdfast.v1.Upgrade/Status"
     case upgradeFinish = "/holdfast.v1.Upgrade/Finish"
 
+    // holdfast.v1.Inspect
+    case inspectCluster = "/holdfast.v1.Inspect/Cluster"
+    case inspectKeys = "/holdfast.v1.Inspect/Keys"
+    case inspectHistory = "/holdfast.v1.Inspect/History"
+    case inspectLocks = "/holdfast.v1.Inspect/Locks"
+    case inspectLeases = "/holdfast.v1.Inspect/Leases"
+    case inspectGroups = "/holdfast.v1.Inspect/Groups"
+
     // grpc.health.v1.Health
     case healthCheck = "/grpc.health.v1.Health/Check"
     case healthWatch = "/grpc.health.v1.Health/Watch"

@@ -9,7 +9,7 @@ extension APISchema {
                 "holdfast.v1.Header",
                 [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
         ] + messagesOfOperations + messagesOfFences + messagesOfTopics + messagesOfLocks + messagesOfUnique
-            + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade,
+            + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade + messagesOfInspect,
         enums: [
             EnumDescriptor("holdfast.v1.OutcomeResponse.State", ["UNKNOWN", "APPLIED", "NOT_APPLIED"]),
             EnumDescriptor("holdfast.v1.LockMode", ["EXCLUSIVE", "SHARED", "PERMIT"]),
@@ -22,6 +22,7 @@ extension APISchema {
             EnumDescriptor("holdfast.v1.PartitionSettings.Approval", ["NONE", "REBALANCING", "EVERYTHING"]),
             EnumDescriptor("holdfast.v1.PartitionDecision.Verdict", ["APPROVE", "REJECT", "ROLL_BACK"]),
             EnumDescriptor("holdfast.v1.MigrationResponse.State", ["NONE", "COPYING", "FINISHED"]),
+            EnumDescriptor("holdfast.v1.Severity", ["OK", "WARNING", "CRITICAL"]),
         ])
 
     private static let messagesOfOperations = [
@@ -43,6 +44,14 @@ extension APISchema {
 
     private static let messagesOfUpgrade = [
         UpgradeRequest.descriptor, UpgradeResponse.descriptor, MemberRelease.descriptor,
+    ]
+
+    private static let messagesOfInspect = [
+        InspectRequest.descriptor, ClusterOverview.descriptor, Finding.descriptor, MemberOverview.descriptor,
+        MemberReport.descriptor, TrafficSample.descriptor, ClusterEvent.descriptor, KeyListing.descriptor,
+        ListedKey.descriptor, ListedVersion.descriptor, KeyHistory.descriptor, LockListing.descriptor,
+        ListedLock.descriptor, ListedLockEntry.descriptor, LeaseListing.descriptor, ListedLease.descriptor,
+        GroupListing.descriptor,
     ]
 
     private static let messagesOfTopics = [

@@ -11,9 +11,10 @@ enum ReadyText {
             return "  \(member.name)  clients \(member.clientAddress)  peers \(member.peerAddress)  \(pid)"
         }
         func command(_ text: String) -> String { "  " + ClusterCommand.commandLine(text, data: shownPath) }
+        let page = layout.members.prefix(1).map { "  web page: http://\($0.clientAddress)/" }
         let count = layout.memberCount == 1 ? "1 member" : "\(layout.memberCount) members"
         return
-            (["Ready after \(seconds): \(count); \(view.leader)."] + members + [
+            (["Ready after \(seconds): \(count); \(view.leader)."] + page + members + [
                 "  data in \(dataPath)",
                 "Try, in another terminal:",
             ] + programs.preparation.map { "  \($0)" } + [

@@ -37,12 +37,15 @@ struct OrderedTree: Sendable {
     }
 
     /// Calls `goesOn` with the record at `position`, if there is one, and then with those before it in descending order,
-    /// until it returns false. For trees without versions.
+    /// until it returns false.
     func scanBackwards(from position: TreePosition, _ goesOn: (UnsafeRawBufferPointer, VersionRecord) -> Bool) {
         guard var (leaf, index) = place(before: position, inclusive: true) else { return }
         while leaf.withKey(index, { goesOn($0, leaf.records[index]) }) {
             if index == 0 {
-                guard let next = leaf.withKey(0, { place(before: .before($0), inclusive: false) }) else { return }
+                let first = leaf.records[0]
+                guard let next = leaf.withKey(0, { place(before: first.position(of: $0), inclusive: false) }) else {
+                    return
+                }
                 (leaf, index) = next
             } else {
                 index -= 1

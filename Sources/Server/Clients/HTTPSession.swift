@@ -35,11 +35,13 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     private var isRejected = false
     /// A request that waits until the client has read the earlier responses.
     private var held: HTTP1Request?
-    /// CORS fields for every response to the current request.
-    private var originFields: [HTTP1Field] = []
+    /// Fields for every response to the current request: those of CORS, or those of the web page.
+    private var commonFields: [HTTP1Field] = []
     /// Created on demand: most connections never use it.
     private(set) lazy var link = GatewayLink(member: member, owner: self)
     private var hasLink = false
+    /// Whether the response is the web page's stream of events, which never ends.
+    private var isPage = false
     /// Set when the client has switched to WebSocket. From then on it handles everything on the connection.
     private var socket: WebSocketSession?
 
@@ -68,6 +70,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     }
 
     func peerFinished(_ connection: Connection) {
+        if isPage { return connection.close() }
         if socket != nil || hasLink && link.endsWithClient {
             link.close()
             return connection.close()
@@ -82,7 +85,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
 
     func closed(_ connection: Connection, _ reason: CloseReason) {
         if !isRejected { member.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
-        if hasLink { link.close() }
+        endLink()
         socket?.closed()
         member.clientConnections.ended(connection.peer)
         member.ended(self)
@@ -118,7 +121,10 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     }
 
     /// The response is complete.
-    func endLink() { if hasLink { link.close() } }
+    func endLink() {
+        if hasLink { link.close() }
+        if isPage { member.pages.remove(self) }
+    }
 
     // MARK: Responses
 
@@ -145,7 +151,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
 
     func respond(_ response: HTTP1Response) {
         var response = response
-        response.fields += originFields
+        response.fields += commonFields
         switch carrier {
         case .connection: carryOut(machine.respond(response, now: member.loop.now.nanoseconds))
         case .exchange(let exchange): exchange.respond(response)
@@ -156,10 +162,21 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         respond(HTTP1Response(status: rejection.httpStatus, fields: [.json], body: rejection.body))
     }
 
-    func beginStream() {
+    func beginStream() { beginStream(.json) }
+
+    /// Begins the stream of events of a web page.
+    func beginEvents() {
+        isPage = true
+        machine.watchForEnd()
+        // nginx would hold back the events.
+        commonFields.append(HTTP1Field("X-Accel-Buffering", "no"))
+        beginStream(HTTP1Field("Content-Type", "text/event-stream"))
+    }
+
+    private func beginStream(_ type: HTTP1Field) {
         switch carrier {
-        case .connection: carryOut(machine.beginStream(200, fields: [.json] + originFields))
-        case .exchange(let exchange): exchange.begin(200, [.json] + originFields)
+        case .connection: carryOut(machine.beginStream(200, fields: [type] + commonFields))
+        case .exchange(let exchange): exchange.begin(200, [type] + commonFields)
         }
     }
 
@@ -197,7 +214,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
             member.recordAbuse(.abuse, of: connection)
         }
         if step.closes {
-            if hasLink { link.close() }
+            endLink()
             connection.closeAfterFlush()
             return
         }
@@ -214,10 +231,17 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     private func begin(_ request: HTTP1Request) {
         // As in etcd, the port for health and metrics does not check the host.
         if scope == .everything, let rejection = member.settings.hosts.rejection(of: request) {
-            originFields = []
+            commonFields = []
             return respond(rejection)
         }
-        originFields = member.settings.origins.fields(for: request)
+        if scope == .everything, member.settings.servesWebPage,
+            let route = PageRoute(request.path, member.gateway.routes)
+        {
+            commonFields = member.pageFields
+            if case .call = route { hasLink = true }
+            return member.serve(route, request, of: self)
+        }
+        commonFields = member.settings.origins.fields(for: request)
         hasLink = hasLink || GatewayRoutes.claims(request.path)
         if hasLink { machine.watchForEnd() }
         member.respond(request, of: self)

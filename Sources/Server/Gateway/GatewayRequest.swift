@@ -18,12 +18,16 @@ struct GatewayRequest {
     static let metadataBytesMax = 8_192
     static let metadataFieldsMax = 32
 
+    init(method: EtcdMethod, messages: [[UInt8]], timeoutNanoseconds: UInt64) {
+        (self.method, self.messages, self.timeoutNanoseconds) = (method, messages, timeoutNanoseconds)
+    }
+
     init(_ method: EtcdMethod, _ request: HTTP1Request, _ transcoder: GatewayTranscoder) throws(GatewayError) {
         self.method = method
         messages = try Self.messages(of: method, in: request.body, transcoder)
         if let text = request.values(of: "grpc-timeout").first {
             guard let timeout = Timeout.nanoseconds(in: text) else {
-                throw Self.invalid("invalid grpc-timeout: \(text.prefix(16))")
+                throw .invalid("invalid grpc-timeout: \(text.prefix(16))")
             }
             timeoutNanoseconds = timeout
         }
@@ -37,7 +41,7 @@ struct GatewayRequest {
         do throws(JSONError) {
             return try transcoder.requests(of: method, in: body)
         } catch {
-            throw invalid(error.description)
+            throw .invalid(error.description)
         }
     }
 
@@ -51,14 +55,14 @@ struct GatewayRequest {
             bytes += name.utf8.count + field.value.utf8.count
             count += 1
             guard bytes <= Self.metadataBytesMax, count <= Self.metadataFieldsMax else {
-                throw Self.invalid("too many header fields for the metadata of a call")
+                throw .invalid("too many header fields for the metadata of a call")
             }
             guard field.value.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
-                throw Self.invalid("the field \(field.name) has characters that are not allowed in metadata")
+                throw .invalid("the field \(field.name) has characters that are not allowed in metadata")
             }
             if name.hasSuffix("-bin") {
                 guard let value = Base64.standard.decode(Array(field.value.utf8)) else {
-                    throw Self.invalid("the field \(field.name) is not base64")
+                    throw .invalid("the field \(field.name) is not base64")
                 }
                 metadata.append(name, value)
             } else {
@@ -81,8 +85,10 @@ struct GatewayRequest {
         let name = String(field.dropFirst(prefix.count))
         return name.isEmpty || name.hasPrefix("grpc") || reserved.contains(name) ? nil : name
     }
+}
 
-    private static func invalid(_ message: String) -> GatewayError {
+extension GatewayError {
+    static func invalid(_ message: String) -> GatewayError {
         GatewayError(code: StatusCode.invalidArgument.rawValue, message: message)
     }
 }

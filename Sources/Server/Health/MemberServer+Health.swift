@@ -40,7 +40,7 @@ extension MemberServer {
         }
     }
 
-    private func healthFacts() -> HealthFacts {
+    func healthFacts() -> HealthFacts {
         guard let node = host.node else { return HealthFacts(hasLeader: false) }
         var facts = HealthFacts(
             hasLeader: node.raft.leader != nil, isLearner: node.raft.configuration.learners.contains(id))

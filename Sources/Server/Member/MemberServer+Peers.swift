@@ -125,11 +125,13 @@ extension MemberServer: PeerLinksHandler {
     func linked(_ member: MemberID) {
         log.info("connected to peer", ["peer": .identifier(member.rawValue)])
         host.collectedNotices.append(.connected(member))
+        noteLink(to: member, isUp: true)
     }
 
     func unlinked(_ member: MemberID) {
         log.info("lost the connection to peer", ["peer": .identifier(member.rawValue)])
         host.collectedNotices.append(.disconnected(member))
+        noteLink(to: member, isUp: false)
     }
 
     func attemptFailed(_ member: MemberID) { searchAddresses() }
@@ -140,7 +142,7 @@ extension MemberServer: PeerLinksHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
-        if takeProbe(bytes, kind, from: sender.member) { return }
+        if takeProbe(bytes, kind, from: sender.member) || takeReport(bytes, kind, from: sender.member) { return }
         guard kind == Self.replicaFrame, group == Self.group, let message = PeerMessage(decoding: bytes) else {
             log.warn(
                 "ignored a message from a peer that this release cannot read",

@@ -128,6 +128,7 @@ extension MemberServer {
         switch event {
         case .leadershipChanged(let change):
             metrics.leaders.note(change.leader)
+            noteLeader(change.leader, in: change.term)
             log.info(
                 "leadership",
                 [

@@ -65,6 +65,8 @@ final class MemberServer {
     var rejectionsLoggedNext = Instant(nanoseconds: 0)
     var rejectionsNotLogged = 0
     var metrics = MemberMetrics()
+    var overviewState = OverviewState()
+    private(set) lazy var pages = PageFeeds(member: self)
     let gateway = GatewayServices()
     /// Gateway links that received responses in this turn.
     var gatewaysWithInput: [GatewayLink] = []
@@ -118,6 +120,7 @@ final class MemberServer {
             throw StartError("cannot start the disk threads: \(error)", code: 1)
         }
         host.countBackups = { [unowned self] in sessions.values.reduce(0) { $0 + $1.backups } }
+        host.overview = { [unowned self] in overview() }
         if let origin { become(origin) }
     }
 
@@ -170,6 +173,7 @@ final class MemberServer {
                 retryRecovery()
                 sendNotifications()
                 host.everySecond()
+                sendReports()
             }
             loop.scheduleRepeating(every: .milliseconds(settings.watchProgressMilliseconds)) { [unowned self] in
                 host.sendWatchProgress()
@@ -186,6 +190,7 @@ final class MemberServer {
         socketFiles.removeAll()
         disk?.stop()
         host.stop()
+        overviewState.thread?.stop()
         loop.closeAll()
         return exit ?? .stopped
     }
@@ -379,6 +384,7 @@ final class MemberServer {
     private func checkSessions() {
         for number in sessions.keys.sorted() { sessions[number]?.checkDeadlines(now: loop.now) }
         for number in webSessions.keys.sorted() { webSessions[number]?.checkDeadlines(now: loop.now) }
+        pages.checkDeadlines()
     }
 
     // MARK: Stopping

@@ -11,6 +11,9 @@ struct CallMetrics {
     /// By method and status code.
     private var handled: [UInt64]
     private var handling: [Histogram]
+    /// Whether the calls of a method count as traffic. The duration of the others depends on their clients.
+    private let isTraffic: [Bool]
+    private var traffic = TrafficCounts()
 
     private static let codes = StatusCode.allCases.count
     /// The default buckets of Prometheus's client libraries.
@@ -24,6 +27,10 @@ struct CallMetrics {
         (started, received, sent) = (none, none, none)
         handled = Array(repeating: 0, count: methods.count * Self.codes)
         handling = Array(repeating: Histogram(bounds: Self.bounds), count: methods.count)
+        let waiting: [EtcdMethod] = [.lock, .electionCampaign, .locksWait, .authenticate]
+        isTraffic = methods.map {
+            $0.streaming == .unary && !waiting.contains($0) && $0.service != "holdfast.v1.Inspect"
+        }
     }
 
     mutating func began(_ method: Int) { started[method] &+= 1 }
@@ -35,6 +42,13 @@ struct CallMetrics {
     mutating func ended(_ method: Int, _ code: StatusCode, after nanoseconds: UInt64) {
         handled[method &* Self.codes &+ code.rawValue] &+= 1
         handling[method].observe(nanoseconds)
+        if isTraffic[method] { traffic.count(code, after: nanoseconds) }
+    }
+
+    /// The traffic since the last call.
+    mutating func takeTraffic() -> TrafficCounts {
+        defer { traffic = TrafficCounts() }
+        return traffic
     }
 
     func write(_ text: inout MetricsText) {

@@ -69,6 +69,7 @@ extension FlagTable {
             "history to keep: with periodic, hours or a time such as 30m; with revision, a number of revisions; 0 keeps everything",
             default: .value("0")),
         .init(.enableGateway, "BOOL", "accept calls as JSON under /v3/", default: .value("true")),
+        .init(.webPage, "BOOL", "serve the web page that shows the cluster and its data", default: .value("true")),
         .init(
             .crossOrigins, "ORIGINS", "web origins allowed by CORS, separated by commas, or *",
             default: .value("*")),

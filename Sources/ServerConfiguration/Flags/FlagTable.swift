@@ -41,6 +41,7 @@ enum FlagTable {
         FlagRule(.crossOrigins),
         FlagRule(.hostWhitelist),
         FlagRule(.enableGateway, .boolean),
+        FlagRule(.webPage, .boolean),
         FlagRule(.listenMetricsURLs),
         FlagRule(.authToken),
         FlagRule(.authTokenTTL, .integer),

@@ -31,6 +31,7 @@ enum SupportedFlag: String, CaseIterable {
     case crossOrigins = "cors"
     case hostWhitelist = "host-whitelist"
     case enableGateway = "enable-grpc-gateway"
+    case webPage = "web-page"
     case listenMetricsURLs = "listen-metrics-urls"
     case certificateFile = "cert-file"
     case keyFile = "key-file"

@@ -49,6 +49,8 @@ extension EtcdMethod {
         case .migrationStatus: .everybody
         case .migrationApply, .migrationDigest, .upgradeFinish: .root
         case .upgradeStatus: .anyUser
+        // Lists leave out what the user may not read.
+        case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups: .anyUser
         case .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
         }
     }

@@ -32,8 +32,11 @@ extension ServiceHost {
     }
 
     /// A learner serves only its status and serializable ranges, as in etcd. ``KVService`` rejects linearizable ones.
+    /// ``InspectService`` reads only this member's state.
     private func checkLearnerServes(_ method: EtcdMethod) throws(RequestError) {
-        guard method == .status || method == .kvRange else { throw RequestError(.notSupportedForLearner) }
+        guard method == .status || method == .kvRange || InspectService.methods.contains(method) else {
+            throw RequestError(.notSupportedForLearner)
+        }
     }
 
     /// A call whose requests follow.

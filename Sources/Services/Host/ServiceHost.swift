@@ -1,6 +1,7 @@
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
+public import HoldfastAPI
 internal import MVCC
 public import Observability
 public import Raft
@@ -29,6 +30,8 @@ public final class ServiceHost {
     public var isLearner = false
     /// The number of backups that are being sent, on all connections.
     public var countBackups: () -> Int = { 0 }
+    /// The cluster as this member sees it, from the reports of the others.
+    public var overview: () -> ClusterOverview = { ClusterOverview() }
 
     // Input for the replica that this turn has collected.
     public var collectedRequests: [Request] = []

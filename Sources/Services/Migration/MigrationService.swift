@@ -91,7 +91,7 @@ extension EtcdMethod {
         switch self {
         case .migrationStatus, .migrationApply, .migrationDigest, .upgradeStatus, .upgradeFinish, .status, .alarm,
             .moveLeader, .memberList, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .authStatus,
-            .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha:
+            .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha, .inspectCluster:
             true
         default: false
         }

@@ -26,6 +26,17 @@ extension AuthStore {
         evaluate(principal) { permits(.reads(range), to: $0) { _ in [] } }
     }
 
+    /// The keys outside the registries that the principal may read, as ascending ranges with an end and with gaps between them.
+    public func readableRanges(_ principal: Principal?) throws(AuthError) -> [KeyRange] {
+        var ranges = [KeyRange.all]
+        let rejection = evaluate(principal) { user in
+            ranges = KeyCoverage(user.roles.flatMap { self[$0]?.readable.ranges ?? [] }).ranges
+            return true
+        }
+        if let rejection { throw rejection }
+        return ranges
+    }
+
     /// The error if the principal may not execute a transaction that only reads.
     public func readError(_ transaction: Transaction, _ principal: Principal?) -> AuthError? {
         evaluate(principal) { user in transaction.allEffects { permits($0, to: user) { _ in [] } } }

@@ -48,6 +48,14 @@ struct KeyCoverage: Hashable, Sendable {
         }
     }
 
+    /// The intervals, in ascending order.
+    var ranges: [KeyRange] {
+        intervals.map { interval in
+            guard case .key(let end) = interval.end else { return .from(interval.start) }
+            return KeyRange(key: interval.start, end: end)
+        }
+    }
+
     /// The end of the interval that contains the key.
     private func end(ofIntervalContaining key: [UInt8]) -> Bound? {
         var (low, high) = (0, intervals.count)

@@ -1,0 +1,23 @@
+/// What an operator does about a problem. `holdfast check`, `holdfast top` and the web page say the same.
+package enum Advice {
+    /// A member that is further behind than this many entries is reported.
+    package static let entriesBehindMax: UInt64 = 1_000
+    /// A store that has reached this percentage of its quota is reported.
+    package static let fullnessMax = 80
+
+    package static func noSpace(of member: String) -> String {
+        "NOSPACE alarm: the store of \(member) has reached its quota; writes fail, reads and deletions work. Delete keys and compact, or raise --quota-backend-bytes. If the alarm stays, run: holdfast alarm disarm"
+    }
+
+    /// - Parameter member: nil if no version of the data has a majority.
+    package static func corrupt(_ member: String?) -> String {
+        guard let member else {
+            return
+                "CORRUPT alarm: the members' data differs and no version has a majority; all requests are rejected. Stop all members, keep every data directory and restore a backup."
+        }
+        return
+            "CORRUPT alarm: the data of \(member) differs from the other members'. Remove the member, add it again with an empty data directory, and run: holdfast alarm disarm"
+    }
+
+    package static let nearlyFull = "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+}

@@ -1,0 +1,163 @@
+public import EtcdAPI
+public import Protobuf
+
+// holdfast.v1.Inspect: the request of all methods, and the state of the cluster.
+
+public struct Severity: ProtobufEnum {
+    public let rawValue: Int32
+
+    public init(rawValue: Int32) { self.rawValue = rawValue }
+
+    public static let ok = Severity(rawValue: 0)
+    /// The cluster works, but something needs care soon.
+    public static let warning = Severity(rawValue: 1)
+    /// The cluster, or a part of it, does not work.
+    public static let critical = Severity(rawValue: 2)
+    public static let definedNumbers: ClosedRange<Int32> = 0...2
+}
+
+public struct InspectRequest: DescribedMessage {
+    /// A key or a prefix of keys or names, as the method says.
+    public var name: [UInt8] = []
+    /// Where the list continues: the `next` of the previous response.
+    public var from: [UInt8] = []
+    /// For Locks: only the locks with exactly this name, with more of their queues.
+    public var exact = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.InspectRequest"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "name", \.name), .bytes(2, "from", \.from), .bool(3, "exact", \.exact),
+    ]
+}
+
+/// The cluster as one member sees it.
+public struct ClusterOverview: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The highest severity of the findings.
+    public var severity = Severity.ok
+    /// The health of the cluster in one sentence.
+    public var summary = ""
+    public var findings: [Finding] = []
+    public var members: [MemberOverview] = []
+    /// The last five minutes, oldest first.
+    public var traffic: [TrafficSample] = []
+    /// The last events that this member saw, oldest first.
+    public var events: [ClusterEvent] = []
+    /// The caller; empty while authentication is off.
+    public var user = ""
+    /// The wall clock of this member.
+    public var unixSeconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ClusterOverview"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .enumeration(2, "severity", "holdfast.v1.Severity", \.severity),
+        .string(3, "summary", \.summary), .messages(4, "findings", \.findings), .messages(5, "members", \.members),
+        .messages(6, "traffic", \.traffic), .messages(7, "events", \.events), .string(8, "user", \.user),
+        .uint64(9, "unix_seconds", \.unixSeconds),
+    ]
+}
+
+/// A problem, and what to do about it.
+public struct Finding: DescribedMessage {
+    public var severity = Severity.ok
+    public var text = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.Finding"
+    public static let fields: [MessageField<Self>] = [
+        .enumeration(1, "severity", "holdfast.v1.Severity", \.severity), .string(2, "text", \.text),
+    ]
+}
+
+public struct MemberOverview: DescribedMessage {
+    public var id: UInt64 = 0
+    public var name = ""
+    public var clientURLs: [String] = []
+    public var version = ""
+    /// leader, follower, candidate, learner, unreachable or not started
+    public var role = ""
+    /// How many committed entries the member had not applied at its last report.
+    public var entriesBehind: UInt64 = 0
+    /// Missing if the member is unreachable, or runs a release that sends none.
+    public var report: MemberReport?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MemberOverview"
+    public static let fields: [MessageField<Self>] = [
+        .uint64(1, "id", \.id), .string(2, "name", \.name), .strings(3, "client_urls", \.clientURLs),
+        .string(4, "version", \.version), .string(5, "role", \.role), .uint64(6, "entries_behind", \.entriesBehind),
+        .message(7, "report", \.report),
+    ]
+}
+
+/// What each member sends to the others once a second.
+public struct MemberReport: DescribedMessage {
+    public var term: UInt64 = 0
+    /// 0 if the member knows none.
+    public var leader: UInt64 = 0
+    public var campaigning = false
+    /// The index of the last log entry that the member has applied.
+    public var applied: UInt64 = 0
+    public var storeBytes: UInt64 = 0
+    /// 0 if there is no quota.
+    public var quotaBytes: UInt64 = 0
+    /// Free space on the file system of the data directory.
+    public var diskFreeBytes: UInt64 = 0
+    public var residentBytes: UInt64 = 0
+    public var watchers: UInt64 = 0
+    /// The requests that ended in the last second. Element N counts those that took less than 2^N microseconds, and at least half of that.
+    public var durations: [UInt64] = []
+    /// How many of them failed because of the cluster, not because of the request.
+    public var failures: UInt64 = 0
+    public var problems: [Finding] = []
+    /// The time of the member's last verified backup; 0 if there is none.
+    public var backupUnixSeconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MemberReport"
+    public static let fields: [MessageField<Self>] = [
+        .uint64(1, "term", \.term), .uint64(2, "leader", \.leader), .bool(3, "campaigning", \.campaigning),
+        .uint64(4, "applied", \.applied), .uint64(5, "store_bytes", \.storeBytes),
+        .uint64(6, "quota_bytes", \.quotaBytes), .uint64(7, "disk_free_bytes", \.diskFreeBytes),
+        .uint64(8, "resident_bytes", \.residentBytes), .uint64(9, "watchers", \.watchers),
+        .uint64s(10, "durations", \.durations), .uint64(11, "failures", \.failures),
+        .messages(12, "problems", \.problems), .uint64(13, "backup_unix_seconds", \.backupUnixSeconds),
+    ]
+}
+
+/// The requests that ended at all members, per second. Streams and calls that wait for a lock do not count.
+public struct TrafficSample: DescribedMessage {
+    public var unixSeconds: UInt64 = 0
+    public var requests: UInt64 = 0
+    public var failures: UInt64 = 0
+    public var p50Microseconds: UInt64 = 0
+    public var p99Microseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.TrafficSample"
+    public static let fields: [MessageField<Self>] = [
+        .uint64(1, "unix_seconds", \.unixSeconds), .uint64(2, "requests", \.requests),
+        .uint64(3, "failures", \.failures), .uint64(4, "p50_microseconds", \.p50Microseconds),
+        .uint64(5, "p99_microseconds", \.p99Microseconds),
+    ]
+}
+
+public struct ClusterEvent: DescribedMessage {
+    public var unixMilliseconds: UInt64 = 0
+    public var text = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ClusterEvent"
+    public static let fields: [MessageField<Self>] = [
+        .uint64(1, "unix_milliseconds", \.unixMilliseconds), .string(2, "text", \.text),
+    ]
+}

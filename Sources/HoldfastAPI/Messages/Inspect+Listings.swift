@@ -1,0 +1,173 @@
+public import EtcdAPI
+
+// holdfast.v1.Inspect: lists of what the store contains.
+
+public struct KeyListing: DescribedMessage {
+    public var header: ResponseHeader?
+    public var entries: [ListedKey] = []
+    /// Empty at the end of the list.
+    public var next: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.KeyListing"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "entries", \.entries), .bytes(3, "next", \.next),
+    ]
+}
+
+/// A key, or a folder: the keys that share a prefix that ends with a slash.
+public struct ListedKey: DescribedMessage {
+    public var key: [UInt8] = []
+    /// For a folder, the number of its keys that the caller may read; 0 for a key.
+    public var count: UInt64 = 0
+    /// Missing for a folder.
+    public var current: ListedVersion?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedKey"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "key", \.key), .uint64(2, "count", \.count), .message(3, "current", \.current),
+    ]
+}
+
+public struct ListedVersion: DescribedMessage {
+    public var revision: Int64 = 0
+    /// 0 for a deletion.
+    public var version: Int64 = 0
+    public var lease: Int64 = 0
+    public var valueBytes: UInt64 = 0
+    /// Up to 120 bytes.
+    public var valueStart: [UInt8] = []
+    /// When the version was written; 0 if this member does not know.
+    public var unixSeconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedVersion"
+    public static let fields: [MessageField<Self>] = [
+        .int64(1, "revision", \.revision), .int64(2, "version", \.version), .int64(3, "lease", \.lease),
+        .uint64(4, "value_bytes", \.valueBytes), .bytes(5, "value_start", \.valueStart),
+        .uint64(6, "unix_seconds", \.unixSeconds),
+    ]
+}
+
+public struct KeyHistory: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Newest first.
+    public var versions: [ListedVersion] = []
+    /// Empty at the end of the list.
+    public var next: [UInt8] = []
+    /// Versions that were replaced up to this revision are deleted.
+    public var compacted: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.KeyHistory"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "versions", \.versions), .bytes(3, "next", \.next),
+        .int64(4, "compacted", \.compacted),
+    ]
+}
+
+public struct LockListing: DescribedMessage {
+    public var header: ResponseHeader?
+    public var locks: [ListedLock] = []
+    /// Empty at the end of the list.
+    public var next: [UInt8] = []
+    /// There are too many leases to find all locks and elections of etcd's API. A request with `exact` finds each.
+    public var incomplete = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.LockListing"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "locks", \.locks), .bytes(3, "next", \.next),
+        .bool(4, "incomplete", \.incomplete),
+    ]
+}
+
+public struct ListedLock: DescribedMessage {
+    public var name: [UInt8] = []
+    /// A lock or an election of etcd's API, not one of the service Locks.
+    public var etcd = false
+    /// The number of holders and waiters.
+    public var length: UInt64 = 0
+    /// The first of them, in queue order.
+    public var entries: [ListedLockEntry] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedLock"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "name", \.name), .bool(2, "etcd", \.etcd), .uint64(3, "length", \.length),
+        .messages(4, "entries", \.entries),
+    ]
+}
+
+public struct ListedLockEntry: DescribedMessage {
+    public var token: Int64 = 0
+    public var held = false
+    /// exclusive, shared, or the number of permits
+    public var mode = ""
+    /// The start of the label, or of a candidate's value.
+    public var label: [UInt8] = []
+    public var lease: Int64 = 0
+    /// Since when the entry holds the lock or waits; 0 if this member does not know.
+    public var sinceUnixSeconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedLockEntry"
+    public static let fields: [MessageField<Self>] = [
+        .int64(1, "token", \.token), .bool(2, "held", \.held), .string(3, "mode", \.mode), .bytes(4, "label", \.label),
+        .int64(5, "lease", \.lease), .uint64(6, "since_unix_seconds", \.sinceUnixSeconds),
+    ]
+}
+
+public struct LeaseListing: DescribedMessage {
+    public var header: ResponseHeader?
+    public var leases: [ListedLease] = []
+    /// Empty at the end of the list. A response may contain few or no leases although more follow.
+    public var next: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.LeaseListing"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "leases", \.leases), .bytes(3, "next", \.next),
+    ]
+}
+
+public struct ListedLease: DescribedMessage {
+    public var id: Int64 = 0
+    public var ttlMilliseconds: UInt64 = 0
+    public var remainingMilliseconds: UInt64 = 0
+    public var keyCount: UInt64 = 0
+    /// The first 256 bytes of the first three keys. Empty if the lease has more than 64.
+    public var keys: [[UInt8]] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedLease"
+    public static let fields: [MessageField<Self>] = [
+        .int64(1, "id", \.id), .uint64(2, "ttl_milliseconds", \.ttlMilliseconds),
+        .uint64(3, "remaining_milliseconds", \.remainingMilliseconds), .uint64(4, "key_count", \.keyCount),
+        .byteStrings(5, "keys", \.keys),
+    ]
+}
+
+public struct GroupListing: DescribedMessage {
+    public var header: ResponseHeader?
+    public var groups: [String] = []
+    /// Empty at the end of the list.
+    public var next: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.GroupListing"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .strings(2, "groups", \.groups), .bytes(3, "next", \.next),
+    ]
+}

@@ -1,0 +1,106 @@
+internal import Coordination
+internal import HoldfastAPI
+internal import Raft
+
+/// Judges a cluster by what one member knows of it.
+struct ClusterHealth {
+    struct Member {
+        var overview: MemberOverview
+        var isVoter: Bool
+        var isReachable: Bool
+    }
+
+    /// The member whose knowledge this is.
+    var observer: String
+    var members: [Member]
+    /// The name of the leader; nil if the observer knows none.
+    var leader: String?
+    var alarms: [Alarm] = []
+
+    /// Sets the members, the findings and the summary.
+    func describe(in overview: inout ClusterOverview) {
+        let all = leadership + alarms.map(finding) + members.flatMap(findings) + versions
+        overview.findings = all.filter { $0.severity == .critical } + all.filter { $0.severity != .critical }
+        overview.severity = overview.findings.first?.severity ?? .ok
+        overview.members = members.map(\.overview)
+        overview.summary = summary(overview.severity)
+    }
+
+    private func summary(_ severity: Severity) -> String {
+        let (running, count) = (members.count(where: \.isReachable), members.count)
+        guard let leader else {
+            return "No leader: \(observer) reaches \(running) of \(count) members, and cannot write."
+        }
+        let state =
+            count == 1 ? "\(leader) is the only member" : "\(running) of \(count) members run, and \(leader) leads"
+        return switch severity {
+        case .ok: "Healthy: \(state)."
+        case .warning: "Working, but needs care: \(state)."
+        default: "Some requests fail: \(state)."
+        }
+    }
+
+    private var leadership: [Finding] {
+        guard leader == nil else { return [] }
+        let voters = members.filter(\.isVoter)
+        let (running, needed) = (voters.count(where: \.isReachable), voters.count / 2 + 1)
+        let text =
+            running < needed
+            ? "no quorum: \(observer) reaches \(running) of \(voters.count) voters, and \(needed) are required. Start the missing members, or repair the network."
+            : "an election is in progress. If it lasts for more than a few seconds, check the network between the members."
+        return [Finding(.critical, text)]
+    }
+
+    private func finding(_ alarm: Alarm) -> Finding {
+        let name =
+            members.first { $0.overview.id == alarm.member }?.overview.name
+            ?? "member \(String(alarm.member, radix: 16))"
+        return Finding(
+            .critical,
+            alarm.kind == .noSpace
+                ? Advice.noSpace(of: name) : Advice.corrupt(alarm.member == Alarm.everyone ? nil : name))
+    }
+
+    private func findings(_ member: Member) -> [Finding] {
+        let name = member.overview.name
+        guard member.isReachable else {
+            let text =
+                member.overview.version.isEmpty
+                ? "\(name) was added but never started. Start it, or remove it."
+                : "\(observer) cannot reach \(name). Start it, or check the network; if its data is lost, replace it."
+            return [Finding(.warning, text)]
+        }
+        guard let report = member.overview.report else { return [] }
+        var found = report.problems.map {
+            Finding($0.severity == .critical ? .critical : .warning, "\(name): \($0.text)")
+        }
+        if member.overview.entriesBehind > Advice.entriesBehindMax {
+            found.append(
+                Finding(
+                    .warning,
+                    "\(name) is \(member.overview.entriesBehind) log entries behind. If it does not catch up, read its log."
+                ))
+        }
+        let percent = report.quotaBytes > 0 ? report.storeBytes / max(report.quotaBytes / 100, 1) : 0
+        if percent >= Advice.fullnessMax {
+            found.append(Finding(.warning, "the store of \(name) is \(percent) % full. \(Advice.nearlyFull)"))
+        }
+        return found
+    }
+
+    private var versions: [Finding] {
+        let all = Set(members.map(\.overview.version)).subtracting([""]).sorted()
+        guard all.count > 1 else { return [] }
+        return [
+            Finding(
+                .warning, "the members run different releases: \(all.joined(separator: ", ")). Upgrade the others too.")
+        ]
+    }
+}
+
+extension Finding {
+    init(_ severity: Severity, _ text: String) {
+        self.init()
+        (self.severity, self.text) = (severity, text)
+    }
+}

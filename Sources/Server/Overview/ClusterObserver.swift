@@ -1,0 +1,43 @@
+internal import Determinism
+internal import HoldfastAPI
+internal import Raft
+
+/// What a member remembers for its overview of the cluster: the last report of each member, recent traffic, and recent events.
+struct ClusterObserver {
+    static let secondsPerSample: UInt64 = 2
+    static let samplesMax = 150
+    static let eventsMax = 50
+    /// A report is outdated after this time.
+    static let reportLifetime: Duration = .milliseconds(3_500)
+
+    private var reports: [MemberID: (report: MemberReport, at: Instant)] = [:]
+    private var counts = TrafficCounts()
+    private var seconds: UInt64 = 0
+    private(set) var traffic: [TrafficSample] = []
+    private(set) var events: [ClusterEvent] = []
+
+    mutating func take(_ report: MemberReport, from member: MemberID, at now: Instant) {
+        reports[member] = (report, now)
+    }
+
+    mutating func forget(_ member: MemberID) { reports[member] = nil }
+
+    func report(of member: MemberID) -> MemberReport? { reports[member]?.report }
+
+    /// Call this once a second. It counts the last report of each member, so that the moment at which reports arrive does not matter.
+    mutating func advance(to now: Instant, unixSeconds: UInt64) {
+        reports = reports.filter { now < $0.value.at + Self.reportLifetime }
+        for (report, _) in reports.values { counts.add(report) }
+        seconds += 1
+        guard seconds == Self.secondsPerSample else { return }
+        traffic = traffic.suffix(Self.samplesMax - 1) + [counts.sample(of: seconds, at: unixSeconds)]
+        (counts, seconds) = (TrafficCounts(), 0)
+    }
+
+    mutating func note(_ text: String, unixMilliseconds: UInt64) {
+        guard text != events.last?.text else { return }
+        var event = ClusterEvent()
+        (event.text, event.unixMilliseconds) = (text, unixMilliseconds)
+        events = events.suffix(Self.eventsMax - 1) + [event]
+    }
+}

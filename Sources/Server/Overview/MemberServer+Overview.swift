@@ -1,0 +1,159 @@
+internal import Coordination
+internal import Determinism
+internal import HoldfastAPI
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+internal import Services
+internal import Transport
+
+/// The state of ``MemberServer/overview()``.
+struct OverviewState {
+    var observer = ClusterObserver()
+    /// The commit index of this member when the last report of each member arrived.
+    var committedAtReport: [MemberID: UInt64] = [:]
+    var diskFreeBytes = 0
+    var residentBytes = 0
+    /// Measures these two. A file system that hangs must not stop the event loop.
+    var thread: WorkerThread?
+}
+
+/// Members report their state to each other, so that each can show the whole cluster.
+extension MemberServer {
+    private static let reportFrame = FrameKind(rawValue: 19)
+    /// Members that support less would log a warning for each report.
+    private static let reportLevel: UInt32 = 4
+
+    /// Call this once a second.
+    func sendReports() {
+        guard let node = host.node, let links else { return }
+        measureResources()
+        var report = ownReport(node)
+        let counts = metrics.calls.takeTraffic()
+        (report.durations, report.failures) = (counts.durations, counts.failures)
+        let payload = report.encoded()
+        for peer in links.peers where links.isLinked(to: peer) && sendsReports(peer, node) {
+            links.send(payload, kind: Self.reportFrame, group: Self.group, to: peer)
+        }
+        overviewState.observer.take(report, from: id, at: loop.now)
+        overviewState.observer.advance(to: loop.now, unixSeconds: Clocks.realtime() / 1_000_000_000)
+    }
+
+    /// Returns true if the frame was a report.
+    func takeReport(_ bytes: UnsafeRawBufferPointer, _ kind: FrameKind, from member: MemberID) -> Bool {
+        guard kind == Self.reportFrame else { return false }
+        guard let report = try? MemberReport(decoding: bytes), let node = host.node else { return true }
+        overviewState.observer.take(report, from: member, at: loop.now)
+        overviewState.committedAtReport[member] = node.raft.commitIndex.position
+        return true
+    }
+
+    func noteEvent(_ text: String) {
+        overviewState.observer.note(text, unixMilliseconds: Clocks.realtime() / 1_000_000)
+    }
+
+    func noteLeader(_ leader: MemberID?, in term: Term) {
+        noteEvent(
+            leader.map { "\(shownName(of: $0)) leads in term \(term.number)" } ?? "\(settings.name) knows no leader")
+    }
+
+    func noteLink(to member: MemberID, isUp: Bool) {
+        noteEvent("\(settings.name) \(isUp ? "connected to" : "lost the connection to") \(shownName(of: member))")
+        if !isUp { overviewState.observer.forget(member) }
+    }
+
+    func overview() -> ClusterOverview {
+        var overview = ClusterOverview()
+        guard let node = host.node else { return overview }
+        (overview.traffic, overview.events) = (overviewState.observer.traffic, overviewState.observer.events)
+        overview.unixSeconds = Clocks.realtime() / 1_000_000_000
+        let members = node.raft.configuration.members.map { describe($0, node) }
+        ClusterHealth(
+            observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
+            leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm)
+        ).describe(in: &overview)
+        return overview
+    }
+
+    private func shownName(of member: MemberID) -> String {
+        host.name(of: member) ?? "member \(String(member.rawValue, radix: 16))"
+    }
+
+    private func sendsReports(_ member: MemberID, _ node: ReplicaNode) -> Bool {
+        node.state.members[member.rawValue]?.featureLevel ?? 0 >= Self.reportLevel
+    }
+
+    private func describe(_ member: MemberID, _ node: ReplicaNode) -> ClusterHealth.Member {
+        let published = member == id ? node.attributes : node.state.members[member.rawValue]
+        var overview = MemberOverview()
+        (overview.id, overview.name) = (member.rawValue, shownName(of: member))
+        (overview.clientURLs, overview.version) = (published?.clientURLs ?? [], published?.version ?? "")
+        overview.report = overviewState.observer.report(of: member)
+        if member == id {
+            var own = ownReport(node)
+            (own.durations, own.failures) = (overview.report?.durations ?? [], overview.report?.failures ?? 0)
+            overview.report = own
+        }
+        if let applied = overview.report?.applied {
+            let committed = member == id ? node.raft.commitIndex.position : overviewState.committedAtReport[member] ?? 0
+            overview.entriesBehind = committed - min(applied, committed)
+        }
+        // The connection to a process that hangs stays open for a while, but its reports end.
+        let isReachable = overview.report != nil || (!sendsReports(member, node) && links?.isLinked(to: member) == true)
+        let isVoter = node.raft.configuration.isVoter(member)
+        overview.role =
+            if !isReachable {
+                published == nil ? "not started" : "unreachable"
+            } else if member == node.raft.leader {
+                "leader"
+            } else if overview.report?.campaigning == true {
+                "candidate"
+            } else {
+                isVoter ? "follower" : "learner"
+            }
+        return ClusterHealth.Member(overview: overview, isVoter: isVoter, isReachable: isReachable)
+    }
+
+    private func ownReport(_ node: ReplicaNode) -> MemberReport {
+        var report = MemberReport()
+        (report.term, report.leader) = (node.raft.term.number, node.raft.leader?.rawValue ?? 0)
+        report.campaigning = node.raft.role == .candidate || node.raft.role == .preCandidate
+        report.applied = node.appliedIndex.position
+        report.storeBytes = UInt64(StoreQuota.bytes(of: node.state.view))
+        report.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
+        report.diskFreeBytes = UInt64(clamping: overviewState.diskFreeBytes)
+        report.residentBytes = UInt64(clamping: overviewState.residentBytes)
+        report.watchers = UInt64(host.watchers?.watcherCount ?? 0)
+        let facts = healthFacts()
+        if let reason = facts.diskFullReason {
+            report.problems.append(Finding(.critical, "\(reason), so it rejects writes. Free disk space."))
+        }
+        if let reason = facts.lossReason {
+            report.problems.append(Finding(.warning, "\(reason). Keep the other members running."))
+        }
+        if metrics.damageFound > metrics.damageRepaired {
+            report.problems.append(
+                Finding(.warning, "a damaged file is being replaced. Keep the member running, and check its disk."))
+        }
+        if node.state.isMigrating {
+            report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
+        }
+        return report
+    }
+
+    private func measureResources() {
+        if overviewState.thread == nil { overviewState.thread = try? WorkerThread(name: "resources", for: loop) }
+        guard let thread = overviewState.thread, thread.outstanding == 0 else { return }
+        let path = settings.dataDirectory
+        thread.submit {
+            (try? Directory.open(path).freeBytes(), try? ProcessStatistics(pid: ThisProcess.id).residentBytes)
+        } then: { [weak self] free, resident in
+            self?.overviewState.diskFreeBytes = free ?? 0
+            self?.overviewState.residentBytes = resident ?? 0
+        }
+    }
+}

@@ -1,0 +1,159 @@
+internal import Determinism
+internal import GRPC
+internal import Gateway
+internal import HTTP1
+internal import JSON
+internal import LinuxSystem
+internal import Reactor
+
+/// Repeats the calls that open pages have subscribed to, and pushes what has changed.
+///
+/// Each call passes through the gateway, so the user's token and permissions are checked every time.
+/// The member repeats at most one call per ``pace``: many different pages are updated less often, and cost no more.
+final class PageFeeds {
+    static let pagesMax = 1_000
+    static let interval: Duration = .seconds(1)
+    static let pace: Duration = .milliseconds(20)
+
+    private unowned let member: MemberServer
+    private var feeds: [PageSubscription.Call: PageFeed] = [:]
+    private var pages: [ObjectIdentifier: [PageSubscription.Call]] = [:]
+    private var timer: TimerID?
+
+    init(member: MemberServer) { self.member = member }
+
+    /// Responds to the session with a stream that lasts until ``remove(_:)``.
+    func add(_ subscription: PageSubscription, of session: HTTPSession) throws(GatewayError) {
+        guard pages.count < Self.pagesMax else {
+            throw GatewayError(
+                code: StatusCode.resourceExhausted.rawValue,
+                message: "holdfast: this member already serves its maximum of \(Self.pagesMax) web pages")
+        }
+        pages[ObjectIdentifier(session)] = subscription.calls
+        session.beginEvents()
+        for (number, call) in subscription.calls.enumerated() where pages[ObjectIdentifier(session)] != nil {
+            let feed = feeds[call] ?? PageFeed(call, from: session.peer, member)
+            feeds[call] = feed
+            feed.add(session, as: number)
+        }
+        timer = timer ?? member.loop.scheduleRepeating(every: Self.pace) { [unowned self] in repeatOldest() }
+    }
+
+    func remove(_ session: HTTPSession) {
+        for call in pages.removeValue(forKey: ObjectIdentifier(session)) ?? [] { feeds[call]?.remove(session) }
+    }
+
+    private func repeatOldest() {
+        var oldest: PageFeed?
+        for (call, feed) in feeds {
+            // Not in `remove`, which the feed's own link may have called.
+            if feed.isUnused {
+                feeds.removeValue(forKey: call)?.close()
+            } else if let due = feed.due, due <= member.loop.now, due < oldest?.due ?? Instant(nanoseconds: .max) {
+                oldest = feed
+            }
+        }
+        oldest?.start()
+        if feeds.isEmpty, let timer = timer.take() { member.loop.cancel(timer) }
+    }
+
+    func checkDeadlines() { for feed in feeds.values { feed.checkDeadlines() } }
+}
+
+/// One call, its last response, and the pages that receive it.
+private final class PageFeed: GatewayClient {
+    private struct Subscriber {
+        let session: HTTPSession
+        /// The position of the call in the page's subscription.
+        let number: Int
+        /// Whether the page has the last response. One that does not read is skipped, and gets a whole response later.
+        var isCurrent = false
+    }
+
+    private static let responseBytesMax = 4 << 20
+
+    let peer: SocketAddress
+    private let call: PageSubscription.Call
+    private unowned let member: MemberServer
+    private lazy var link = GatewayLink(member: member, owner: self)
+    private var subscribers: [Subscriber] = []
+    private var last: Result<ResponsePieces, GatewayError>?
+    /// When to repeat the call; nil while it is in progress.
+    private(set) var due: Instant? = Instant(nanoseconds: 0)
+
+    init(_ call: PageSubscription.Call, from peer: SocketAddress, _ member: MemberServer) {
+        (self.call, self.peer, self.member) = (call, peer, member)
+    }
+
+    var isUnused: Bool { subscribers.isEmpty }
+
+    func add(_ session: HTTPSession, as number: Int) {
+        subscribers.append(Subscriber(session: session, number: number))
+        // The last response is not sent: the token may have lost its permissions since.
+        if due != nil { start() }
+    }
+
+    func remove(_ session: HTTPSession) { subscribers.removeAll { $0.session === session } }
+
+    func start() {
+        due = nil
+        link.start(call.request)
+    }
+
+    func close() { link.close() }
+
+    func checkDeadlines() { link.checkDeadlines() }
+
+    private func publish(_ result: Result<ResponsePieces, GatewayError>) {
+        let earlier = (try? last?.get()) ?? ResponsePieces()
+        let isSame =
+            switch (last, result) {
+            case (.success(let old)?, .success(let new)): old.pieces == new.pieces
+            case (.failure(let old)?, .failure(let new)): old == new
+            default: false
+            }
+        (last, due) = (result, member.loop.now + PageFeeds.interval)
+        // Each form is encoded once for all pages.
+        var encoded: [Bool: [UInt8]] = [:]
+        var writes: [(HTTPSession, [UInt8])] = []
+        for (index, subscriber) in subscribers.enumerated() where !(isSame && subscriber.isCurrent) {
+            subscribers[index].isCurrent = !subscriber.session.isCongested
+            guard subscribers[index].isCurrent else { continue }
+            let data =
+                encoded[subscriber.isCurrent]
+                ?? Self.data(result, from: subscriber.isCurrent ? earlier : ResponsePieces())
+            encoded[subscriber.isCurrent] = data
+            writes.append((subscriber.session, Array("event: \(subscriber.number)\ndata: ".utf8) + data + [10, 10]))
+        }
+        // A write may close its session, which removes subscribers.
+        for (session, event) in writes { session.write(event) }
+    }
+
+    private static func data(_ result: Result<ResponsePieces, GatewayError>, from earlier: ResponsePieces) -> [UInt8] {
+        switch result {
+        case .success(let pieces): pieces.edits(from: earlier).encoded
+        case .failure(let error):
+            JSONValue.members(["code": .number(error.code), "message": .text(error.message)]).encoded
+        }
+    }
+
+    // MARK: GatewayClient
+
+    var isCongested: Bool { false }
+    var pendingBytes: Int { 0 }
+
+    func respond(_ response: HTTP1Response) {
+        guard response.body.count <= Self.responseBytesMax else {
+            let message = "holdfast: the response has more than the \(Self.responseBytesMax) bytes that a page shows"
+            return respond(GatewayError(code: StatusCode.resourceExhausted.rawValue, message: message))
+        }
+        publish(.success(ResponsePieces(response.body)))
+    }
+
+    func respond(_ rejection: GatewayError) { publish(.failure(rejection)) }
+
+    // A page subscribes only to methods with one response.
+    func beginStream() {}
+    func write(_ line: [UInt8]) {}
+    func endStream(_ rejection: GatewayError?) {}
+}

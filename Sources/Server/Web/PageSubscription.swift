@@ -1,0 +1,61 @@
+internal import EtcdAPI
+internal import GRPC
+internal import Gateway
+internal import HTTP1
+internal import JSON
+
+/// The calls whose responses a page receives as events.
+///
+/// The body of its request is an object whose names are paths of the JSON gateway, and whose values are their requests.
+struct PageSubscription {
+    /// Pages with equal calls share the responses. So a call includes the token.
+    struct Call: Hashable {
+        var method: EtcdMethod
+        var message: [UInt8]
+        var token: String?
+
+        var request: GatewayRequest {
+            var request = GatewayRequest(method: method, messages: [message], timeoutNanoseconds: 3_000_000_000)
+            if let token { request.metadata.append("authorization", token, isSensitive: true) }
+            return request
+        }
+    }
+
+    static let callsMax = 4
+    static let bodyBytesMax = 64 << 10
+
+    private(set) var calls: [Call] = []
+
+    init(_ request: HTTP1Request, _ gateway: GatewayServices) throws(GatewayError) {
+        guard request.body.count <= Self.bodyBytesMax else {
+            throw .invalid("the request is larger than \(Self.bodyBytesMax) bytes")
+        }
+        let token = request.values(of: "authorization").first
+        guard token?.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) != false else {
+            throw .invalid("the field authorization has characters that are not allowed in metadata")
+        }
+        let members = request.body.withUnsafeBytes { body in
+            Result { () throws(JSONError) in try Self.members(of: body) }
+        }
+        for (path, body) in try members.mapError({ GatewayError.invalid($0.description) }).get() {
+            guard let method = gateway.routes.method(at: path), PageRoute.reads.contains(method),
+                calls.count < Self.callsMax
+            else { throw .invalid("a page can subscribe to at most \(Self.callsMax) of the methods that it shows") }
+            let messages = try GatewayRequest.messages(of: method, in: body, gateway.transcoder)
+            calls.append(Call(method: method, message: messages.first ?? [], token: token))
+        }
+        guard !calls.isEmpty else { throw .invalid("the request names no method") }
+    }
+
+    private static func members(of body: UnsafeRawBufferPointer) throws(JSONError) -> [(String, [UInt8])] {
+        var reader = JSONReader(body)
+        var members: [(String, [UInt8])] = []
+        try reader.beginObject()
+        while members.count <= callsMax, let name = try reader.nextName() {
+            let start = reader.offset
+            try reader.skipValue()
+            members.append((name, Array(body[start..<reader.offset])))
+        }
+        return members
+    }
+}

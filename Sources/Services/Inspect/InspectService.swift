@@ -1,0 +1,55 @@
+internal import Coordination
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Raft
+internal import Reactor
+internal import Replica
+
+/// holdfast.v1.Inspect: what the web page and `holdfast top` show. It reads only this member's state, so it works without a leader.
+final class InspectService: Service {
+    static let methods: [EtcdMethod] = [
+        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups,
+    ]
+
+    private unowned let member: ServiceHost
+    private var times = RevisionTimes()
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        let request: InspectRequest = try member.decode(message)
+        let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
+        guard let node = member.node else { return }
+        if method == .inspectCluster {
+            var overview = member.overview()
+            overview.header = member.header()
+            overview.user = String(decoding: principal?.user.utf8 ?? [], as: UTF8.self)
+            return call.respond(overview.encoded())
+        }
+        try member.checkReliable()
+        noteTime()
+        let listings = try Listings(
+            node.state, for: principal, times, at: node.clusterTime(at: member.loop.now), member.header())
+        switch method {
+        case .inspectKeys: call.respond(listings.keys(request).encoded())
+        case .inspectHistory:
+            try member.requireReadable(KeyRange(key: request.name), call)
+            call.respond(listings.history(request).encoded())
+        case .inspectLocks: call.respond(listings.locks(request).encoded())
+        case .inspectLeases: call.respond(listings.leases(request).encoded())
+        default: call.respond(listings.groups(request).encoded())
+        }
+    }
+
+    func everySecond() { noteTime() }
+
+    private func noteTime() {
+        guard let node = member.node, node.raft.leader != nil else { return }
+        times.note(
+            node.state.revision, writtenBy: node.state.time, now: node.clusterTime(at: member.loop.now),
+            unixNanoseconds: Clocks.realtime())
+    }
+}

@@ -1,0 +1,102 @@
+internal import Coordination
+internal import HoldfastAPI
+internal import MVCC
+
+/// Fenced locks, and the locks and elections of etcd's API.
+extension Listings {
+    /// The entries that are shown for each lock of a list, and for a single lock.
+    private static let entriesInList = 5
+    private static let entriesMax = 1_000
+    /// The keys of etcd's locks are not in queue order, so all of them must be read. Longer queues are only counted.
+    private static let sortedInList = 200
+    private static let sortedMax = 10_000
+    private static let labelBytes = 256
+
+    func locks(_ request: InspectRequest) -> LockListing {
+        var listing = LockListing()
+        listing.header = header
+        listing.incomplete = !request.exact && state.leases.attached.leases.count > Self.examinedMax
+        let fenced = names(below: FencedLockQueue.places, endingWith: 0, request)
+        let etcd = (request.exact ? [request.name] : etcdLockNames()).filter { name in
+            name.starts(with: request.name) && !KeyRange.precedes(name + [0], request.from)
+                && (fenced.next.isEmpty || KeyRange.precedes(name + [0], fenced.next))
+                && !SystemKeyspace.contains(EtcdLockQueue(name).range.key) && mayRead(EtcdLockQueue(name).range)
+        }
+        let all = Set(fenced.names + etcd).sorted(by: KeyRange.precedes)
+        listing.next = all.count > Self.rowsMax ? all[Self.rowsMax] + [0] : fenced.next
+        let (areFenced, areEtcd) = (Set(fenced.names), Set(etcd))
+        for name in all.prefix(Self.rowsMax) {
+            if areFenced.contains(name), let queue = FencedLockQueue(name) {
+                listing.locks.append(lock(queue, isAlone: request.exact))
+            }
+            if areEtcd.contains(name) { listing.locks.append(lock(EtcdLockQueue(name), isAlone: request.exact)) }
+        }
+        listing.locks.removeAll { $0.length == 0 }
+        return listing
+    }
+
+    /// These locks are ordinary keys. Clients name them `NAME/LEASE`, and attach them to that lease.
+    private func etcdLockNames() -> [[UInt8]] {
+        let attached = state.leases.attached
+        var names: Set<[UInt8]> = []
+        for lease in attached.leases.prefix(Self.examinedMax) where attached.count(of: lease) <= Self.leaseKeysMax {
+            let ending = EtcdLockQueue([]).key(of: lease)
+            for key in attached.keys(of: lease)
+            where key.count <= FencedLockLimits.nameBytesMax + ending.count && key.suffix(ending.count) == ending[...] {
+                names.insert(key.dropLast(ending.count))
+            }
+        }
+        return Array(names)
+    }
+
+    private func lock(_ queue: FencedLockQueue, isAlone: Bool) -> ListedLock {
+        var lock = ListedLock()
+        (lock.name, lock.length) = (queue.name, UInt64(view.count(queue.range)))
+        let places = queue.places(in: view, atMost: isAlone ? Self.entriesMax : Self.entriesInList)
+        let holders = queue.delayedUntil(in: view) > state.time ? 0 : FencedLockQueue.holders(of: places).count
+        lock.entries = places.enumerated().map { position, place in
+            var entry = ListedLockEntry()
+            let key = queue.key(of: place.token)
+            (entry.token, entry.held) = (place.token, position < holders)
+            (entry.label, entry.lease) = (
+                Array(place.label.prefix(Self.labelBytes)), view.get(key)?.lease.rawValue ?? 0
+            )
+            entry.mode =
+                switch place.mode {
+                case .exclusive: "exclusive"
+                case .shared: "shared"
+                case .permit(let count): "\(count) permits"
+                }
+            var since = Revision(place.token)
+            // An exclusive holder got the lock when the last entry ahead of it left. For the others the time of their request is shown.
+            if entry.held, place.mode == .exclusive {
+                let ahead = KeyRange(key: queue.range.key, end: key)
+                since = max(since, view.lastDeletion(in: ahead, createdBefore: since, recordsMax: 64).revision)
+            }
+            entry.sinceUnixSeconds = times[since]
+            return entry
+        }
+        return lock
+    }
+
+    private func lock(_ queue: EtcdLockQueue, isAlone: Bool) -> ListedLock {
+        var lock = ListedLock()
+        (lock.name, lock.etcd, lock.length) = (queue.name, true, UInt64(view.count(queue.range)))
+        var query = queue.oldest
+        query.limit = Int64(isAlone ? Self.entriesMax : Self.entriesInList)
+        guard lock.length <= (isAlone ? Self.sortedMax : Self.sortedInList), let found = try? view.range(query) else {
+            return lock
+        }
+        lock.entries = found.keyValues.enumerated().map { position, key in
+            var entry = ListedLockEntry()
+            (entry.token, entry.held, entry.mode) = (key.created.number, position == 0, "exclusive")
+            (entry.label, entry.lease) = (Array(key.value.prefix(Self.labelBytes)), key.lease.rawValue)
+            entry.sinceUnixSeconds = times[key.created]
+            guard entry.held else { return entry }
+            let left = view.lastDeletion(in: queue.range, createdBefore: key.created, recordsMax: 256)
+            entry.sinceUnixSeconds = left.isComplete ? times[max(key.created, left.revision)] : 0
+            return entry
+        }
+        return lock
+    }
+}

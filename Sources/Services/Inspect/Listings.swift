@@ -1,0 +1,173 @@
+internal import Bytes
+internal import Coordination
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import MVCC
+
+/// Pages of lists of what one user may read. The work for a page does not depend on the size of the store.
+struct Listings {
+    static let rowsMax = 100
+    /// A page of keys ends early when its keys have this many bytes.
+    private static let keyBytesMax = 256 << 10
+    private static let valueStartBytes = 120
+    /// The most leases or groups that one page examines, whether the user may read them or not.
+    static let examinedMax = 1_000
+    /// The keys of a lease with more than these are not examined.
+    static let leaseKeysMax = 64
+
+    let state: CoordinationState
+    let view: StoreView
+    let times: RevisionTimes
+    let now: UInt64
+    let header: ResponseHeader
+    private let principal: Principal?
+    private let readable: [KeyRange]
+
+    init(
+        _ state: CoordinationState, for principal: Principal?, _ times: RevisionTimes, at now: UInt64,
+        _ header: ResponseHeader
+    ) throws(RequestError) {
+        (self.state, view, self.principal) = (state, state.view, principal)
+        (self.times, self.now, self.header) = (times, now, header)
+        do throws(AuthError) { readable = try state.auth.readableRanges(principal) } catch { throw RequestError(error) }
+    }
+
+    func mayRead(_ range: KeyRange) -> Bool { state.auth.readError(range, principal) == nil }
+
+    func first(in range: KeyRange) -> MVCC.KeyValue? { try? view.range(RangeQuery(range, limit: 1)).keyValues.first }
+
+    // MARK: Keys
+
+    func keys(_ request: InspectRequest) -> KeyListing {
+        var listing = KeyListing()
+        listing.header = header
+        var (rest, bytes) = (KeyRange.prefix(request.name).overlap(request.start), 0)
+        while let range = rest, let found = readableParts(of: range).lazy.compactMap(first).first {
+            guard listing.entries.count < Self.rowsMax, bytes < Self.keyBytesMax else {
+                listing.next = found.key
+                break
+            }
+            var entry = ListedKey()
+            if let slash = found.key[request.name.count...].firstIndex(of: UInt8(ascii: "/")) {
+                entry.key = Array(found.key[...slash])
+                let folder = KeyRange.prefix(entry.key)
+                entry.count = UInt64(readableParts(of: folder).reduce(0) { $0 + view.count($1) })
+                rest = range.overlap(.from(folder.end))
+            } else {
+                (entry.key, entry.current) = (found.key, version(found))
+                rest = range.overlap(.from(found.key + [0]))
+            }
+            bytes += entry.key.count
+            listing.entries.append(entry)
+        }
+        return listing
+    }
+
+    /// A range that begins among the keys of the registries would read them, so it begins after them instead.
+    private func readableParts(of range: KeyRange) -> [KeyRange] {
+        readable.compactMap { range.overlap($0) }.compactMap { part in
+            SystemKeyspace.contains(part.key) ? part.overlap(.from(KeyRange.prefix(SystemKeyspace.prefix).end)) : part
+        }
+    }
+
+    func history(_ request: InspectRequest) -> KeyHistory {
+        var history = KeyHistory()
+        (history.header, history.compacted) = (header, view.changesFloor(ofKeysLike: request.name).number)
+        let through = request.number.map { Revision(Int64(clamping: $0)) } ?? view.revision
+        let found = view.versions(of: request.name, through: through, atMost: Self.rowsMax + 1)
+        history.versions = found.prefix(Self.rowsMax).map(version)
+        if found.count > Self.rowsMax { history.next.appendBigEndian(found[Self.rowsMax].modified.number) }
+        return history
+    }
+
+    private func version(_ stored: MVCC.KeyValue) -> ListedVersion {
+        var version = ListedVersion()
+        (version.revision, version.version) = (stored.modified.number, stored.version)
+        (version.lease, version.unixSeconds) = (stored.lease.rawValue, times[stored.modified])
+        version.valueBytes = UInt64(stored.value.count)
+        version.valueStart = Array(stored.value.prefix(Self.valueStartBytes))
+        return version
+    }
+
+    // MARK: Leases
+
+    /// In the order of the shards of the lease table. `next` is a shard and a position in it.
+    func leases(_ request: InspectRequest) -> LeaseListing {
+        var listing = LeaseListing()
+        listing.header = header
+        let (start, shards) = (request.number ?? 0, state.leases.shards)
+        var examined = 0
+        for shard in shards.indices.dropFirst(Int(start >> 32)) {
+            let skipped = shard == start >> 32 ? Int(start & 0xFFFF_FFFF) : 0
+            for (position, id) in shards[shard].keys.sorted().enumerated().dropFirst(skipped) {
+                guard listing.leases.count < Self.rowsMax, examined < Self.examinedMax else {
+                    listing.next.appendBigEndian(UInt64(shard) << 32 | UInt64(position))
+                    return listing
+                }
+                examined += 1
+                if let lease = lease(id) { listing.leases.append(lease) }
+            }
+        }
+        return listing
+    }
+
+    /// Nil unless the user may read all keys of the lease.
+    private func lease(_ id: MVCC.LeaseID) -> ListedLease? {
+        let count = state.leases.attached.count(of: id)
+        let keys = count <= Self.leaseKeysMax ? state.leases.attached.keys(of: id) : []
+        let isVisible =
+            count <= Self.leaseKeysMax
+            ? state.auth.readError(attachedKeys: keys, principal) == nil : state.auth.adminError(principal) == nil
+        guard isVisible, let lease = state.leases[id] else { return nil }
+        var listed = ListedLease()
+        (listed.id, listed.keyCount) = (id.rawValue, UInt64(count))
+        listed.ttlMilliseconds = lease.timeToLive.nanoseconds / 1_000_000
+        listed.remainingMilliseconds = (lease.deadline - min(now, lease.deadline)) / 1_000_000
+        listed.keys = keys.prefix(3).map { Array($0.prefix(256)) }
+        return listed
+    }
+
+    // MARK: Registries
+
+    func groups(_ request: InspectRequest) -> GroupListing {
+        var listing = GroupListing()
+        let page = names(below: PartitionGroup.prefix, endingWith: UInt8(ascii: "/"), request)
+        (listing.header, listing.next) = (header, page.next)
+        listing.groups = page.names.map { String(decoding: $0, as: UTF8.self) }
+        return listing
+    }
+
+    /// The names of a registry whose keys are `prefix`, a name, `end` and more.
+    func names(below prefix: [UInt8], endingWith end: UInt8, _ request: InspectRequest) -> (
+        names: [[UInt8]], next: [UInt8]
+    ) {
+        let wanted = KeyRange.prefix(prefix + request.name + (request.exact ? [end] : []))
+        var (rest, names, examined) = (wanted.overlap(.from(prefix + request.from)), [[UInt8]](), 0)
+        while let range = rest, let key = first(in: range)?.key {
+            let name = Array(key.dropFirst(prefix.count).prefix { $0 != end })
+            guard names.count < Self.rowsMax, examined < Self.examinedMax else { return (names, name + [end]) }
+            examined += 1
+            let keys = KeyRange.prefix(prefix + name + [end])
+            if mayRead(keys) { names.append(name) }
+            rest = range.overlap(.from(keys.end))
+        }
+        return (names, [])
+    }
+}
+
+extension InspectRequest {
+    fileprivate var start: KeyRange { from.isEmpty ? .all : .from(from) }
+
+    /// `from` for lists that continue at a number.
+    fileprivate var number: UInt64? { from.count == 8 ? from.reduce(0) { $0 << 8 | UInt64($1) } : nil }
+}
+
+extension KeyRange {
+    /// The keys that are in both ranges; nil if there are none. Neither range may be a single key.
+    fileprivate func overlap(_ other: KeyRange) -> KeyRange? {
+        let start = Self.precedes(key, other.key) ? other.key : key
+        let endsFirst = other.isOpenEnded || (!isOpenEnded && Self.precedes(end, other.end))
+        let both = KeyRange(key: start, end: endsFirst ? end : other.end)
+        return both.isOpenEnded || Self.precedes(start, both.end) ? both : nil
+    }
+}

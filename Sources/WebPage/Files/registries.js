@@ -1,0 +1,146 @@
+// Topics, unique names and partitions.
+
+import { badge, h, hint, link, notice, pages, search, section, table, when } from "./dom.js";
+import * as format from "./format.js";
+
+const paths = {
+  topics: "/holdfast/v1/topics/describe", namespaces: "/holdfast/v1/unique/namespaces", claims: "/holdfast/v1/unique/list",
+  groups: "/holdfast/v1/inspect/groups", table: "/holdfast/v1/partitions/table", plan: "/holdfast/v1/partitions/plan",
+};
+const movesMax = 100;
+const cellsMax = 4096;
+
+// Parameters of views are byte strings; these methods take text.
+const text = (parameter) => format.toText(parameter) ?? "";
+const code = (value = "") => h("code", {}, format.visible(value));
+const heading = (view, title, name) => h("h1", {}, name ? [link(view, {}, title), " ", code(text(name))] : title);
+const nameLink = (view, parameter, name) => link(view, { [parameter]: format.fromText(name) }, code(name));
+
+function retention({ messages, bytes, milliseconds } = {}) {
+  return [messages && format.count(messages, "message"), bytes && format.size(bytes), milliseconds && format.duration(milliseconds)].filter(Boolean).join(", ") || "everything";
+}
+
+function consumers({ first = 0, next = 0, consumers = [] }) {
+  return section("Consumers", table("Consumers", ["Consumer", "#Offset", "#Messages behind"], consumers.map(({ consumer, offset = 0 }) => {
+    const behind = BigInt(next) - BigInt(offset);
+    return [code(consumer), offset, [BigInt(offset) < BigInt(first) && badge("critical", "missed deleted messages"), " ", format.number(behind > 0 ? behind : 0)]];
+  }), "No consumer has committed an offset."));
+}
+
+export const topics = {
+  title: "Topics",
+  calls: ({ topic, from }) => ({ [paths.topics]: { topic: text(topic), after: text(from) } }),
+  show: (results, parameters) => [
+    heading("topics", "Topics", parameters.topic),
+    when(results[paths.topics], ({ topics = [], more }) => [
+      section(null,
+        table("Topics", ["Topic", "#Messages", "#Size", "#First offset", "#Next offset", "Keeps"], topics.map((topic) => [
+          nameLink("topics", "topic", topic.topic), format.number(topic.messages), format.size(topic.bytes), topic.first ?? 0, topic.next ?? 0, retention(topic.retention),
+        ]), "No topics."),
+        pages("topics", parameters, more && format.fromText(topics.at(-1).topic))),
+      parameters.topic && topics.map(consumers),
+    ]),
+  ],
+};
+
+export const names = {
+  title: "Unique names",
+  calls: ({ namespace, prefix, from }) => (namespace
+    ? { [paths.claims]: { namespace: text(namespace), prefix: text(prefix), after: text(from), limit: 100, serializable: true } }
+    : { [paths.namespaces]: { after: text(from) } }),
+  show: (results, parameters) => [
+    heading("names", "Unique names", parameters.namespace),
+    parameters.namespace && search("names", "prefix", "Names that begin with", format.name(parameters.prefix), { namespace: parameters.namespace }),
+    section(null, parameters.namespace
+      ? when(results[paths.claims], ({ claims = [], next = "" }) => [
+        table("Names", ["Name", "Owner", "State", "#Token", "Lease"], claims.map((claim) => [
+          code(claim.value), code(claim.owner), claim.state === "BLOCKED" ? badge("warning", "blocked") : claim.ends_milliseconds ? "reserved" : "taken",
+          claim.token, claim.lease && code(format.hex(claim.lease)),
+        ]), "No names."),
+        pages("names", parameters, format.fromText(next)),
+      ])
+      : when(results[paths.namespaces], ({ namespaces = [], more }) => [
+        table("Namespaces", ["Namespace", "#Names", "Normalization"], namespaces.map(({ name, claims, steps = ["none"] }) => [
+          nameLink("names", "namespace", name), format.number(claims), steps.join(", "),
+        ]), "No namespaces."),
+        pages("names", parameters, more && format.fromText(namespaces.at(-1).name)),
+      ])),
+  ],
+};
+
+// Owners as positions among the members; -1 for none.
+function assignments({ numbers = [], blocks = [] }) {
+  const positions = new Map(numbers.map((number, index) => [number, index]));
+  return blocks.flatMap(({ count, owners = [], next = [] }) => (
+    Array.from({ length: count }, (_, index) => ({ owner: positions.get(owners[index]) ?? -1, next: positions.get(next[index]) ?? -1 }))));
+}
+
+const color = (owner) => (owner < 0 ? "unowned" : `owner${owner % 8}`);
+
+function picture(all, members) {
+  const shown = all.slice(0, cellsMax);
+  const columns = shown.length > 1024 ? 128 : shown.length > 128 ? 64 : 32;
+  const name = (owner) => (owner < 0 ? "no owner" : format.visible(members[owner].name));
+  return [
+    h("svg", { class: "partitions", viewBox: `0 0 ${columns * 10} ${Math.ceil(shown.length / columns) * 10}`, role: "img", "aria-label": "The owners of the partitions, as in the table below" },
+      shown.map(({ owner, next }, index) => {
+        const [x, y] = [(index % columns) * 10, Math.floor(index / columns) * 10];
+        const title = () => h("title", {}, `${index}: ${name(owner)}${next < 0 ? "" : `, moves to ${name(next)}`}`);
+        return [h("rect", { x, y, width: 9, height: 9, rx: 1, class: color(owner) }, title()), next >= 0 && h("circle", { cx: x + 4.5, cy: y + 4.5, r: 2.7, class: color(next) }, title())];
+      })),
+    hint(`A square is a partition${all.length > cellsMax ? `; the first ${format.number(cellsMax)} are drawn` : ""}. A dot has the color of the member that it moves to.`),
+  ];
+}
+
+// "0-3, 7"
+function ranges(numbers) {
+  const runs = [];
+  for (const number of numbers) {
+    if (runs.at(-1)?.[1] === number - 1) runs.at(-1)[1] = number;
+    else runs.push([number, number]);
+  }
+  return runs.slice(0, 12).map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ") + (runs.length > 12 ? ", …" : "");
+}
+
+function group(response) {
+  const { members = [], settings: { draining = [], cordoned = [], paused } = {} } = response;
+  const all = assignments(response);
+  const owned = new Map([-1, ...members.keys()].map((owner) => [owner, { own: [], out: 0, in: 0 }]));
+  all.forEach(({ owner, next }, partition) => {
+    owned.get(owner).own.push(partition);
+    if (next < 0) return;
+    owned.get(owner).out++;
+    owned.get(next).in++;
+  });
+  const rows = [...owned].filter(([owner, { own }]) => owner >= 0 || own.length).map(([owner, counts]) => {
+    const { name, zone } = members[owner] ?? {};
+    return [
+      [h("svg", { class: "swatch", viewBox: "0 0 1 1", "aria-hidden": "true" }, h("rect", { width: 1, height: 1, class: color(owner) })), owner < 0 ? "no owner" : code(name),
+        " ", draining.includes(name) && badge("warning", "draining"), cordoned.includes(name) && badge("warning", "cordoned")],
+      code(zone), format.number(counts.own.length), format.number(counts.out), format.number(counts.in), ranges(counts.own),
+    ];
+  });
+  return section(format.count(all.length, "partition"), paused && notice("warning", "Moves are paused."), picture(all, members),
+    table("Members of the group", ["Member", "Zone", "#Owns", "#Gives up", "#Gets", "Partitions"], rows));
+}
+
+function plan({ plan: id, moves = [] }) {
+  if (!moves.length) return null;
+  return section(`Plan ${format.hex(id).padStart(16, "0")} waits for approval`,
+    hint(`${format.count(moves.length, "move")}${moves.length > movesMax ? `; the first ${movesMax} are shown` : ""}. Decide with holdfast partition approve, or holdfast partition reject.`),
+    table("Planned moves", ["#Partition", "From", "To", "Reason"], moves.slice(0, movesMax).map((move) => [move.partition ?? 0, code(move.from), code(move.to), move.reason])));
+}
+
+export const partitions = {
+  title: "Partitions",
+  calls: ({ group, from }) => (group ? { [paths.table]: { group: text(group) }, [paths.plan]: { group: text(group) } } : { [paths.groups]: { from: format.base64(from) } }),
+  show: (results, parameters) => [
+    heading("partitions", "Partitions", parameters.group),
+    parameters.group
+      ? [when(results[paths.table], group), results[paths.plan]?.response && plan(results[paths.plan].response)]
+      : section(null, when(results[paths.groups], ({ groups = [], next }) => [
+        table("Groups", ["Group"], groups.map((name) => [nameLink("partitions", "group", name)]), "No partition groups."),
+        pages("partitions", parameters, format.bytes(next)),
+      ])),
+  ],
+};
