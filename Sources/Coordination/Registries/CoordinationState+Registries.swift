@@ -27,7 +27,9 @@ extension CoordinationState {
     /// Inlined, because a call would copy the whole state.
     @inline(__always)
     private func registryView(at place: Place, for user: UserName) -> RegistryView {
-        RegistryView(store: view, leases: leases, time: time(at: place), user: user, operation: underWay?.id)
+        RegistryView(
+            store: view, leases: leases, time: time(at: place), user: user, operation: underWay?.id,
+            featureLevel: featureLevel)
     }
 
     /// Lets a registry decide, and makes its changes together with the client's transaction: both at one revision, or neither.

@@ -12,8 +12,14 @@ final class RegistryView: Sendable {
     let user: UserName
     /// The request ID of the command; nil if it has none.
     let operation: ClientRequestID?
+    /// Decisions that older releases do not make depend on it.
+    let featureLevel: UInt32
 
-    init(store: StoreView, leases: LeaseTable, time: UInt64, user: UserName, operation: ClientRequestID?) {
+    init(
+        store: StoreView, leases: LeaseTable, time: UInt64, user: UserName, operation: ClientRequestID?,
+        featureLevel: UInt32
+    ) {
+        self.featureLevel = featureLevel
         self.store = store
         self.leases = leases
         self.time = time

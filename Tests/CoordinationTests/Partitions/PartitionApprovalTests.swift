@@ -1,3 +1,4 @@
+import Bytes
 import MVCC
 import Testing
 
@@ -54,6 +55,45 @@ import Testing
         #expect(!log.recalled.isEmpty)
         try log.ask(decide(.reject, log.group.plan.id))
         #expect(log.partitions.allSatisfy { $0.next == .zero && !$0.isRecalled })
+    }
+
+    @Test(
+        "a plan can be reverted after locks have pushed it out of the history, once every member can",
+        arguments: [false, true])
+    func rollingBackLate(isUpgraded: Bool) throws {
+        var log = try PartitionLog(8) { $0.approval = .rebalancing }
+        if isUpgraded { try log.log.add(.raiseFeatureLevel(Command.featureLevel)) }
+        _ = (try log.join(1), try log.join(2))
+        let plan = log.group.plan.id
+        try log.ask(decide(.approve, plan))
+        #expect(try log.settle() == 4)
+        let queue = try #require(FencedLockQueue([1]))
+        for _ in 0..<2 {
+            log.log.state.registryHistory = try Self.fullHistory(log.log.state.registryHistory.mark)
+            let request = FencedLockRequest(
+                queue, .shared, lease: LeaseID(1), mayWait: true, delayMilliseconds: 0, label: [])
+            try log.log.add(.registry(.hold(.acquire(request)), nil))
+            try log.log.add(.registry(.hold(.release(queue, token: log.log.state.revision.number)), nil))
+        }
+        #expect(
+            PartitionGroup(PartitionLog.name, in: log.log.state.view, at: try #require(log.group.decision).before)
+                == nil)
+        try log.ask(decide(.rollBack, plan))
+        _ = try log.settle()
+        #expect(log.counts == (isUpgraded ? [8, 0] : [4, 4]))
+        for lease: Int64 in [1, 2] { try log.log.add(.revokeLease(LeaseID(lease))) }
+        try log.ask(.remove)
+        #expect(log.log.state.view.count(.prefix(SystemKeyspace.prefix + Array("partition".utf8))) == 0)
+    }
+
+    /// A history that the next change completes.
+    private static func fullHistory(_ mark: Revision) throws -> RegistryHistory {
+        var bytes: [UInt8] = []
+        for number in [UInt64(mark.number), RegistryHistory.changesMax - 1, 0] { bytes.appendVarint(number) }
+        return try bytes.withUnsafeBytes { buffer in
+            var reader = CommandReader(cursor: ByteCursor(buffer))
+            return try RegistryHistory(&reader)
+        }
     }
 
     @Test("if all moves need approval, no partition is assigned without it")

@@ -16,7 +16,9 @@ extension PartitionCommand {
                 return .rejected(
                     RegistryError(.taken, "the group has members", current: Int64(state.members.count)))
             }
-            return .done([.deleteRange(DeleteRangeOperation(.prefix(keys.prefix)))], .partitions(.zero))
+            let ranges =
+                [KeyRange.prefix(keys.prefix)] + (registry[keys.rollback] == nil ? [] : [KeyRange(key: keys.rollback)])
+            return .done(ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .partitions(.zero))
         case .join(let member, let lease): return join(member, lease, &state, registry)
         case .release(let member, let grants):
             guard state.seats[member] != nil else { return .rejected(Self.notMember(member)) }
@@ -124,13 +126,22 @@ extension PartitionCommand {
             guard let last = state.decision, last.verdict == .approve, last.plan == decision.plan else {
                 return .rejected(RegistryError(.notFound, "this is not the plan that was approved last"))
             }
-            guard let before = PartitionGroup(group, in: registry.store, at: last.before) else {
+            let kept = registry[state.keys.rollback].flatMap {
+                PartitionRollback($0.value, partitions: state.partitions.count)
+            }
+            guard
+                let before = kept
+                    ?? PartitionGroup(group, in: registry.store, at: last.before).map(PartitionRollback.init)
+            else {
                 return .rejected(RegistryError(.expired, "where partitions were before has been compacted"))
             }
             state.goBack(to: before)
         }
-        let put = PutOperation(key: state.keys.decision, value: decision.encoded)
-        return settle(&state, registry, [.put(put)], isApproved: decision.verdict == .approve)
+        var puts = [PutOperation(key: state.keys.decision, value: decision.encoded)]
+        if decision.verdict == .approve, registry.featureLevel >= PartitionRollback.featureLevel {
+            puts.append(PutOperation(key: state.keys.rollback, value: PartitionRollback(state).encoded))
+        }
+        return settle(&state, registry, puts.map(MVCC.Operation.put), isApproved: decision.verdict == .approve)
     }
 }
 
@@ -144,12 +155,11 @@ extension PartitionGroup {
     }
 
     /// Moves partitions back to their earlier owners, if these are still members.
-    fileprivate mutating func goBack(to before: PartitionGroup) {
+    fileprivate mutating func goBack(to before: PartitionRollback) {
         stay()
         let seats = seats
-        for (index, partition) in before.partitions.enumerated()
-        where seats[partition.owner] != nil && partition.owner != partitions[index].owner {
-            partitions[index].next = partition.owner
+        for (index, owner) in before.owners.enumerated() where seats[owner] != nil && owner != partitions[index].owner {
+            partitions[index].next = owner
         }
     }
 }

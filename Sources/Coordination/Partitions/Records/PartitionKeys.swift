@@ -10,6 +10,11 @@ struct PartitionKeys {
 
     init(_ group: [UInt8]) { prefix = Self.all + group + [Self.slash] }
 
+    /// A ``PartitionRollback``. It is outside the prefix, where clients of older releases would take it for a part of the table.
+    var rollback: [UInt8] {
+        SystemKeyspace.prefix + Array("partition-rollback/".utf8) + prefix.dropFirst(Self.all.count)
+    }
+
     /// A ``PartitionSettings``.
     var settings: [UInt8] { prefix + Array("settings".utf8) }
     /// The last ``PartitionDecision``.
