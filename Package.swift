@@ -72,7 +72,7 @@ let basics: [Target] = [
 
 let webFiles = [
     "index.html", "style.css", "icon.svg", "app.js", "dom.js", "format.js", "stream.js", "overview.js", "keys.js",
-    "values.js", "coordination.js", "registries.js",
+    "values.js", "coordination.js", "registries.js", "policies.js",
 ]
 
 let cores: [Target] = [
@@ -118,13 +118,15 @@ let shells: [Target] = [
             "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
             "EtcdFiles",
         ]),
+    module("BackupArchive", ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica"])
+        .optimisedForSize,
     module(
         "Server",
         [
             "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1", "HTTP2",
             "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
             "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
-            "WebPage",
+            "WebPage", "BackupArchive",
         ]),
     module("LiveMigration", ["Coordination", "MVCC"]).optimisedForSize,
     module(
@@ -137,7 +139,7 @@ let shells: [Target] = [
         "ClientCommands",
         [
             "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-            "EtcdFiles", "LiveMigration", "MVCC",
+            "EtcdFiles", "LiveMigration", "MVCC", "Observability",
         ]
     )
     .optimisedForSize,
@@ -172,7 +174,8 @@ let support: [Target] = [
             "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft", "Storage",
             "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
             "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
-            "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles",
+            "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
+            "Observability",
         ]),
 ]
 
@@ -184,9 +187,13 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
 }
 
 let programs: [Target] = [
-    program("HoldfastCLI", ["ClientCommands", "LocalCluster", "Server", "ServerConfiguration"]).selfContained,
-    program("cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster", exclude: ["helm", "package"])
+    program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration"])
         .selfContained,
+    program(
+        "cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster",
+        exclude: ["helm", "monitoring", "package"]
+    )
+    .selfContained,
     program(
         "SimulateCLI", ["LinuxSystem", "Simulation", "ModelChecking", "Bytes", mutations],
         path: "Sources/TestSupport/SimulateCLI"
@@ -230,6 +237,7 @@ let testTargets: [Target] = [
     tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
     tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
     tests("LiveMigrationTests", ["LiveMigration", "Coordination", "Determinism", "MVCC"]),
+    tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
     tests("JSONTests", ["JSON"]),
     tests("YAMLTests", ["YAML"]),
     tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
@@ -251,7 +259,7 @@ let testTargets: [Target] = [
         [
             "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft", "Replica",
             "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security", "TLS",
-            "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles",
+            "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles", "JSON",
         ]),
     tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
     tests(

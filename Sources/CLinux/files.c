@@ -74,6 +74,7 @@ int clinux_file_mode(int descriptor) {
 int clinux_file_stamp(const char *path, struct clinux_stamp *stamp) {
     struct stat status;
     if (stat(path, &status) != 0) return -1;
+    stamp->device = status.st_dev;
     stamp->file = status.st_ino;
     stamp->bytes = (uint64_t)status.st_size;
     stamp->nanoseconds = (uint64_t)status.st_ctim.tv_sec * 1000000000 + (uint64_t)status.st_ctim.tv_nsec;

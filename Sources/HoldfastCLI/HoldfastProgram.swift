@@ -1,5 +1,6 @@
 internal import ClientCommands
 internal import Glibc
+internal import LinuxSystem
 internal import LocalCluster
 internal import Server
 internal import ServerConfiguration
@@ -70,7 +71,7 @@ enum HoldfastCommand: Hashable {
         OtherCommand(
             "gateway", "forward client connections to the members, as `etcd gateway`", words: ["start", "help"]),
         OtherCommand(
-            "snapshot", "make, check and restore backups", words: ["save", "status", "restore", "help"]),
+            "snapshot", "make, check and restore backups", words: ["save", "status", "list", "restore", "help"]),
         OtherCommand("version", "print the version of this program, its commit and its formats"),
         OtherCommand("help", "print this text, or explain a command"),
     ]

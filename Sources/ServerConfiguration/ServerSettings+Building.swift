@@ -19,6 +19,7 @@ extension ServerSettings {
         try settings.readSizes(values, &notes)
         try settings.readQuota(values)
         try settings.readWeb(values)
+        settings.backups = try BackupSettings.read(values)
         try settings.readTLS(values, &notes)
         if settings.clientTLS == nil, let secure = settings.listenClientFiles.first(where: \.isSecure) {
             throw SettingsError(

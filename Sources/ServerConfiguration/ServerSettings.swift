@@ -57,6 +57,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var hosts: AllowedHosts
     /// Whether calls are also accepted as JSON.
     public var servesGateway: Bool
+    /// Nil if this member makes no scheduled backups.
+    public var backups: BackupSettings?
     /// Whether the client port serves the web page.
     public var servesWebPage = true
     /// Additional addresses that serve only health and metrics.

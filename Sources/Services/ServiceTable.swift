@@ -8,7 +8,8 @@ public final class ServiceTable {
         KVService.self, WatchService.self, LeaseService.self, ClusterService.self, MaintenanceService.self,
         AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
         OperationsService.self, FencesService.self, FencedLocksService.self, TopicsService.self, UniqueService.self,
-        PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self,
+        PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self, AuditService.self,
+        QuotasService.self,
     ]
 
     /// The supported methods. All others fail with `Unimplemented`. Sessions refer to a method by its place in this list.
@@ -31,6 +32,7 @@ public final class ServiceTable {
     let watch: WatchService
     let lease: LeaseService
     let etcdLocks: EtcdLocksService
+    let quotas: QuotasService
 
     init(of member: ServiceHost) {
         let all = Self.types.map { $0.init(member) }
@@ -40,6 +42,7 @@ public final class ServiceTable {
         watch = Self.find(in: all)
         lease = Self.find(in: all)
         etcdLocks = Self.find(in: all)
+        quotas = Self.find(in: all)
     }
 
     static func find<Wanted: Service>(_ type: Wanted.Type = Wanted.self, in all: [any Service]) -> Wanted {

@@ -26,5 +26,6 @@ public struct PageFile: Equatable, Sendable {
         "/ui/values.js": PageFile(PackageResources.values_js),
         "/ui/coordination.js": PageFile(PackageResources.coordination_js),
         "/ui/registries.js": PageFile(PackageResources.registries_js),
+        "/ui/policies.js": PageFile(PackageResources.policies_js),
     ]
 }

@@ -35,7 +35,7 @@ import Testing
             case .pledgeVote: false
             case .compact, .publish, .raiseFeatureLevel, .auth, .authorised, .revokeLease, .renewLeases, .expireLeases,
                 .deferLeases, .stamp, .alarm, .checkpoint, .compareStates, .compactByItself,
-                .operation, .registry, .conditional, .migration:
+                .operation, .registry, .conditional, .migration, .policy, .attributed:
                 false
             }
         }

@@ -8,6 +8,22 @@ import Testing
         return log.lines.first?.split(separator: " ").first.map(String.init) ?? ""
     }
 
+    @Test("a time that was written is read again, in every century")
+    func reading() {
+        for milliseconds in stride(from: Int64(-62_167_219_200_000), to: 253_402_300_799_999, by: 71_234_567_891) {
+            #expect(Timestamp(written(milliseconds))?.millisecondsSince1970 == milliseconds)
+        }
+        for text in ["2024-02-29 13:30:00.25+01:30", "2024-02-29t12:00:00.250999z", "2024-02-28T23:00:00.250-13:00"] {
+            #expect(Timestamp(text)?.text == "2024-02-29T12:00:00.250Z")
+        }
+        for text in [
+            "", "2026-03-01", "2026-03-01T12:00:00", "2026-02-29T12:00:00Z", "2026-13-01T12:00:00Z",
+            "2026-03-01T24:00:00Z", "2026-03-01T12:00:00.Z", "2026-03-01T12:00:00Zx",
+        ] {
+            #expect(Timestamp(text) == nil)
+        }
+    }
+
     @Test("known moments")
     func known() {
         #expect(written(0) == "1970-01-01T00:00:00.000Z")

@@ -67,6 +67,7 @@ int64_t clinux_pwrite(int descriptor, const void *bytes, size_t count, int64_t o
 int64_t clinux_file_size(int descriptor);
 int clinux_file_mode(int descriptor);
 struct clinux_stamp {
+    uint64_t device;
     uint64_t file;        // its inode
     uint64_t bytes;
     uint64_t nanoseconds; // last change of the file or its permissions, since 1970

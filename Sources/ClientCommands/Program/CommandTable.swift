@@ -27,7 +27,10 @@ struct CommandTable: Sendable {
                     MirrorCommand.entry, BenchCommand.group,
                 ]
             ),
-            ("Users and permissions", [AuthCommand.group, UserCommands.group, RoleCommands.group]),
+            (
+                "Users and permissions",
+                [AuthCommand.group, UserCommands.group, RoleCommands.group, AuditCommand.entry, QuotaCommands.group]
+            ),
             (
                 "Program",
                 others.map(CommandEntry.init(elsewhere:)) + [

@@ -40,6 +40,7 @@ extension CallEnd {
             true
         case .resourceExhausted:
             status.message == EtcdError.tooManyRequests.message || status.message == EtcdError.noSpace.message
+                || status.message.hasPrefix("holdfast: LIMIT: ")
         // A member returns "no leader" only if it has not forwarded the request.
         case .unavailable: status.message == EtcdError.noLeader.message
         case .ok, .cancelled, .unknown, .deadlineExceeded, .aborted, .internal, .dataLoss: false

@@ -64,7 +64,7 @@ extension AlarmTable {
             return isRaised(.noSpace) && command.needsRoom ? .noSpace : nil
         case .conditional(_, let command): return prohibition(of: command)
         case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .publish, .raiseFeatureLevel, .alarm,
-            .checkpoint, .compareStates, .compactByItself, .auth, .authorised, .migration:
+            .checkpoint, .compareStates, .compactByItself, .auth, .authorised, .migration, .policy, .attributed:
             return nil
         }
     }

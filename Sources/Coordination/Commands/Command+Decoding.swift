@@ -12,7 +12,7 @@ extension Command {
     public static func decode(_ bytes: ArraySlice<UInt8>) -> Result<Command, CommandDecodingError> {
         bytes.withUnsafeBytes { buffer in
             var reader = CommandReader(cursor: ByteCursor(buffer))
-            return read(&reader)
+            return buffer.first == CommandFormat.Kind.attributed.rawValue ? attributed(&reader) : read(&reader)
         }
     }
 
@@ -45,6 +45,20 @@ extension Command {
             return .failure(.malformed(kind: number))
         }
         return .success(command)
+    }
+
+    /// An origin can only be the very first part of a client's command, so `read` rejects it.
+    private static func attributed(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
+        let kind = CommandFormat.Kind.attributed
+        let malformed = CommandDecodingError.malformed(kind: kind.rawValue)
+        guard (try? reader.byte()) != nil, let version = try? reader.byte() else { return .failure(malformed) }
+        guard version == CommandFormat.version(of: kind) else {
+            return .failure(.unknown(kind: kind.rawValue, version: version))
+        }
+        guard let origin = try? WriteOrigin(&reader), !reader.cursor.isAtEnd else { return .failure(malformed) }
+        return read(&reader).flatMap {
+            $0.requirement == .membership ? .failure(malformed) : .success(.attributed(origin, $0))
+        }
     }
 
     /// A principal can only precede a client's command, and only once.
@@ -109,6 +123,8 @@ extension Command {
             let flags = try reader.flags(3)
             return .alarm(AlarmChange(try reader.alarm(), isRaised: flags & 1 != 0, isOwn: flags & 2 != 0))
         case .migration: return .migration(try MigrationCommand(&reader))
+        case .policy: return .policy(try PolicyCommand(&reader))
+        case .attributed: throw CommandReader.Malformed()
         case .openOperations: return .operation(.open)
         case .closeOperations: return .operation(.close(client: try reader.varint()))
         case .settleOperation:

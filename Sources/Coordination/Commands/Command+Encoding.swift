@@ -82,6 +82,15 @@ extension Command {
         case .migration(let command):
             bytes.begin(.migration)
             command.encode(to: &bytes)
+        case .policy(let command):
+            bytes.begin(.policy)
+            command.encode(to: &bytes)
+        case .attributed(let origin, let command):
+            let encoded = command.encode()
+            bytes.reserveCapacity(encoded.count + origin.address.count + origin.certificate.count + 24)
+            bytes.begin(.attributed)
+            origin.encode(to: &bytes)
+            bytes += encoded
         case .operation(.open): bytes.begin(.openOperations)
         case .operation(.close(let client)):
             bytes.begin(.closeOperations)

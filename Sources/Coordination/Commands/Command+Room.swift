@@ -7,10 +7,10 @@ extension Command {
         case .put, .grantLease: true
         case .transaction(let transaction): transaction.hasPuts
         case .registry(let command, let transaction): command.needsRoom || transaction?.hasPuts == true
-        case .conditional(_, let command), .authorised(_, let command): command.needsRoom
+        case .conditional(_, let command), .authorised(_, let command), .attributed(_, let command): command.needsRoom
         case .deleteRange, .compact, .revokeLease, .operation, .pledgeVote, .renewLeases, .expireLeases, .deferLeases,
             .stamp, .publish, .raiseFeatureLevel, .alarm, .checkpoint, .compareStates, .compactByItself, .auth,
-            .migration:
+            .migration, .policy:
             false
         }
     }

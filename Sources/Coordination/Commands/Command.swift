@@ -41,6 +41,11 @@ public enum Command: Hashable, Sendable {
     /// A part of a migration from etcd.
     case migration(MigrationCommand)
 
+    /// A change of an audited range or of a quota.
+    case policy(PolicyCommand)
+    /// A client's command with its origin, for the audit log. It comes before the user and the conditions.
+    indirect case attributed(WriteOrigin, Command)
+
     /// A change of users, roles or tokens.
     case auth(AuthCommand)
     /// A client's command with its user. Members add the user only while authentication is enabled, so that there is no cost without it.
@@ -50,7 +55,8 @@ public enum Command: Hashable, Sendable {
     public var isOfRegistry: Bool {
         switch self {
         case .registry: true
-        case .conditional(_, let command), .authorised(_, let command): command.isOfRegistry
+        case .conditional(_, let command), .authorised(_, let command), .attributed(_, let command):
+            command.isOfRegistry
         default: false
         }
     }

@@ -26,6 +26,9 @@ enum CommandFormat {
         case closeOperations = 20
         case settleOperation = 21
         case migration = 22
+        case policy = 23
+        /// An origin, followed by a complete command of a client.
+        case attributed = 24
         /// A principal, followed by a complete command of a client.
         case authorised = 32
         case authEnable = 33
@@ -72,7 +75,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .topic, .hold, .unique, .partitions, .migration:
+            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed:
             1
         }
     }
@@ -89,7 +92,7 @@ enum CommandFormat {
         case .pledgeVote, .conditional, .openOperations, .closeOperations, .settleOperation, .fence, .topic, .hold,
             .unique, .partitions:
             2
-        case .migration: 4
+        case .migration, .policy, .attributed: 4
         }
     }
 

@@ -89,6 +89,7 @@ extension CommandReader {
     fileprivate mutating func skipsToCommand(behind kind: CommandFormat.Kind) -> Bool {
         switch kind {
         case .authorised: (try? principal()) != nil
+        case .attributed: (try? WriteOrigin(&self)) != nil
         case .conditional: (try? Conditions(&self)) != nil
         default: false
         }

@@ -137,7 +137,7 @@ extension Command {
             .operation, .conditional:
             true
         case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .publish, .raiseFeatureLevel, .alarm,
-            .checkpoint, .compareStates, .auth, .authorised, .migration:
+            .checkpoint, .compareStates, .auth, .authorised, .migration, .policy, .attributed:
             false
         }
     }

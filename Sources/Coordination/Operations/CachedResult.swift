@@ -47,7 +47,7 @@ enum CachedResult {
         case .success(.publish), .success(.raiseFeatureLevel), .success(.pledgeVote), .success(.renewLeases),
             .success(.expireLeases), .success(.deferLeases), .success(.stamp), .success(.checkpoint),
             .success(.compareStates), .success(.alarm),
-            .success(.auth), .success(.operation), .success(.denied), .success(.migration):
+            .success(.auth), .success(.operation), .success(.denied), .success(.migration), .success(.policy):
             unreachable("no command with conditions has this result")
         }
         return bytes

@@ -29,6 +29,8 @@ public struct StateSnapshotDecoder: Sendable {
     private var registryHistory: RegistryHistory?
     private var operations: ClientRequestTable?
     private var migration: Migration?
+    private var quotas: QuotaTable?
+    private var audit: AuditLog?
     private var store = SnapshotDecoder()
     private var failure: StateSnapshotError?
 
@@ -89,6 +91,9 @@ public struct StateSnapshotDecoder: Sendable {
                 featureLevel: place.featureLevel, members: members, store: VersionedStore(view), leases: leases,
                 alarms: alarms ?? AlarmTable())
             state?.migration = migration
+            quotas?.recount(in: view)
+            if let quotas { state?.quotas = quotas }
+            if let audit { state?.audit = audit }
             if let auth { state?.auth = auth }
             #if Mutations
                 if operations != nil, hasMutation(.snapshotLacksRequestTable) { operations = nil }
@@ -164,7 +169,7 @@ public struct StateSnapshotDecoder: Sendable {
         }
     }
 
-    /// Reads a section, which must have no further bytes. All sections except `leases` and `operations` occur once at most.
+    /// Reads a section, which must have no further bytes. All sections except `leases`, `operations` and `auditRecords` occur once at most.
     private mutating func read(
         _ section: StateSnapshotFormat.Section, _ reader: inout CommandReader
     ) throws(CommandReader.Malformed) {
@@ -190,12 +195,15 @@ public struct StateSnapshotDecoder: Sendable {
         case .registryHistory where registryHistory == nil: registryHistory = try RegistryHistory(&reader)
         case .auth where auth == nil: auth = try AuthStore(&reader)
         case .migration where migration == nil: migration = try Migration(&reader)
+        case .quotas where quotas == nil: quotas = try QuotaTable(&reader)
+        case .audit where audit == nil: audit = try AuditLog(settings: &reader)
+        case .auditRecords where audit != nil: try audit?.readRecords(&reader)
         case .issued where operations == nil:
             operations = ClientRequestTable()
             operations?.issued = try reader.varint()
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
-            .pledges, .migration, .end:
+            .pledges, .migration, .quotas, .audit, .auditRecords, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

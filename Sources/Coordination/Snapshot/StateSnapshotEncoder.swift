@@ -10,6 +10,8 @@ public struct StateSnapshotEncoder: Sendable {
     private var checksum = CRC32C()
     private let leases: LeaseTable
     private let operations: ClientRequestTable
+    private let audit: AuditLog
+    private var auditCursor = (range: 0, record: 0)
     private var shard = 0
     private var isHeadComplete = false
     private var store: SnapshotEncoder
@@ -36,6 +38,9 @@ public struct StateSnapshotEncoder: Sendable {
         if !state.members.pledges.isEmpty { head.append(section: .pledges, Self.pledges(of: state)) }
         if !state.auth.isPristine { head.append(section: .auth, state.auth.encode()) }
         if let migration = state.migration { head.append(section: .migration, migration.encode()) }
+        if !state.quotas.isEmpty { head.append(section: .quotas, state.quotas.encode()) }
+        audit = state.audit
+        if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }
         checksum.add(head)
         store =
             if case .copying(let copy) = state.migration { SnapshotEncoder(copy.view) } else {
@@ -52,8 +57,12 @@ public struct StateSnapshotEncoder: Sendable {
         return piece
     }
 
-    /// Encodes the next part of the head: one shard of the leases or of the client requests, or the end.
+    /// Encodes the next part of the head: records of the audit log, one shard of the leases or of the client requests, or the end.
     private mutating func makeHead() {
+        if let records = audit.encodeRecords(from: &auditCursor) {
+            head.append(section: .auditRecords, records)
+            return checksum.add(head)
+        }
         if shard >= leases.shards.count, shard - leases.shards.count < ClientRequestTable.shardCount,
             !operations.isPristine
         {
@@ -92,9 +101,10 @@ public struct StateSnapshotEncoder: Sendable {
         return bytes
     }
 
-    /// Encodes the small tables: everything in the state except keys, leases and client requests.
+    /// Encodes the small tables: everything in the state except keys, leases, client requests and the records of the audit log.
     static func tables(of state: CoordinationState) -> [UInt8] {
         members(of: state) + alarms(of: state) + pledges(of: state) + state.auth.encode() + registryHistory(of: state)
+            + state.quotas.encode() + (state.audit.isPristine ? [] : state.audit.encodeSettings())
     }
 
     private static func registryHistory(of state: CoordinationState) -> [UInt8] {

@@ -16,6 +16,9 @@
 ///     pledges: member (8 bytes) · nanoseconds of each, in ascending order of members      absent if there is none
 ///     auth:    users, roles and tokens                                 absent if there were never any
 ///     migration: see ``Migration``; while it copies, the store is the copy     absent if there was none
+///     quotas:  each ``Quota``, in the order of the table                absent if there is none
+///     audit:   number of the last record (varint) · settings of each range     absent if no range was ever audited
+///     audit records: position of a range (1 byte) · ``WriteRecord``s, each with its length; about a megabyte in each section
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
 /// without that part, its state would differ from that of other members.
@@ -35,6 +38,9 @@ enum StateSnapshotFormat {
         case auth = 16
         case pledges = 17
         case migration = 18
+        case quotas = 19
+        case audit = 20
+        case auditRecords = 21
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

@@ -24,6 +24,7 @@ public enum CommandResult: Hashable, Sendable {
     case auth(AuthResult)
     case operation(ClientRequestResult)
     case migration(MigrationStatus)
+    case policy
     case registry(RegistryResult)
     /// The state does not allow the command: nothing was changed.
     case rejected(RegistryError)

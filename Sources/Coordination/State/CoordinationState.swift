@@ -25,6 +25,8 @@ public struct CoordinationState: Sendable {
     var registryHistory = RegistryHistory()
     /// The migration from etcd into this cluster; nil if there was none.
     public internal(set) var migration: Migration?
+    public internal(set) var audit = AuditLog()
+    public internal(set) var quotas = QuotaTable()
     /// The entry that is being applied in slices.
     private var unfinished: Place?
     /// The client's request that the current entry executes. Its result is stored when the entry is complete.
@@ -98,10 +100,16 @@ public struct CoordinationState: Sendable {
         checkFollows(index: index, term: term)
         let place = Place(index: index, term: term, stamp: stamp)
         var decoded = Command.decode(payload)
+        var origin: WriteOrigin?
+        if case .success(.attributed(let given, let command)) = decoded {
+            (origin, decoded) = (given, .success(command))
+        }
         let user = decoded.user
         if let rejection = auth.admit(&decoded, leases.attached) {
             return finish(.denied(rejection), at: place, about: payload)
         }
+        let isPolicy = if case .success(.policy) = decoded { true } else { false }
+        if audit.isRecording || isPolicy { audit.author = WriteRecord.Author(user: user.utf8, origin: origin) }
         if isMigrating, case .success(let command) = decoded, command.isForbiddenDuringMigration {
             return finish(.rejected(Self.closedForMigration), at: place, about: payload)
         }
@@ -110,12 +118,19 @@ public struct CoordinationState: Sendable {
             case .decided(let outcome): return conclude(outcome, at: place, about: payload)
             case .open(let operation): underWay = operation
             }
+            if audit.isRecording, let id = conditions.operation { audit.author.requestID = Array(id.description.utf8) }
             decoded = .success(command)
         }
         if case .success(let command) = decoded, let rejection = alarms.prohibition(of: command) {
             // The request can be sent again with the same ID once there is space.
             underWay = nil
             return finish(.failure(rejection), at: place, about: payload)
+        }
+        if !quotas.isEmpty, case .success(let command) = decoded,
+            let rejection = quotas.rejection(of: command, in: view)
+        {
+            underWay = nil
+            return finish(.rejected(rejection), at: place, about: payload)
         }
         return remember(execute(decoded, by: user, at: place, about: payload, &budget))
     }
@@ -155,10 +170,11 @@ public struct CoordinationState: Sendable {
             return finish(.checkpoint(checkpoint), at: place, about: payload)
         case .success(.compareStates(let result)): return compare(result, at: place, about: payload)
         case .success(.migration(let command)): return apply(command, at: place, about: payload, &budget)
+        case .success(.policy(let command)): return apply(command, at: place, about: payload)
         case .success(.stamp): return finish(.stamp, at: place, about: payload)
         case .success(.auth(let command)): return change(command, at: place)
-        case .success(.authorised), .success(.conditional):
-            unreachable("a command is applied without its principal and its conditions")
+        case .success(.authorised), .success(.conditional), .success(.attributed):
+            unreachable("a command is applied without its origin, its principal and its conditions")
         }
     }
 
@@ -218,12 +234,16 @@ public struct CoordinationState: Sendable {
         appliedTerm = 0
         self.hash = hash
         self.store = store
+        quotas.recount(in: view)
         members = MemberTable()
         migration = nil
     }
 
     /// For a state that is being put together from a backup.
-    mutating func replaceStore(with view: StoreView) { store = VersionedStore(view) }
+    mutating func replaceStore(with view: StoreView) {
+        store = VersionedStore(view)
+        quotas.recount(in: view)
+    }
 
     /// Frees compacted data. See ``VersionedStore/sweep(budget:)``.
     @discardableResult
@@ -267,6 +287,12 @@ public struct CoordinationState: Sendable {
         } else {
             leases.note(outcome.changes)
             if let registry = place.registry { result = outcome.result.map(registry.commandResult) }
+        }
+        if !quotas.isEmpty { quotas.note(outcome.changes) }
+        if audit.isRecording {
+            let deletion: WriteRecord.Action =
+                place.ending.map { $0.result == .revokeLease ? .revoke : .expire } ?? .delete
+            audit.note(outcome.changes, deletion: deletion, at: time(at: place))
         }
         if place.registry != nil || place.ending != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)
@@ -318,6 +344,7 @@ public struct CoordinationState: Sendable {
         appliedIndex = place.index
         appliedTerm = place.term
         time = time(at: place)
+        audit.expire(at: time)
         var extended = StableHash(continuing: hash)
         extended.add(place.index)
         extended.add(place.term)

@@ -124,6 +124,15 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case inspectLeases = "/holdfast.v1.Inspect/Leases"
     case inspectGroups = "/holdfast.v1.Inspect/Groups"
 
+    // holdfast.v1.Audit
+    case auditConfigure = "/holdfast.v1.Audit/Configure"
+    case auditRanges = "/holdfast.v1.Audit/Ranges"
+    case auditRead = "/holdfast.v1.Audit/Read"
+
+    // holdfast.v1.Quotas
+    case quotasSet = "/holdfast.v1.Quotas/Set"
+    case quotasList = "/holdfast.v1.Quotas/List"
+
     // grpc.health.v1.Health
     case healthCheck = "/grpc.health.v1.Health/Check"
     case healthWatch = "/grpc.health.v1.Health/Watch"

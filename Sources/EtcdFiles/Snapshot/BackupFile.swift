@@ -65,6 +65,14 @@ extension BackupFile {
         ("xz", [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]), ("bzip2", [0x42, 0x5A, 0x68]),
     ]
 
+    /// A state of a Holdfast cluster that no single file contains.
+    public init(_ state: CoordinationState, clusterID: UInt64, digest: SHA256Digest) {
+        self.init(
+            state: state, source: .holdfast, revision: state.revision, clusterID: clusterID, digest: digest,
+            statusHash: 0,
+            statusBytes: 0, detachedKeys: 0, consistentIndex: 0)
+    }
+
     /// Reads a whole file. Any bytes result in a state or in an error.
     public init(_ file: FileContents, _ options: Options = Options()) throws(BackupFileError) {
         guard file.size > 0 else { throw .empty }

@@ -9,7 +9,7 @@ extension APISchema {
                 "holdfast.v1.Header",
                 [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
         ] + messagesOfOperations + messagesOfFences + messagesOfTopics + messagesOfLocks + messagesOfUnique
-            + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade + messagesOfInspect,
+            + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade + messagesOfInspect + messagesOfPolicies,
         enums: [
             EnumDescriptor("holdfast.v1.OutcomeResponse.State", ["UNKNOWN", "APPLIED", "NOT_APPLIED"]),
             EnumDescriptor("holdfast.v1.LockMode", ["EXCLUSIVE", "SHARED", "PERMIT"]),
@@ -52,6 +52,12 @@ extension APISchema {
         ListedKey.descriptor, ListedVersion.descriptor, KeyHistory.descriptor, LockListing.descriptor,
         ListedLock.descriptor, ListedLockEntry.descriptor, LeaseListing.descriptor, ListedLease.descriptor,
         GroupListing.descriptor,
+    ]
+
+    private static let messagesOfPolicies = [
+        AuditedRange.descriptor, PolicyListRequest.descriptor, PolicyResponse.descriptor, AuditedRanges.descriptor,
+        ReadAuditRequest.descriptor, ReadAuditResponse.descriptor, AuditEntry.descriptor, TenantQuota.descriptor,
+        TenantQuotas.descriptor,
     ]
 
     private static let messagesOfTopics = [

@@ -2,6 +2,8 @@ internal import CLinux
 
 /// Identifies a version of a file: the stamp changes when the file is replaced or modified.
 public struct FileStamp: Hashable, Sendable {
+    /// The file system.
+    public let device: UInt64
     private let inode: UInt64
     private let bytes: UInt64
     /// The last change of the contents or the metadata, since 1970.
@@ -11,6 +13,6 @@ public struct FileStamp: Hashable, Sendable {
     public init(of path: String) throws(SystemError) {
         var stamp = clinux_stamp()
         _ = try Syscall.perform("stat", on: path) { clinux_file_stamp(path, &stamp) }
-        (inode, bytes, nanoseconds) = (stamp.file, stamp.bytes, stamp.nanoseconds)
+        (device, inode, bytes, nanoseconds) = (stamp.device, stamp.file, stamp.bytes, stamp.nanoseconds)
     }
 }

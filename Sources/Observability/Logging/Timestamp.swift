@@ -1,7 +1,53 @@
 /// A time in RFC 3339 format, in UTC with milliseconds.
-struct Timestamp {
+public struct Timestamp: Hashable, Sendable {
     /// May be negative: a wrong system clock must not stop the server.
-    var millisecondsSince1970: Int64
+    public var millisecondsSince1970: Int64
+
+    public init(millisecondsSince1970: Int64) { self.millisecondsSince1970 = millisecondsSince1970 }
+
+    /// Reads a time of RFC 3339, such as `2026-03-01T12:00:00Z` or `2026-03-01 13:00:00.250+01:00`. Nil for other text and for dates that do not exist.
+    public init?(_ text: String) {
+        var rest = Array(text.uppercased().utf8)[...]
+        func number(digits: Int, then separators: String = "") -> Int64? {
+            let part = rest.prefix(digits)
+            guard part.count == digits, part.allSatisfy({ (0x30...0x39).contains($0) }) else { return nil }
+            rest.removeFirst(digits)
+            guard separators.isEmpty || rest.popFirst().map(separators.utf8.contains) == true else { return nil }
+            return part.reduce(0) { $0 * 10 + Int64($1 - 0x30) }
+        }
+        guard let year = number(digits: 4, then: "-"), let month = number(digits: 2, then: "-"),
+            let day = number(digits: 2, then: "T "), let hour = number(digits: 2, then: ":"), hour < 24,
+            let minute = number(digits: 2, then: ":"), minute < 60, let second = number(digits: 2), second <= 60
+        else { return nil }
+        var milliseconds = ((hour * 60 + minute) * 60 + second) * 1_000
+        if rest.first == UInt8(ascii: ".") {
+            let fraction = rest.dropFirst().prefix { (0x30...0x39).contains($0) }
+            guard !fraction.isEmpty else { return nil }
+            milliseconds += zip(fraction, [100, 10, 1]).reduce(0) { $0 + Int64($1.0 - 0x30) * $1.1 }
+            rest.removeFirst(fraction.count + 1)
+        }
+        let zone = rest.popFirst()
+        if zone != UInt8(ascii: "Z") {
+            guard zone == UInt8(ascii: "+") || zone == UInt8(ascii: "-"), let hours = number(digits: 2, then: ":"),
+                hours < 24,
+                let minutes = number(digits: 2), minutes < 60
+            else { return nil }
+            milliseconds += (zone == UInt8(ascii: "+") ? -1 : 1) * (hours * 60 + minutes) * 60_000
+        }
+        // The inverse of `civil`.
+        let (yearFromMarch, monthFromMarch) = (month <= 2 ? year - 1 : year, (month + 9) % 12)
+        let leapDays =
+            yearFromMarch.flooredQuotient(4) - yearFromMarch.flooredQuotient(100) + yearFromMarch.flooredQuotient(400)
+        let days = yearFromMarch * 365 + leapDays + (153 * monthFromMarch + 2) / 5 + day - 1 - 719_468
+        guard rest.isEmpty, Self.civil(days) == (year, month, day) else { return nil }
+        millisecondsSince1970 = days * Self.millisecondsPerDay + milliseconds
+    }
+
+    public var text: String {
+        var bytes: [UInt8] = []
+        append(to: &bytes)
+        return String(decoding: bytes, as: UTF8.self)
+    }
 
     private static let millisecondsPerDay: Int64 = 86_400_000
     /// The number of days in 400 years, after which the calendar repeats.

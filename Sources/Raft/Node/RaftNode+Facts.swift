@@ -52,6 +52,11 @@ extension RaftNode {
         appliedIndex < lastIndex ? log.entries(from: appliedIndex.next, through: lastIndex) : []
     }
 
+    /// The entries after `previous` up to an applied one; nil unless all of them are still in memory.
+    public func appliedEntries(after previous: LogIndex, through last: LogIndex) -> [Entry]? {
+        previous >= log.base.index && last <= appliedIndex ? log.entries(from: previous.next, through: last) : nil
+    }
+
     /// The last entries that lead to the named one, at most `bytesMax` bytes but at least one entry.
     /// Nil unless the named entry is in memory and durable.
     public func durableRun(to name: LogEnd, bytesMax: Int) -> EntryRun? {

@@ -36,18 +36,20 @@ struct BackupSummary {
     }
 
     var table: String {
-        let cells = [
-            ("HASH", Self.hexadecimal(UInt64(hash), digits: 8)), ("REVISION", "\(revision)"),
-            ("TOTAL KEYS", "\(totalKeys)"), ("TOTAL SIZE", Self.size(totalBytes)),
-        ]
-        let widths = cells.map { max($0.0.count, $0.1.count) }
+        Self.table(
+            ["HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"],
+            [[Self.hexadecimal(UInt64(hash), digits: 8), "\(revision)", "\(totalKeys)", Self.size(totalBytes)]])
+    }
+
+    static func table(_ titles: [String], _ rows: [[String]]) -> String {
+        let widths = titles.indices.map { column in ([titles] + rows).map { $0[column].count }.max() ?? 0 }
         let rule = "+" + widths.map { String(repeating: "-", count: $0 + 2) + "+" }.joined() + "\n"
         func row(_ texts: [String]) -> String {
             "|"
                 + zip(texts, widths).map { " " + String(repeating: " ", count: $1 - $0.count) + $0 + " |" }.joined()
                 + "\n"
         }
-        return rule + row(cells.map(\.0)) + rule + row(cells.map(\.1)) + rule
+        return rule + row(titles) + rule + rows.map(row).joined() + rule
     }
 
     /// In units of a thousand, with one decimal.

@@ -1,3 +1,4 @@
+internal import BackupArchive
 internal import Coordination
 internal import EtcdFiles
 internal import MVCC
@@ -24,6 +25,11 @@ struct RestoreReport {
     /// Further lines, about things that the operator has to check.
     var notes: [String] {
         var notes: [String] = []
+        if let point = stored.point {
+            notes.append(
+                "rebuilt from \(point.backup) and \(point.entries) log entries; the hashes of the state match the member's"
+            )
+        }
         let registries = "topics, unique names, partitions, fenced locks and request IDs"
         switch stored.contents.source {
         case .holdfast, .etcd(.none), .etcd(.current): break

@@ -1,4 +1,6 @@
+internal import BackupArchive
 internal import EtcdFiles
+internal import Observability
 internal import ServerConfiguration
 
 /// A command of `holdfast snapshot`.
@@ -6,6 +8,7 @@ enum SnapshotCommand: Hashable {
     /// Fetches a backup from the first of these members that sends one.
     case save(file: String, [BackupSource])
     case status(file: String, Output)
+    case list(directory: String, isJSON: Bool)
     case restore(Restore)
     case help
 
@@ -21,6 +24,8 @@ enum SnapshotCommand: Hashable {
         var keepsRevisions = false
         var keepsRegistries = false
         var expiresLeases = false
+        /// The moment to restore, if `file` is a directory of scheduled backups.
+        var target: RecoveryPoint.Target?
 
         var reading: BackupFile.Options {
             BackupFile.Options(hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
@@ -44,6 +49,9 @@ enum SnapshotCommand: Hashable {
           holdfast snapshot status FILE [--write-out simple|table|json|fields]
               verifies FILE and prints hash, revision, number of keys and size
 
+          holdfast snapshot list DIRECTORY [--write-out table|json]
+              lists the scheduled backups in a member's --backup-directory, and the moments that can be restored
+
           holdfast snapshot restore FILE --name NAME (--initial-cluster NAME=URL,… | --single-member) --initial-cluster-token TOKEN
                 [--initial-advertise-peer-urls URL,…] [--data-dir DIRECTORY]
               creates the data directory of one member of a new cluster. Run it for each member with the same FILE, flags
@@ -55,13 +63,15 @@ enum SnapshotCommand: Hashable {
               Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
               Request IDs that were used after the backup may be used again.
 
+              --to-time TIME      FILE is a --backup-directory: restore the moment TIME, such as 2026-03-01T12:00:00Z
+              --to-revision N     the same for the moment directly after the write with revision N
               --bump-revision N   raise revisions by N, if that is more
               --keep-revisions    keep revisions, history and leases. Only if the old cluster took no write after the backup
               --expire-leases     delete the leases of an etcd snapshot too, with their keys
               --keep-registries   keep topics, unique names, partitions and fenced locks, although etcd has written since
               --skip-hash-check   accept a wrong or missing SHA-256, or an etcd database that is behind its log
 
-        Backups have the format of etcd's snapshots, so `etcdutl snapshot restore` starts an etcd cluster from them.
+        Backups of `snapshot save` have the format of etcd's snapshots, so `etcdutl snapshot restore` starts an etcd cluster from them.
         FILE may also be a snapshot of etcd, or the data directory of an etcd member that was stopped.
 
         """
@@ -72,7 +82,9 @@ enum SnapshotCommand: Hashable {
     init(
         _ arguments: [String], _ environment: [String: String] = [:], hasEtcdDefaults: Bool = false
     ) throws(SnapshotError) {
-        guard let verb = arguments.first else { throw Self.usage("missing subcommand; use save, status or restore") }
+        guard let verb = arguments.first else {
+            throw Self.usage("missing subcommand; use save, status, list or restore")
+        }
         let rest = Array(arguments.dropFirst())
         switch verb {
         case "save":
@@ -86,9 +98,15 @@ enum SnapshotCommand: Hashable {
                 throw Self.usage("--write-out must be simple, table, json or fields")
             }
             self = .status(file: try given.file(), output)
+        case "list":
+            let given = try GivenArguments(rest, valued: ["write-out"], short: ["w": "write-out"])
+            guard [nil, "table", "json"].contains(given["write-out"]) else {
+                throw Self.usage("--write-out must be table or json")
+            }
+            self = .list(directory: try given.file(), isJSON: given["write-out"] == "json")
         case "restore": self = .restore(try Restore(rest, hasEtcdDefaults: hasEtcdDefaults))
         case "help", "--help", "-h": self = .help
-        default: throw Self.usage("unknown command \(SettingsText.plain(verb)): use save, status or restore")
+        default: throw Self.usage("unknown command \(SettingsText.plain(verb)): use save, status, list or restore")
         }
     }
 
@@ -99,7 +117,8 @@ extension SnapshotCommand.Restore {
     private static let serveFlagNames = [
         "name", "data-dir", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls",
     ]
-    static let valuedFlagNames = serveFlagNames + ["bump-revision", "wal-dir", "initial-memory-map-size"]
+    static let valuedFlagNames =
+        serveFlagNames + ["bump-revision", "to-time", "to-revision", "wal-dir", "initial-memory-map-size"]
 
     fileprivate init(_ arguments: [String], hasEtcdDefaults: Bool) throws(SnapshotError) {
         // Accepts `--mark-compacted`: etcd's command does that on request, this one whenever it raises revisions.
@@ -134,5 +153,18 @@ extension SnapshotCommand.Restore {
         if keepsRevisions, raise > 0 || expiresLeases {
             throw SnapshotCommand.usage("--keep-revisions cannot be used with --bump-revision or --expire-leases")
         }
+        target = try Self.target(given)
+    }
+
+    private static func target(_ given: GivenArguments) throws(SnapshotError) -> RecoveryPoint.Target? {
+        let revision = try given.number("to-revision", in: 1...Int.max)
+        guard let text = given["to-time"] else { return revision.map { .revision(Int64($0)) } }
+        guard revision == nil else { throw SnapshotCommand.usage("--to-time cannot be used with --to-revision") }
+        guard let time = Timestamp(text) else {
+            throw SnapshotCommand.usage(
+                "--to-time \(SettingsText.quoted(text)): use a date, a time and a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00:00+01:00"
+            )
+        }
+        return .time(time.millisecondsSince1970)
     }
 }

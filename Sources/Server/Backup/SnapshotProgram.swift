@@ -1,3 +1,4 @@
+internal import BackupArchive
 internal import Bytes
 internal import Coordination
 internal import EtcdFiles
@@ -27,6 +28,7 @@ public enum SnapshotProgram {
                 switch try SnapshotCommand(arguments, environment, hasEtcdDefaults: hasEtcdDefaults) {
                 case .save(let file, let sources): try save(file, from: sources, fetch)
                 case .status(let file, let output): try status(file, output)
+                case .list(let directory, let isJSON): try list(directory, isJSON: isJSON)
                 case .restore(let restore): try Self.restore(restore)
                 case .help: SnapshotCommand.helpText
                 }
@@ -88,13 +90,25 @@ public enum SnapshotProgram {
         }
     }
 
+    private static func list(_ directory: String, isJSON: Bool) throws(SnapshotError) -> String {
+        do throws(ArchiveError) {
+            let list = BackupList(ranges: try RestorableRange.all(at: directory))
+            return isJSON ? list.json : list.table
+        } catch {
+            throw SnapshotError(error.message)
+        }
+    }
+
     private static func restore(_ restore: SnapshotCommand.Restore) throws(SnapshotError) -> String {
         let settings = try settings(restore)
         guard let member = settings.memberID else {
             throw SnapshotCommand.usage("--initial-cluster does not contain --name \(settings.name)")
         }
         try RestoredDirectory.checkIsFree(settings.dataDirectory)
-        let stored = try StoredBackup(restore.file, restore.reading)
+        let stored =
+            if let target = restore.target { try StoredBackup(restore.file, at: target) } else {
+                try StoredBackup(restore.file, restore.reading)
+            }
         let backup = stored.contents
         // Members of the old and the new cluster recognize each other only by the cluster ID.
         guard backup.clusterID != settings.initialCluster.clusterID else {

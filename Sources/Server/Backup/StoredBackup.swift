@@ -1,3 +1,4 @@
+internal import BackupArchive
 internal import EtcdFiles
 internal import LinuxSystem
 
@@ -6,8 +7,20 @@ struct StoredBackup {
     let contents: BackupFile
     /// The end of the member's log, if the path is in a data directory of etcd.
     private(set) var log: WALTail?
+    /// How the contents were rebuilt, if they are a moment of scheduled backups.
+    private(set) var point: RecoveryPoint?
 
     private static let databasePath = "member/snap/db"
+
+    /// Rebuilds a moment from a directory of scheduled backups.
+    init(_ directory: String, at target: RecoveryPoint.Target) throws(SnapshotError) {
+        do throws(ArchiveError) {
+            let point = try RecoveryPoint.rebuild(target, from: directory)
+            (contents, self.point) = (BackupFile(point.state, clusterID: point.clusterID, digest: point.digest), point)
+        } catch {
+            throw SnapshotError(error.message)
+        }
+    }
 
     /// Reads the whole file. Error messages begin with its path.
     ///
@@ -16,6 +29,11 @@ struct StoredBackup {
         let isDirectory = (try? Directory.open(path)) != nil
         let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path
         if isDirectory, (try? Directory.open("\(path)/member/snap")) == nil {
+            guard (try? ArchiveFolder.all(at: path).isEmpty) != false else {
+                throw SnapshotError(
+                    "\(path): it is a directory of scheduled backups. Name one of its files, or restore with --to-time or --to-revision"
+                )
+            }
             throw SnapshotError(
                 "\(path): it is a directory, and not the data directory of an etcd member: it has no member/snap")
         }

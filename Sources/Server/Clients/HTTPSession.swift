@@ -40,7 +40,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     /// Created on demand: most connections never use it.
     private(set) lazy var link = GatewayLink(member: member, owner: self)
     private var hasLink = false
-    /// Whether the response is the web page's stream of events, which never ends.
+    /// Whether the response is the web page's stream of events, which lasts until the client disconnects.
     private var isPage = false
     /// Set when the client has switched to WebSocket. From then on it handles everything on the connection.
     private var socket: WebSocketSession?
@@ -171,6 +171,13 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         // nginx would hold back the events.
         commonFields.append(HTTP1Field("X-Accel-Buffering", "no"))
         beginStream(HTTP1Field("Content-Type", "text/event-stream"))
+    }
+
+    func endEvents() {
+        guard isPage else { return }
+        member.pages.remove(self)
+        isPage = false
+        endStream(nil)
     }
 
     private func beginStream(_ type: HTTP1Field) {

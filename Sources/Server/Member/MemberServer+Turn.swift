@@ -31,6 +31,7 @@ extension MemberServer {
             step(.proceed)
         }
         host.endTurn()
+        backups?.collect()
         flushSessions()
         advanceGateways()
         backlog.endTurn()

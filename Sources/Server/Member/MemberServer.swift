@@ -65,6 +65,8 @@ final class MemberServer {
     var rejectionsLoggedNext = Instant(nanoseconds: 0)
     var rejectionsNotLogged = 0
     var metrics = MemberMetrics()
+    /// Nil without `--backup-directory`, and until the log is read.
+    private(set) var backups: ScheduledBackups?
     var overviewState = OverviewState()
     private(set) lazy var pages = PageFeeds(member: self)
     let gateway = GatewayServices()
@@ -173,6 +175,7 @@ final class MemberServer {
                 retryRecovery()
                 sendNotifications()
                 host.everySecond()
+                backups?.everySecond()
                 sendReports()
             }
             loop.scheduleRepeating(every: .milliseconds(settings.watchProgressMilliseconds)) { [unowned self] in
@@ -191,6 +194,7 @@ final class MemberServer {
         disk?.stop()
         host.stop()
         overviewState.thread?.stop()
+        backups?.stop()
         loop.closeAll()
         return exit ?? .stopped
     }
@@ -262,11 +266,22 @@ final class MemberServer {
             warnOfLoss(recovered)
             do throws(StartError) {
                 try checkFlags(against: node)
+                try startBackups(storeID: node.storeID)
             } catch {
                 return stop(.failed(code: error.code, error.message))
             }
             openPorts()
         }
+    }
+
+    private func startBackups(storeID: UInt64) throws(StartError) {
+        guard let schedule = settings.backups else { return }
+        do throws(SystemError) {
+            backups = try ScheduledBackups(schedule, storeID: storeID, of: self)
+        } catch {
+            throw StartError("cannot start the threads for backups: \(error)", code: 1)
+        }
+        host.backupProblems = { [unowned self] in backups?.problems ?? [] }
     }
 
     private func warnOfLoss(_ recovered: RecoveredLog) {

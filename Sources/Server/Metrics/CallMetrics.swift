@@ -63,7 +63,10 @@ struct CallMetrics {
             }
         }
         text.begin("grpc_server_handling_seconds", .histogram, "RPC duration from request to completion, in seconds.")
-        for (method, labels) in methods.map(Self.labels).enumerated() { text.sample(handling[method], labels) }
+        // Most methods are never called, and their buckets would be half of all lines.
+        for (method, labels) in methods.map(Self.labels).enumerated() where handling[method].count > 0 {
+            text.sample(handling[method], labels)
+        }
     }
 
     private func write(

@@ -44,6 +44,11 @@ extension MemberServer {
         text.single(
             "holdfast_disk_damage_mended_total", .counter, "Damaged files that were repaired.", metrics.damageRepaired)
         metrics.directory.write(host.node, &text)
+        if let free = overviewState.diskFreeBytes {
+            text.single(
+                "holdfast_disk_free_bytes", .gauge, "Free bytes on the file system of the data directory.", free)
+        }
+        backups?.write(&text)
         text.single(
             "etcd_network_client_grpc_received_bytes_total", .counter, "Bytes received from gRPC clients.",
             metrics.clientBytesReceived)
@@ -132,7 +137,7 @@ extension MemberServer {
     }
 
     private func write(_ view: StoreView, _ counts: OperationCounts, _ text: inout MetricsText) {
-        let bytes = StoreQuota.bytes(of: view)
+        let bytes = host.quota.bytes(of: view)
         text.single("etcd_mvcc_db_total_size_in_bytes", .gauge, "Store size in bytes, old revisions included.", bytes)
         // Dashboards for etcd before 3.5 use this name.
         text.single(

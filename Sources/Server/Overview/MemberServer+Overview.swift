@@ -16,7 +16,7 @@ struct OverviewState {
     var observer = ClusterObserver()
     /// The commit index of this member when the last report of each member arrived.
     var committedAtReport: [MemberID: UInt64] = [:]
-    var diskFreeBytes = 0
+    var diskFreeBytes: Int?
     var residentBytes = 0
     /// Measures these two. A file system that hangs must not stop the event loop.
     var thread: WorkerThread?
@@ -123,9 +123,9 @@ extension MemberServer {
         (report.term, report.leader) = (node.raft.term.number, node.raft.leader?.rawValue ?? 0)
         report.campaigning = node.raft.role == .candidate || node.raft.role == .preCandidate
         report.applied = node.appliedIndex.position
-        report.storeBytes = UInt64(StoreQuota.bytes(of: node.state.view))
+        report.storeBytes = UInt64(host.quota.bytes(of: node.state.view))
         report.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
-        report.diskFreeBytes = UInt64(clamping: overviewState.diskFreeBytes)
+        report.diskFreeBytes = UInt64(clamping: overviewState.diskFreeBytes ?? 0)
         report.residentBytes = UInt64(clamping: overviewState.residentBytes)
         report.watchers = UInt64(host.watchers?.watcherCount ?? 0)
         let facts = healthFacts()
@@ -142,6 +142,8 @@ extension MemberServer {
         if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
+        report.problems += backups?.problems.map { Finding(.warning, $0) } ?? []
+        report.backupUnixSeconds = UInt64(clamping: backups?.schedule.lastGood ?? 0)
         return report
     }
 
@@ -152,7 +154,7 @@ extension MemberServer {
         thread.submit {
             (try? Directory.open(path).freeBytes(), try? ProcessStatistics(pid: ThisProcess.id).residentBytes)
         } then: { [weak self] free, resident in
-            self?.overviewState.diskFreeBytes = free ?? 0
+            self?.overviewState.diskFreeBytes = free
             self?.overviewState.residentBytes = resident ?? 0
         }
     }

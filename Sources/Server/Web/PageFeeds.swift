@@ -1,4 +1,5 @@
 internal import Determinism
+internal import EtcdAPI
 internal import GRPC
 internal import Gateway
 internal import HTTP1
@@ -150,7 +151,13 @@ private final class PageFeed: GatewayClient {
         publish(.success(ResponsePieces(response.body)))
     }
 
-    func respond(_ rejection: GatewayError) { publish(.failure(rejection)) }
+    func respond(_ rejection: GatewayError) {
+        publish(.failure(rejection))
+        // Clients without a login must not take the places of users' pages.
+        guard rejection.code == StatusCode.unauthenticated.rawValue || rejection.message == EtcdError.userEmpty.message
+        else { return }
+        for subscriber in subscribers { subscriber.session.endEvents() }
+    }
 
     // A page subscribes only to methods with one response.
     func beginStream() {}

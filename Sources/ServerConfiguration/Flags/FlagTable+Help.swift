@@ -5,7 +5,8 @@ extension FlagTable {
         [
             .init(title: "Member", flags: member(dialect)), .init(title: "Clients", flags: clients),
             .init(title: "Cluster", flags: members), .init(title: "TLS, for URLs that begin with https", flags: tls),
-            .init(title: "Users", flags: users), .init(title: "Log", flags: log),
+            .init(title: "Users", flags: users), .init(title: "Backups", flags: backups),
+            .init(title: "Log", flags: log),
         ]
     }
 
@@ -26,6 +27,17 @@ extension FlagTable {
                 "how often to scan all log and snapshot files and repair damage; 0 disables", default: .value("24h")),
         ]
     }
+
+    private static let backups: [FlagDescription] = [
+        .init(
+            .backupDirectory, "DIR",
+            "directory for scheduled backups and the log between them; there are none without it"),
+        .init(.backupInterval, "TIME", "time between two backups of this member, 1s or more", default: .value("1h")),
+        .init(.backupKeep, "N", "number of backups to keep, 1 to 10000", default: .value("48")),
+        .init(
+            .backupCommand, "PROGRAM",
+            "program that is run with the path of each verified backup, to store it elsewhere"),
+    ]
 
     private static let clients: [FlagDescription] = [
         .init(

@@ -51,6 +51,8 @@ extension EtcdMethod {
         case .upgradeStatus: .anyUser
         // Lists leave out what the user may not read.
         case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups: .anyUser
+        case .auditConfigure, .auditRanges, .auditRead, .quotasSet: .root
+        case .quotasList: .anyUser
         case .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
         }
     }

@@ -24,7 +24,7 @@ enum HoldfastResponse {
         return bytes
     }
 
-    private static func headerAlone(_ header: ResponseHeader) -> [UInt8] {
+    static func headerAlone(_ header: ResponseHeader) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.appendField(1, header)
         return bytes

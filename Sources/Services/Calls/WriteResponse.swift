@@ -30,6 +30,7 @@ enum WriteResponse {
             AlarmResponse(header: header, alarms: alarm.map { [AlarmMember($0)] } ?? []).encoded()
         // The responses to all changes of users and roles have the same encoding.
         case .auth(.done): AuthEnableResponse(header: header).encoded()
+        case .policy: HoldfastResponse.headerAlone(header)
         case .operation(let result): HoldfastResponse.operation(result, header)
         case .registry(let result): HoldfastResponse.registry(result, header)
         case .auth(.authenticated), .auth(.checkAgain): unreachable("a login has its own response")

@@ -28,7 +28,7 @@ extension ServiceHost {
     static func isServedWithoutConditions(_ method: EtcdMethod) -> Bool {
         switch method {
         case .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader,
-            .migrationApply, .upgradeFinish:
+            .migrationApply, .upgradeFinish, .auditConfigure, .quotasSet:
             true
         default: false
         }

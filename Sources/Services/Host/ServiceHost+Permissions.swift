@@ -25,10 +25,25 @@ extension ServiceHost {
 
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
 
-    /// The command for the log: with its user, while authentication is enabled.
+    /// The command for the log: with its user while authentication is enabled, and with its origin if the audit log may need that.
     func authorised(_ command: Command, _ call: Call) throws(RequestError) -> Command {
-        guard isAuthEnabled else { return command }
-        return .authorised(try principal(of: call) ?? Principal(UserName(""), at: .none), command)
+        let whole =
+            isAuthEnabled
+            ? .authorised(try principal(of: call) ?? Principal(UserName(""), at: .none), command) : command
+        guard needsOrigin(command) else { return whole }
+        let origin = WriteOrigin(
+            member: id.rawValue, unixMilliseconds: Clocks.realtime() / 1_000_000, address: call.peer.description,
+            certificate: call.certifiedName ?? "")
+        return .attributed(origin, whole)
+    }
+
+    private func needsOrigin(_ command: Command) -> Bool {
+        switch command {
+        case .policy(.audit): true
+        case .put, .deleteRange, .transaction, .revokeLease, .registry(_, .some): node?.state.audit.isRecording == true
+        case .conditional(_, let command): needsOrigin(command)
+        default: false
+        }
     }
 
     /// Rejects a call if its caller may not use the method at all.

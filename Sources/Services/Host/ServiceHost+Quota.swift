@@ -33,13 +33,14 @@ extension ServiceHost {
     func maintainStore() {
         guard let node else { return }
         let view = node.state.view
+        quota.auditBytes = node.state.audit.bytes
         let target = autoCompaction.target(view, now: loop.now)
         isAlarmRequested = false
         let level = quota.level(view)
         if level > quotaLevel, level != .reached {
             log.warn(
                 "the store is near its quota; writes fail when it is reached. Delete keys and compact, or raise --quota-backend-bytes.",
-                ["bytes": .count(StoreQuota.bytes(of: view)), "quota": .count(quota.bytesMax ?? 0)])
+                ["bytes": .count(quota.bytes(of: view)), "quota": .count(quota.bytesMax ?? 0)])
         }
         quotaLevel = level
         guard node.raft.isLeader, node.raft.mayServeReads else { return }

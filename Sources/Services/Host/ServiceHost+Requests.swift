@@ -35,6 +35,7 @@ extension ServiceHost {
         _ completion: PendingRequest.Completion
     ) throws(RequestError) {
         if case .alarm = command {} else { try checkReliable() }
+        if node?.state.quotas.isEmpty == false, try !services.quotas.admits(command, call) { return }
         let command = try conditional(command, requested: request, call)
         try propose(authorised(command, call), call, completion)
     }

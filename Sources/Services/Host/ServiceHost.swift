@@ -30,6 +30,8 @@ public final class ServiceHost {
     public var isLearner = false
     /// The number of backups that are being sent, on all connections.
     public var countBackups: () -> Int = { 0 }
+    /// What is wrong with the scheduled backups.
+    public var backupProblems: () -> [String] = { [] }
     /// The cluster as this member sees it, from the reports of the others.
     public var overview: () -> ClusterOverview = { ClusterOverview() }
 
@@ -46,7 +48,7 @@ public final class ServiceHost {
     var leaderlessSince: Instant?
     public internal(set) var metrics = RequestMetrics()
 
-    public let quota: StoreQuota
+    public internal(set) var quota: StoreQuota
     var quotaLevel = StoreQuota.Level.comfortable
     /// The alarm has been requested recently.
     var isAlarmRequested = false

@@ -5,6 +5,9 @@ public struct StoreQuota: Hashable {
     /// Nil for no limit.
     public let bytesMax: Int?
 
+    /// The size of the audit log, as of the last second. It counts for the quota, and no compaction frees it.
+    var auditBytes = 0
+
     enum Level: Comparable {
         case comfortable
         /// Old revisions are deleted from here on, if the settings allow that.
@@ -18,11 +21,11 @@ public struct StoreQuota: Hashable {
     static let putOverheadBytes = 256
     static let leaseBytes = 64
 
-    public static func bytes(of view: StoreView) -> Int { view.liveBytes + view.historyBytes }
+    public func bytes(of view: StoreView) -> Int { view.liveBytes + view.historyBytes + auditBytes }
 
     func level(_ view: StoreView) -> Level {
         guard let bytesMax else { return .comfortable }
-        let bytes = Self.bytes(of: view)
+        let bytes = self.bytes(of: view)
         if bytes >= bytesMax { return .reached }
         if bytes >= bytesMax / 10 * 9 { return .critical }
         return bytes >= bytesMax / 5 * 4 ? .tight : .comfortable
@@ -31,7 +34,7 @@ public struct StoreQuota: Hashable {
     /// Whether there is room for this many more bytes.
     func hasRoom(for bytes: Int, in view: StoreView) -> Bool {
         guard let bytesMax else { return true }
-        return Self.bytes(of: view) + bytes < bytesMax
+        return self.bytes(of: view) + bytes < bytesMax
     }
 
     static func cost(of put: PutOperation) -> Int { putOverheadBytes + put.key.count + put.value.count }

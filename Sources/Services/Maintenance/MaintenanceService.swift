@@ -47,7 +47,7 @@ final class MaintenanceService: Service {
         response.storageVersion = EtcdCompatibility.storageVersion
         guard let node = member.node else { return response }
         let view = node.state.view
-        response.dbSize = Int64(StoreQuota.bytes(of: view))
+        response.dbSize = Int64(member.quota.bytes(of: view))
         // As in etcd, retained old revisions count as in use.
         response.dbSizeInUse = response.dbSize
         response.leader = node.raft.leader?.rawValue ?? 0
@@ -64,6 +64,7 @@ final class MaintenanceService: Service {
         }
         if node.isOutOfSpace { response.errors.append("holdfast: no space left on this member's disk") }
         if member.isMigrating { response.errors.append(RequestError.closedForMigration.message) }
+        response.errors += member.backupProblems().map { "holdfast: \($0)" }
         return response
     }
 

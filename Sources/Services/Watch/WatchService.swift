@@ -121,6 +121,8 @@ final class WatchService: Service {
                 on: stream)
         } else if let denied = watchError(range, on: stream) {
             return rejectWatcher(denied.rpcText, on: stream)
+        } else if let exceeded = member.services.quotas.watcherError(range, of: stream.user) {
+            return rejectWatcher(exceeded.rpcText, on: stream)
         } else if request.startRevision < 0 {
             rejection = .negativeStart
         } else if !range.isSingleKey, !range.isOpenEnded, !KeyRange.precedes(key, request.rangeEnd) {
@@ -181,6 +183,15 @@ extension WatchService {
             return error
         }
         return nil
+    }
+
+    /// Calls `body` with the keys and the user of each watcher.
+    func forEachWatcher(_ body: (KeyRange, UserName?) -> Void) {
+        for stream in writer.ordered {
+            for number in watchers?.numbers(of: stream.id) ?? [] {
+                if let range = watchers?.interest(of: number, of: stream.id)?.range { body(range, stream.user) }
+            }
+        }
     }
 
     /// Ends watchers whose users have lost the permission to read their keys, before further events are sent. A watcher may outlive its user's token.

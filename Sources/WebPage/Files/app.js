@@ -7,10 +7,11 @@ import { address, h, notice, parseAddress, update } from "./dom.js";
 import * as format from "./format.js";
 import { key, keys } from "./keys.js";
 import { clusterPath, overview, severityClass } from "./overview.js";
+import { quotas } from "./policies.js";
 import { names, partitions, topics } from "./registries.js";
 import { call, firstRunning, subscribe } from "./stream.js";
 
-const tabs = { overview, keys, locks, leases, topics, names, partitions };
+const tabs = { overview, keys, locks, leases, topics, names, partitions, quotas };
 const views = new Map(Object.entries({ ...tabs, key }));
 const [navigation, session, status, content] = ["navigation", "session", "status", "content"].map((id) => document.getElementById(id));
 

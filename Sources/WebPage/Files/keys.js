@@ -2,6 +2,7 @@
 
 import { badge, h, hint, link, pages, search, section, table, when } from "./dom.js";
 import * as format from "./format.js";
+import { auditCall, auditPath, auditRecords } from "./policies.js";
 import { download, showDifference, showValue } from "./values.js";
 
 const keysPath = "/holdfast/v1/inspect/keys";
@@ -18,8 +19,8 @@ function trail(prefix) {
 }
 
 function start({ value_start: value, value_bytes: length }) {
-  const bytes = format.bytes(value);
-  return h("code", { class: "muted" }, format.name(bytes.slice(0, 60), true), length > 60 && "…");
+  const characters = [...format.name(format.bytes(value), true)];
+  return h("code", { class: "muted" }, characters.slice(0, 44).join(""), (characters.length > 44 || length > 120) && "…");
 }
 
 export const keys = {
@@ -70,7 +71,7 @@ function remembered(result, other, make) {
 export const key = {
   title: "Key",
   tab: "keys",
-  calls: ({ name, from }) => ({ [historyPath]: { name: format.base64(name), from: format.base64(from) } }),
+  calls: ({ name, from, before }) => ({ [historyPath]: { name: format.base64(name), from: format.base64(from) }, ...auditCall(name, before) }),
   download(results, parameters, { once }) {
     download(parameters.name, read(results, parameters.name, chosen(results, parameters).shown, once).response);
   },
@@ -94,6 +95,7 @@ export const key = {
           ])),
           shown && other && section(`Difference from revision ${format.visible(other)}`, when(value(shown), (after) => (
             when(value(other), (before) => (other === shown ? hint("This is the same version.") : remembered(value(other), shown, () => showDifference(before, after)))))))),
+        auditRecords(results[auditPath], parameters),
         section("History",
           table("History", ["Revision", "Written", "Value", "#Size", "Lease", "Difference"], versions.map(versionRow), "The key does not exist, and has no history."),
           pages("key", { name, from: parameters.from }, format.bytes(next)),

@@ -107,7 +107,8 @@ struct History {
         case .success(.pledgeVote): false
         case .success(.compact), .success(.publish), .success(.raiseFeatureLevel), .success(.grantLease),
             .success(.revokeLease), .success(.renewLeases), .success(.expireLeases), .success(.deferLeases),
-            .success(.stamp), .success(.migration), .success(.alarm), .success(.checkpoint), .success(.compareStates),
+            .success(.stamp), .success(.migration), .success(.policy), .success(.alarm), .success(.checkpoint),
+            .success(.compareStates),
             .success(.auth), .success(.denied), .success(.operation), .success(.registry), .success(.rejected),
             .failure:
             false

@@ -7,7 +7,7 @@ extension Command {
         switch self {
         // A lease without keys affects no other user, so every user may grant one.
         case .put, .deleteRange, .transaction, .grantLease, .revokeLease: .effects
-        case .compact, .migration: .administration
+        case .compact, .migration, .policy: .administration
         case .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .compactByItself:
             .membership
         case .alarm(let change): change.isOwn ? .membership : .administration
@@ -18,7 +18,7 @@ extension Command {
         case .operation: .effects
         case .pledgeVote: .membership
         case .auth(let command): command.requirement
-        case .authorised(_, let command): command.requirement
+        case .authorised(_, let command), .attributed(_, let command): command.requirement
         }
     }
 
@@ -28,7 +28,7 @@ extension Command {
         case .put(let put): put.allEffects(permitted)
         case .deleteRange(let delete): delete.allEffects(permitted)
         case .transaction(let transaction): transaction.allEffects(permitted)
-        case .authorised(_, let command): command.allEffects(permitted)
+        case .authorised(_, let command), .attributed(_, let command): command.allEffects(permitted)
         // A user who may not read a lock must not find out its holder with a condition either.
         case .conditional(let conditions, let command):
             conditions.fences.allSatisfy { $0.allEffects(permitted) } && command.allEffects(permitted)
@@ -38,7 +38,7 @@ extension Command {
         case .pledgeVote: true
         case .compact, .publish, .raiseFeatureLevel, .auth, .grantLease, .renewLeases, .expireLeases, .deferLeases,
             .stamp,
-            .checkpoint, .compareStates, .compactByItself, .alarm, .operation, .migration:
+            .checkpoint, .compareStates, .compactByItself, .alarm, .operation, .migration, .policy:
             true
         }
     }
@@ -48,7 +48,8 @@ extension Command {
         switch self {
         case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .registry: true
         case .renewLeases, .expireLeases, .deferLeases, .stamp, .alarm, .compactByItself, .checkpoint, .compareStates,
-            .publish, .raiseFeatureLevel, .pledgeVote, .operation, .conditional, .auth, .authorised, .migration:
+            .publish, .raiseFeatureLevel, .pledgeVote, .operation, .conditional, .auth, .authorised, .migration,
+            .policy, .attributed:
             false
         }
     }

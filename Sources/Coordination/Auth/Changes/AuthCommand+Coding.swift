@@ -126,7 +126,8 @@ extension CommandReader {
         case .pledgeVote: return nil
         case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .authorised, .grantLease,
             .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .alarm, .checkpoint, .compareStates,
-            .compactByItself, .conditional, .openOperations, .closeOperations, .settleOperation, .migration, .fence,
+            .compactByItself, .conditional, .openOperations, .closeOperations, .settleOperation, .migration, .policy,
+            .attributed, .fence,
             .hold, .topic,
             .unique:
             return nil

@@ -6,7 +6,7 @@ internal import MVCC
 enum CommandSeeds {
     /// Short logs, each complete from its first entry.
     static let stories: [[Command]] = [
-        keys, leases, topics + fences, claims, partitions, users, members, migration,
+        keys, leases, topics + fences, claims, partitions, users, members, migration, policies,
         operations, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
     ]
 
@@ -118,6 +118,16 @@ enum CommandSeeds {
             .auth(.revokePermission(KeyRange(key: key, end: text("kf")), from: reader)),
             .auth(.revokeRole(reader, from: ann)), .auth(.deleteRole(reader)), .auth(.deleteUser(ann)),
         ]
+    }()
+
+    private static let policies: [Command] = {
+        var audit = AuditSettings(prefix: text("k"), milliseconds: 1_000, bytes: 400)
+        audit.keepsValues = true
+        var (prefix, user) = (Quota(.prefix(text("ke"))), Quota(.user(text("ann"))))
+        (prefix.keys, prefix.bytes, user.watchers) = (1, 20, 2)
+        let origin = WriteOrigin(member: 1, unixMilliseconds: 2, address: "127.0.0.1:3", certificate: "app")
+        return [.policy(.audit(audit)), .policy(.quota(prefix)), .policy(.quota(user)), .attributed(origin, keys[0])]
+            + keys
     }()
 
     private static let members: [Command] = [

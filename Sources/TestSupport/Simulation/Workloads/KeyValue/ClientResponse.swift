@@ -46,7 +46,7 @@ struct ClientResponse: Hashable {
             .success(.raiseFeatureLevel), .success(.grantLease),
             .success(.revokeLease), .success(.renewLeases), .success(.expireLeases), .success(.deferLeases),
             .success(.stamp), .success(.alarm), .success(.checkpoint), .success(.compareStates),
-            .success(.auth), .success(.denied), .success(.migration):
+            .success(.auth), .success(.denied), .success(.migration), .success(.policy):
             break
         case .failure(let error):
             succeeded = false

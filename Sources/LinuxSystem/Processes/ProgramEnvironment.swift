@@ -1,6 +1,4 @@
-internal import LinuxSystem
-
-/// The environment variables with which this process was started. Only for the entry points of programs.
+/// The environment variables with which this process was started. Only for the entry points of programs, and for their child processes.
 public enum ProgramEnvironment {
     private static let bytesMax = 8 << 20
 

@@ -1,0 +1,36 @@
+internal import LinuxSystem
+
+/// Appends chunks to the log files of a folder.
+public struct LogAppender: Sendable {
+    private static let fileBytesMax = 64 << 20
+
+    private let folder: ArchiveFolder
+    /// The file that is being written, with its length and its last index.
+    private var current: (name: String, bytes: Int, lastIndex: UInt64)?
+
+    public init(_ folder: ArchiveFolder) { self.folder = folder }
+
+    /// The chunk is durable when this returns.
+    ///
+    /// - Parameter beginsFile: true after a backup, so that the log before it can be deleted with the older backups.
+    public mutating func append(_ chunk: LogChunk, beginsFile: Bool, _ space: SpaceGuard) throws(ArchiveError) {
+        // After an error the next chunk begins a file, because this one may end with a part of a chunk.
+        let last = current.take().flatMap { file in
+            let isFull = (beginsFile || file.bytes >= Self.fileBytesMax) && !chunk.entries.isEmpty
+            return file.lastIndex == chunk.previousIndex && !isFull ? file : nil
+        }
+        let bytes = (last == nil ? LogChunk.fileStart : []) + chunk.encoded
+        let (name, offset) = (last?.name ?? ArchiveFolder.logName(first: chunk.previousIndex + 1), last?.bytes ?? 0)
+        try ArchiveError.translating {
+            let directory = try Directory.create(folder.path)
+            try space.check(writing: bytes.count, to: folder)
+            // A file of this name has no entry that this member has not applied again since.
+            if last == nil { try? directory.remove(name) }
+            let file = try directory.open(name, last == nil ? .createNew : .readWrite)
+            try file.write(bytes, at: offset)
+            try file.flushData()
+            if last == nil { try directory.flush() }
+        }
+        current = (name, offset + bytes.count, chunk.lastIndex)
+    }
+}

@@ -1,0 +1,115 @@
+public import Bytes
+public import Coordination
+internal import LinuxSystem
+internal import MVCC
+internal import Observability
+internal import Raft
+internal import Replica
+
+/// A state that was rebuilt from a backup and the log after it.
+public struct RecoveryPoint: Sendable {
+    public enum Target: Hashable, Sendable {
+        /// The state directly after the write with this revision.
+        case revision(Int64)
+        /// The state with all writes up to this moment, in milliseconds since 1970.
+        case time(Int64)
+    }
+
+    public let state: CoordinationState
+    public let clusterID: UInt64
+    /// The path of the backup, and the number of log entries that were applied to it.
+    public let backup: String
+    public let entries: UInt64
+
+    /// Identifies the state. It does not depend on the backup or the folder from which the state was rebuilt.
+    public var digest: SHA256Digest {
+        var bytes: [UInt8] = []
+        for number in [clusterID, state.appliedIndex, state.hash] { bytes.appendBigEndian(number) }
+        return SHA256.of(bytes)
+    }
+
+    /// Uses the newest backup from which the log reaches the target. If its files are damaged, it tries earlier ones and other members'.
+    public static func rebuild(_ target: Target, from path: String) throws(ArchiveError) -> RecoveryPoint {
+        let all = try RestorableRange.all(at: path)
+        guard Set(all.compactMap(\.clusterID)).count <= 1 else {
+            throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
+        }
+        var failure: ArchiveError?
+        for range in all.reversed() where range.begins(before: target) && range.reaches(target, among: all) {
+            do throws(ArchiveError) {
+                return try RecoveryPoint(target, from: range)
+            } catch {
+                failure = failure ?? error
+            }
+        }
+        throw failure
+            ?? ArchiveError(
+                "\(path): no backup with its log covers this moment. `holdfast snapshot list` shows what can be restored"
+            )
+    }
+
+    private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {
+        let start = try ArchiveError.translating { try ArchiveFolder.read(File.open(range.path, .read)) }
+        var replay = Replay(state: start.state, target: target)
+        if !replay.isAtRevision {
+            try range.folder.chunks(after: start.state.appliedIndex) { chunk throws(ArchiveError) in
+                do throws(ArchiveError) { return try replay.apply(chunk) } catch {
+                    throw ArchiveError("\(range.folder.path): \(error.message)")
+                }
+            }
+        }
+        guard let found = replay.isAtRevision ? replay.found ?? replay.state : replay.found else {
+            throw ArchiveError("\(range.path): the log after it ends before this moment, or is damaged")
+        }
+        (state, clusterID, backup) = (found, start.header.clusterID, range.path)
+        entries = found.appliedIndex - start.state.appliedIndex
+    }
+}
+
+/// Applies log entries as a member does.
+private struct Replay {
+    var state: CoordinationState
+    let target: RecoveryPoint.Target
+    /// The state at the target. It counts once the rest of its chunk has given the right hash.
+    var found: CoordinationState?
+
+    var isAtRevision: Bool { target == .revision(state.revision.number) }
+
+    /// Returns whether further chunks are needed.
+    mutating func apply(_ chunk: LogChunk) throws(ArchiveError) -> Bool {
+        for entry in chunk.entries where entry.index.position > state.appliedIndex {
+            if found == nil, isPast(chunk.unixNanoseconds(of: entry)) { found = state }
+            try apply(entry)
+            if found == nil, isAtRevision { found = state }
+        }
+        guard state.hash == chunk.hash else {
+            throw ArchiveError("the log up to index \(chunk.lastIndex) does not give the state that the member had")
+        }
+        if found == nil, isPast(chunk.unixNanoseconds) { found = state }
+        while !state.sweep(budget: 1 << 16) {}
+        return found == nil
+    }
+
+    private func isPast(_ unixNanoseconds: UInt64) -> Bool {
+        guard case .time(let milliseconds) = target else { return false }
+        return Int64(unixNanoseconds / 1_000_000) > milliseconds
+    }
+
+    private mutating func apply(_ entry: Entry) throws(ArchiveError) {
+        let (index, term, stamp) = (entry.index.position, entry.term.number, entry.stamp.nanoseconds)
+        let unreadable = ArchiveError("this release cannot apply log entry \(index): use the release that wrote it")
+        guard term >= state.appliedTerm else { throw unreadable }
+        switch entry.kind {
+        case .noOperation: state.skip(index: index, term: term, stamp: stamp)
+        case .configuration:
+            guard let decoded = ConfigurationEntry(decoding: entry.payload) else { throw unreadable }
+            state.configure(
+                index: index, term: term, stamp: stamp, memberIDs: decoded.configuration.members.map(\.rawValue))
+        case .command:
+            let command = entry.payload.dropFirst(ProposalHeader.byteCount)
+            guard case .done = state.apply(index: index, term: term, stamp: stamp, payload: command) else {
+                throw unreadable
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+internal import Coordination
+internal import LinuxSystem
+internal import MVCC
+
+/// A backup, and how far the log continues it towards the next one.
+public struct RestorableRange: Hashable, Sendable {
+    public let folder: ArchiveFolder
+    public let backup: ArchiveFolder.Backup
+    /// Nil if the header of the backup is damaged.
+    public private(set) var clusterID: UInt64?
+    public private(set) var revision: Int64?
+    /// The end of the log, or the first chunk that reaches the next backup.
+    public private(set) var lastRevision: Int64?
+    public private(set) var lastUnixMilliseconds: Int64
+    /// Whether the log has no gap up to the next backup of the folder.
+    public private(set) var reachesNext = false
+
+    public var path: String { "\(folder.path)/\(backup.name)" }
+
+    /// All backups in a backup directory or in the folder of one member, oldest first.
+    public static func all(at path: String) throws(ArchiveError) -> [RestorableRange] {
+        var ranges: [RestorableRange] = []
+        for folder in try ArchiveFolder.all(at: path) {
+            let backups = try folder.backups()
+            for (position, backup) in backups.enumerated() {
+                ranges.append(try RestorableRange(backup, in: folder, before: backups.dropFirst(position + 1).first))
+            }
+        }
+        guard !ranges.isEmpty else {
+            throw ArchiveError("\(path) has no scheduled backups: name the --backup-directory of a member")
+        }
+        return ranges.sorted { ($0.backup.unixSeconds, $0.path) < ($1.backup.unixSeconds, $1.path) }
+    }
+
+    private init(_ backup: ArchiveFolder.Backup, in folder: ArchiveFolder, before next: ArchiveFolder.Backup?)
+        throws(ArchiveError)
+    {
+        (self.folder, self.backup, lastUnixMilliseconds) = (folder, backup, backup.unixSeconds * 1_000)
+        var reader = BackupReader()
+        reader.add(
+            try ArchiveError.translating { try File.open("\(folder.path)/\(backup.name)", .read).read(512, at: 0) })
+        (clusterID, revision) = (reader.header?.clusterID, reader.header?.revision.number)
+        var (lastRevision, lastTime, reachesNext) = (revision, lastUnixMilliseconds, false)
+        try folder.chunks(after: backup.index) { chunk in
+            (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(chunk.unixNanoseconds / 1_000_000)))
+            reachesNext = next.map { chunk.lastIndex >= $0.index && lastTime >= $0.unixSeconds * 1_000 } ?? false
+            return !reachesNext
+        }
+        (self.lastRevision, lastUnixMilliseconds, self.reachesNext) = (lastRevision, lastTime, reachesNext)
+    }
+
+    func begins(before target: RecoveryPoint.Target) -> Bool {
+        switch target {
+        case .revision(let wanted): revision.map { $0 <= wanted } ?? false
+        case .time(let wanted): backup.unixSeconds * 1_000 <= wanted
+        }
+    }
+
+    /// Whether the log has no gap up to the target, also past later backups.
+    func reaches(_ target: RecoveryPoint.Target, among all: [RestorableRange]) -> Bool {
+        let later = all.filter { $0.folder == folder }.drop { $0 != self }
+        guard let last = later.first(where: { !$0.reachesNext }) else { return false }
+        return switch target {
+        case .revision(let wanted): last.lastRevision.map { $0 >= wanted } ?? false
+        case .time(let wanted): last.lastUnixMilliseconds > wanted
+        }
+    }
+}

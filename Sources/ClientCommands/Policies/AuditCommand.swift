@@ -1,0 +1,169 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import HoldfastAPI
+internal import JSON
+internal import Observability
+
+/// `audit`: shows who changed keys, and chooses the keys whose writes are recorded.
+struct AuditCommand: ClientCommand {
+    private static let since = Flag("since", .duration, "only writes of this last time, such as 2h")
+    private static let limit = Flag("limit", .number(in: 1...Int.max), "at most N records, the newest (default: 100)")
+    private static let isExact = Flag("exact", "PREFIX is a whole key")
+    private static let isJSON = Flag("json", "same as -w json")
+    private static let keep = Flag("keep", .duration, "for configure: delete records at this age (default: 30d)")
+    private static let size = Flag(
+        "size", .number("BYTES", in: 1...Int.max),
+        "for configure: delete the oldest records beyond this size (default: 16777216)")
+    private static let keepsValues = Flag("values", "for configure: also record the new and the replaced value")
+
+    static let entry = CommandEntry(
+        "audit", ["[configure|disable|ranges|show]", "[PREFIX]"], "show who changed keys, and when",
+        details: """
+            `audit configure PREFIX` begins to record every write to these keys, or replaces the settings; "" is all keys. `audit disable PREFIX` ends that, and
+            `audit ranges` lists the prefixes. `audit PREFIX`, or `audit show PREFIX`, prints the records, newest first. With authentication, all need the role root.
+            """,
+        flags: [since, limit, isExact, isJSON, keep, size, keepsValues],
+        examples: [
+            .init("audit configure config/ --keep 90d --values", "record the writes below config/ with their values"),
+            .init("audit config/ --since 2h", "who changed the configuration"),
+        ]
+    ) { line throws(UsageError) in
+        let verb = ["configure", "disable", "ranges", "show"].first { $0 == line.word(0) }
+        let position = verb == nil ? 0 : 1
+        guard line.words.count <= (verb == "ranges" ? 1 : position + 1) else {
+            throw line.problem("too many arguments")
+        }
+        let prefix = line.word(position) == nil ? nil : try line.bytes(position)
+        let hasSettings = [keep.name, size.name, keepsValues.name].contains { line.flags[$0] != nil }
+        guard verb == "configure" || !hasSettings else {
+            throw line.problem("--keep, --size and --values belong to `audit configure`")
+        }
+        guard verb == "configure" || verb == "disable" else {
+            return verb == "ranges" ? AuditRangesCommand() : try AuditCommand(prefix ?? [], line)
+        }
+        guard let prefix else { throw line.problem("missing PREFIX; \"\" is all keys") }
+        var range = AuditedRange()
+        (range.prefix, range.disabled, range.values) = (prefix, verb == "disable", try line.has(keepsValues))
+        (range.milliseconds, range.bytes) = (
+            try line.value(of: keep).map(milliseconds) ?? 0, UInt64(try line.value(of: size) ?? 0)
+        )
+        return ChangeCommand("writes to \(Escapes.quoted(prefix)) are \(range.disabled ? "no longer " : "")recorded") {
+            [range] in
+            let _: PolicyResponse = try await $0.change(.auditConfigure, range)
+        }
+    }
+
+    private var request = ReadAuditRequest()
+    private let count: Int
+    private let isJSON: Bool
+
+    private init(_ prefix: [UInt8], _ line: ParsedArguments) throws(UsageError) {
+        (request.name, request.exact) = (prefix, try line.has(Self.isExact))
+        request.milliseconds = try line.value(of: Self.since).map(Self.milliseconds) ?? 0
+        (count, isJSON) = (try line.value(of: Self.limit) ?? 100, try line.has(Self.isJSON))
+    }
+
+    private static func milliseconds(_ duration: Duration) -> UInt64 {
+        UInt64(max(min(duration / .milliseconds(1), 1e18), 1))
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        var (context, request) = (context, request)
+        if isJSON { context.options.format = .json }
+        var (entries, last) = ([AuditEntry](), ReadAuditResponse())
+        try await context.withClient { client in
+            repeat {
+                (request.before, request.limit) = (last.next, UInt64(count - entries.count))
+                last = try await client.ask(.auditRead, request)
+                entries += last.entries
+            } while last.next != 0 && entries.count < count
+        }
+        try context.show(
+            Lines(entries.flatMap(Self.lines)), json: .array(entries.map(Self.json)),
+            table: TextTable(
+                ["time", "who", "action", "key", "revision"],
+                entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
+        if last.next != 0 { context.note("there may be older records: raise --limit") }
+        if entries.isEmpty, !last.audited {
+            context.note("writes to these keys are not recorded: see `holdfast help audit`")
+        }
+        return .done
+    }
+
+    private static func time(_ entry: AuditEntry) -> String {
+        Timestamp(millisecondsSince1970: Int64(clamping: entry.unixMilliseconds)).text
+    }
+
+    private static func author(_ entry: AuditEntry) -> String {
+        guard entry.action != "expire" else { return "the cluster" }
+        let details = [("from", entry.address), ("with the certificate", entry.certificate)].filter { !$0.1.isEmpty }
+        return VisibleText.cell(
+            ([entry.user.isEmpty ? "a client" : "user \(entry.user)"] + details.map { "\($0) \($1)" }).joined(
+                separator: " "))
+    }
+
+    static func lines(_ entry: AuditEntry) -> [String] {
+        let (key, lease) = (Escapes.quoted(entry.key), LeaseID(entry.lease))
+        let action =
+            switch entry.action {
+            case "create": "created \(key)"
+            case "update": "changed \(key)"
+            case "delete": "deleted \(key)"
+            case "revoke": "deleted \(key) by revoking lease \(lease)"
+            case "expire": "deleted \(key), because lease \(lease) expired,"
+            case "configure": "configured the audit of \(key)"
+            case "disable": "disabled the audit of \(key)"
+            default: "\(VisibleText.cell(entry.action)) \(key)"
+            }
+        let request = entry.requestID.isEmpty ? "" : " (request \(VisibleText.cell(entry.requestID)))"
+        return ["\(time(entry)) \(author(entry)) \(action) at revision \(entry.revision)\(request)"]
+            + (entry.hasPrevious ? ["  - \(Escapes.quoted(entry.previous))"] : [])
+            + (entry.hasValue ? ["  + \(Escapes.quoted(entry.value))"] : [])
+    }
+
+    private static func json(_ entry: AuditEntry) -> JSONValue {
+        func text(_ text: String) -> JSONValue? { text.isEmpty ? nil : .text(text) }
+        return .members([
+            "time": .text(time(entry)), "cluster_milliseconds": .unsigned(entry.clusterMilliseconds),
+            "action": .text(entry.action),
+            "key": .bytes(entry.key), "revision": .number(entry.revision), "user": text(entry.user),
+            "certificate": text(entry.certificate), "address": text(entry.address),
+            "member": entry.member == 0 ? nil : .text(String(entry.member, radix: 16)),
+            "request_id": text(entry.requestID),
+            "lease": entry.lease == 0 ? nil : .number(entry.lease), "value_bytes": .unsigned(entry.valueBytes),
+            "value": entry.hasValue ? .bytes(entry.value) : nil,
+            "previous": entry.hasPrevious ? .bytes(entry.previous) : nil,
+        ])
+    }
+}
+
+/// `audit ranges`.
+private struct AuditRangesCommand: ClientCommand {
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let response: AuditedRanges = try await context.withClient {
+            try await $0.ask(.auditRanges, PolicyListRequest())
+        }
+        let table = TextTable(
+            ["prefix", "state", "records", "size", "kept for"],
+            response.ranges.map { range in
+                [
+                    Escapes.quoted(range.prefix),
+                    range.disabled ? "disabled" : range.values ? "with values" : "without values",
+                    "\(range.records)",
+                    [range.usedBytes, range.bytes].map { ByteCount.text(Int64(clamping: $0)) }.joined(
+                        separator: " of "),
+                    DurationText.write(.milliseconds(range.milliseconds)),
+                ]
+            })
+        let objects: [JSONValue] = response.ranges.map { range in
+            .members([
+                "prefix": .bytes(range.prefix), "disabled": .flag(range.disabled), "values": .flag(range.values),
+                "milliseconds": .unsigned(range.milliseconds), "bytes": .unsigned(range.bytes),
+                "records": .unsigned(range.records),
+                "used_bytes": .unsigned(range.usedBytes),
+            ])
+        }
+        try context.show(table.lines, json: .array(objects), table: table)
+        return .done
+    }
+}

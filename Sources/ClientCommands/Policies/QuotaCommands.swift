@@ -1,0 +1,95 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import HoldfastAPI
+internal import JSON
+
+/// `quota`: limits for a prefix or a user.
+enum QuotaCommands {
+    private static let keys = Flag("keys", .number(in: 1...Int.max), "the most keys with the prefix")
+    private static let bytes = Flag(
+        "bytes", .number("BYTES", in: 1...Int.max), "the most bytes of these keys and their values")
+    private static let writes = Flag("writes", .number(in: 1...Int.max), "the most writes per second at each member")
+    private static let watchers = Flag("watchers", .number(in: 1...Int.max), "the most watchers at each member")
+
+    static let group = CommandEntry(
+        group: "quota", "limit what a prefix or a user may use",
+        [
+            CommandEntry(
+                "set", ["prefix|user", "NAME"], "set all limits of a prefix or a user",
+                details:
+                    "Limits that are not given are removed. Keys have no owner, so --keys and --bytes are only for a prefix.",
+                flags: [keys, bytes, writes, watchers],
+                examples: [.init("quota set prefix team-a/ --keys 10000 --writes 500", "limit one tenant")]
+            ) { line throws(UsageError) in
+                var quota = try subject(line)
+                (quota.keys, quota.bytes) = (
+                    UInt64(try line.value(of: keys) ?? 0), UInt64(try line.value(of: bytes) ?? 0)
+                )
+                (quota.writesPerSecond, quota.watchers) = (
+                    UInt64(try line.value(of: writes) ?? 0), UInt64(try line.value(of: watchers) ?? 0)
+                )
+                guard quota != (try subject(line)) else {
+                    throw line.problem("give at least one of --keys, --bytes, --writes and --watchers")
+                }
+                return change(quota, "set")
+            },
+            CommandEntry(
+                "list", [], "show the quotas and their use",
+                examples: [.init("quota list", "which tenant is near its limits")]
+            ) { _ throws(UsageError) in QuotaListCommand() },
+            CommandEntry(
+                "delete", ["prefix|user", "NAME"], "remove the limits of a prefix or a user",
+                examples: [.init("quota delete prefix team-a/", "remove them")]
+            ) { line throws(UsageError) in change(try subject(line), "deleted") },
+        ])
+
+    private static func subject(_ line: ParsedArguments) throws(UsageError) -> TenantQuota {
+        var quota = TenantQuota()
+        switch line.words[0] {
+        case "prefix": quota.prefix = try line.bytes(1)
+        case "user" where !line.words[1].isEmpty: quota.user = line.words[1]
+        default: throw line.problem("use `prefix PREFIX` or `user NAME`")
+        }
+        return quota
+    }
+
+    private static func change(_ quota: TenantQuota, _ done: String) -> ChangeCommand {
+        ChangeCommand("the quota of \(quota.subjectText) is \(done)") {
+            let _: PolicyResponse = try await $0.change(.quotasSet, quota)
+        }
+    }
+}
+
+private struct QuotaListCommand: ClientCommand {
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let response: TenantQuotas = try await context.withClient { try await $0.ask(.quotasList, PolicyListRequest()) }
+        let table = TextTable(
+            ["quota of", "keys", "bytes", "writes/s", "watchers", "rejected"],
+            response.quotas.map { quota in
+                func use(_ used: UInt64, _ limit: UInt64) -> String {
+                    !quota.user.isEmpty ? "-" : limit == 0 ? "\(used)" : "\(used) of \(limit)"
+                }
+                return [quota.subjectText, use(quota.usedKeys, quota.keys), use(quota.usedBytes, quota.bytes)]
+                    + [quota.writesPerSecond, quota.watchers].map { $0 == 0 ? "-" : "\($0)" } + ["\(quota.rejected)"]
+            })
+        let objects: [JSONValue] = response.quotas.map { quota in
+            .members([
+                "prefix": quota.user.isEmpty ? .bytes(quota.prefix) : nil,
+                "user": quota.user.isEmpty ? nil : .text(quota.user),
+                "keys": .unsigned(quota.keys), "bytes": .unsigned(quota.bytes),
+                "writes_per_second": .unsigned(quota.writesPerSecond),
+                "watchers": .unsigned(quota.watchers), "used_keys": .unsigned(quota.usedKeys),
+                "used_bytes": .unsigned(quota.usedBytes),
+                "rejected": .unsigned(quota.rejected),
+            ])
+        }
+        try context.show(table.lines, json: .array(objects), table: table)
+        return .done
+    }
+}
+
+extension TenantQuota {
+    fileprivate var subjectText: String {
+        user.isEmpty ? "prefix \(Escapes.quoted(prefix))" : "user \(Escapes.quoted(Array(user.utf8)))"
+    }
+}

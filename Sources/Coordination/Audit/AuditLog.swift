@@ -1,0 +1,186 @@
+internal import Bytes
+internal import MVCC
+
+/// Records of the writes to audited prefixes. The entry of a write also makes its records, so none can be missing.
+///
+/// The records are not keys: they take no revision, and no compaction deletes them.
+public struct AuditLog: Sendable {
+    public static let rangesMax = 64
+
+    /// In ascending order of prefixes.
+    public private(set) var ranges: [AuditRange] = []
+    /// The number of the last record.
+    private var last: UInt64 = 0
+    /// The prefixes of the enabled ranges, and the position of each among all ranges.
+    private var index = PrefixIndex()
+    private var enabled: [Int] = []
+    /// Who sent the entry that is being applied. It is not part of the state.
+    var author = WriteRecord.Author()
+
+    public init() {}
+
+    /// Whether any range gets records.
+    public var isRecording: Bool { !enabled.isEmpty }
+    public var bytes: Int { ranges.reduce(0) { $0 + $1.bytes } }
+    var isPristine: Bool { last == 0 }
+
+    /// Whether writes to this key are recorded.
+    public func covers(_ key: [UInt8]) -> Bool { index.longest(of: key) != nil }
+
+    /// The change is itself recorded. Disabling a range keeps its limits.
+    mutating func configure(_ settings: AuditSettings, at time: UInt64, revision: Revision) -> RegistryError? {
+        let position = ranges.firstIndex { !KeyRange.precedes($0.settings.prefix, settings.prefix) } ?? ranges.count
+        let exists = position < ranges.count && ranges[position].settings.prefix == settings.prefix
+        switch (exists, settings.isEnabled) {
+        case (true, true): ranges[position].settings = settings
+        case (true, false): ranges[position].settings.isEnabled = false
+        case (false, false): return RegistryError(.notFound, "no audited range has this prefix")
+        case (false, true):
+            guard ranges.count < Self.rangesMax else {
+                return RegistryError(
+                    .limit, "the cluster has its maximum number of audited ranges", current: Int64(Self.rangesMax))
+            }
+            ranges.insert(AuditRange(settings), at: position)
+        }
+        makeIndex()
+        last += 1
+        let action: WriteRecord.Action = settings.isEnabled ? .configure : .disable
+        ranges[position].append(
+            WriteRecord(
+                time: time, number: last, key: settings.prefix, action: action, revision: revision, author: author
+            ).encoded)
+        ranges[position].trim(at: time)
+        return nil
+    }
+
+    private mutating func makeIndex() {
+        enabled = ranges.indices.filter { ranges[$0].settings.isEnabled }
+        index = PrefixIndex(enabled.map { ranges[$0].settings.prefix })
+    }
+
+    /// Records each change in the enabled range with the longest prefix of its key.
+    ///
+    /// - Parameter deletion: the action of deleted keys.
+    mutating func note(_ changes: [Change], deletion: WriteRecord.Action, at time: UInt64) {
+        for change in changes {
+            guard let found = index.longest(of: change.current.key) else { continue }
+            let (position, key, isPut) = (enabled[found], change.current.key, change.kind == .put)
+            last += 1
+            var record = WriteRecord(
+                time: time, number: last,
+                key: key.count > WriteRecord.keyBytesMax ? Array(key[..<WriteRecord.keyBytesMax]) : key,
+                action: isPut ? (change.previous == nil ? .create : .update) : deletion,
+                revision: change.current.modified,
+                lease: isPut ? change.current.lease : change.previous?.lease ?? .none,
+                valueBytes: UInt64(change.current.value.count), author: author)
+            if ranges[position].settings.keepsValues {
+                if isPut, change.current.value.count <= WriteRecord.valueBytesMax {
+                    record.value = change.current.value
+                }
+                if let old = change.previous?.value, old.count <= WriteRecord.valueBytesMax { record.previous = old }
+            }
+            ranges[position].append(record.encoded)
+            ranges[position].trim(at: time)
+        }
+    }
+
+    /// Deletes the records that are too old, and the disabled ranges that have none left. Call this for every entry.
+    mutating func expire(at time: UInt64) {
+        guard ranges.contains(where: { $0.isExpired(at: time) }) else { return }
+        for position in ranges.indices { ranges[position].trim(at: time) }
+        guard ranges.contains(where: { $0.count == 0 && !$0.settings.isEnabled }) else { return }
+        ranges.removeAll { $0.count == 0 && !$0.settings.isEnabled }
+        makeIndex()
+    }
+
+    // MARK: Reading
+
+    /// The most records that one read examines, and the most bytes that it returns after its first record.
+    public static let examinedMax = 5_000
+    private static let pageBytesMax = 1 << 20
+
+    /// Records of the keys with a prefix, or of one key, newest first.
+    ///
+    /// - Parameters:
+    ///   - before: only records with a lower number.
+    ///   - since: only records from this cluster time on.
+    /// - Returns: `next` is the `before` of the following page; nil at the end.
+    public func records(
+        of name: [UInt8], isExact: Bool, before: UInt64 = .max, since: UInt64 = 0, atMost countMax: Int
+    ) -> (records: [WriteRecord], next: UInt64?) {
+        let related = ranges.filter {
+            name.starts(with: $0.settings.prefix) || (!isExact && $0.settings.prefix.starts(with: name))
+        }
+        var left = related.map { $0.count(before: before) }
+        func head(_ range: Int) -> (time: UInt64, number: UInt64) {
+            left[range] > 0 ? WriteRecord.head(of: related[range][left[range] - 1]) : (0, 0)
+        }
+        var (heads, found, examined, bytes) = (related.indices.map(head), [WriteRecord](), 0, 0)
+        while let range = heads.indices.max(by: { heads[$0].number < heads[$1].number }), left[range] > 0,
+            heads[range].time >= since
+        {
+            guard found.count < countMax, examined < Self.examinedMax, bytes < Self.pageBytesMax else {
+                return (found, heads[range].number + 1)
+            }
+            left[range] -= 1
+            let encoded = related[range][left[range]]
+            let key = WriteRecord.key(of: encoded)
+            if isExact ? key == name : key.starts(with: name), let record = WriteRecord(decoding: encoded) {
+                found.append(record)
+                bytes += encoded.count
+            }
+            (heads[range], examined) = (head(range), examined + 1)
+        }
+        return (found, nil)
+    }
+
+    // MARK: Snapshots
+
+    /// The number of the last record, and the settings of each range.
+    func encodeSettings() -> [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.appendVarint(last)
+        for range in ranges { range.settings.encode(to: &bytes) }
+        return bytes
+    }
+
+    /// The position of a range and about a megabyte of its records; nil after the last range. Advances `cursor`.
+    func encodeRecords(from cursor: inout (range: Int, record: Int)) -> [UInt8]? {
+        while cursor.range < ranges.count, cursor.record == ranges[cursor.range].count {
+            cursor = (cursor.range + 1, 0)
+        }
+        guard cursor.range < ranges.count else { return nil }
+        var bytes = [UInt8(cursor.range)]
+        while cursor.record < ranges[cursor.range].count, bytes.count < 1 << 20 {
+            bytes.appendLengthPrefixed(ranges[cursor.range][cursor.record])
+            cursor.record += 1
+        }
+        return bytes
+    }
+
+    init(settings reader: inout CommandReader) throws(CommandReader.Malformed) {
+        last = try reader.varint()
+        guard (1...StateSnapshotFormat.indexMax).contains(last) else { throw CommandReader.Malformed() }
+        while !reader.cursor.isAtEnd {
+            let settings = try AuditSettings(&reader)
+            guard ranges.count < Self.rangesMax,
+                ranges.last.map({ KeyRange.precedes($0.settings.prefix, settings.prefix) }) ?? true
+            else { throw CommandReader.Malformed() }
+            ranges.append(AuditRange(settings))
+        }
+        makeIndex()
+    }
+
+    mutating func readRecords(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        let position = Int(try reader.byte())
+        guard position < ranges.count else { throw CommandReader.Malformed() }
+        repeat {
+            let (encoded, count) = (try reader.bytes(), ranges[position].count)
+            let before = count > 0 ? WriteRecord.head(of: ranges[position][count - 1]).number : 0
+            guard let record = WriteRecord(decoding: encoded), record.number > before, record.number <= last else {
+                throw CommandReader.Malformed()
+            }
+            ranges[position].append(encoded)
+        } while !reader.cursor.isAtEnd
+    }
+}

@@ -1,0 +1,34 @@
+internal import Bytes
+
+/// Whether and for how long the writes to the keys with a prefix are recorded.
+public struct AuditSettings: Hashable, Sendable {
+    public static let millisecondsMax: UInt64 = 10 * 366 * 86_400_000
+    public static let bytesMax: UInt64 = 1 << 40
+
+    public var prefix: [UInt8]
+    /// Records are deleted at this age, in cluster time, and the oldest ones when all have this size.
+    public var milliseconds: UInt64
+    public var bytes: UInt64
+    /// Whether records contain the new and the replaced value, which then outlive compactions.
+    public var keepsValues = false
+    /// A range that is disabled gets no more records, and ends with its last one.
+    public var isEnabled = true
+
+    public init(prefix: [UInt8], milliseconds: UInt64, bytes: UInt64) {
+        (self.prefix, self.milliseconds, self.bytes) = (prefix, milliseconds, bytes)
+    }
+
+    func encode(to encoded: inout [UInt8]) {
+        encoded.appendLengthPrefixed(prefix)
+        encoded.appendVarint(milliseconds)
+        encoded.appendVarint(bytes)
+        encoded.append((keepsValues ? 1 : 0) | (isEnabled ? 2 : 0))
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        (prefix, milliseconds, bytes) = (try reader.policyName(), try reader.varint(), try reader.varint())
+        let flags = try reader.flags(3)
+        (keepsValues, isEnabled) = (flags & 1 != 0, flags & 2 != 0)
+        guard milliseconds <= Self.millisecondsMax, bytes <= Self.bytesMax else { throw CommandReader.Malformed() }
+    }
+}

@@ -1,0 +1,32 @@
+internal import Bytes
+
+/// Where a write came from, as the member that received it saw it.
+public struct WriteOrigin: Hashable, Sendable {
+    static let textBytesMax = 255
+
+    public var member: UInt64
+    /// The wall clock of that member.
+    public var unixMilliseconds: UInt64
+    /// The client's address, and the common name of its certificate; empty without one.
+    public private(set) var address: [UInt8]
+    public private(set) var certificate: [UInt8]
+
+    public init(member: UInt64, unixMilliseconds: UInt64, address: String, certificate: String) {
+        (self.member, self.unixMilliseconds) = (member, unixMilliseconds)
+        self.address = Array(address.utf8.prefix(Self.textBytesMax))
+        self.certificate = Array(certificate.utf8.prefix(Self.textBytesMax))
+    }
+
+    func encode(to bytes: inout [UInt8]) {
+        bytes.appendBigEndian(member)
+        bytes.appendVarint(unixMilliseconds)
+        bytes.appendLengthPrefixed(address)
+        bytes.appendLengthPrefixed(certificate)
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        (member, unixMilliseconds) = (try reader.bigEndian(UInt64.self), try reader.varint())
+        (address, certificate) = (try reader.bytes(), try reader.bytes())
+        guard max(address.count, certificate.count) <= Self.textBytesMax else { throw CommandReader.Malformed() }
+    }
+}

@@ -1,0 +1,53 @@
+internal import Bytes
+internal import MVCC
+
+/// An operator's change of the rules for a part of the store.
+public enum PolicyCommand: Hashable, Sendable {
+    case audit(AuditSettings)
+    /// Sets all limits of a quota. One without limits is deleted.
+    case quota(Quota)
+
+    /// The maximum length of a prefix or a user's name.
+    public static let nameBytesMax = 1_024
+
+    func encode(to bytes: inout [UInt8]) {
+        switch self {
+        case .audit(let settings):
+            bytes.append(1)
+            settings.encode(to: &bytes)
+        case .quota(let quota):
+            bytes.append(2)
+            quota.encode(to: &bytes)
+        }
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        switch try reader.byte() {
+        case 1: self = .audit(try AuditSettings(&reader))
+        case 2: self = .quota(try Quota(&reader))
+        default: throw CommandReader.Malformed()
+        }
+    }
+}
+
+extension CommandReader {
+    /// A prefix of users' keys, or the name of a user.
+    mutating func policyName() throws(Malformed) -> [UInt8] {
+        guard let name = cursor.readLengthPrefixed(bytesMax: PolicyCommand.nameBytesMax), !SystemKeyspace.contains(name)
+        else {
+            throw Malformed()
+        }
+        return name
+    }
+}
+
+extension CoordinationState {
+    mutating func apply(_ command: PolicyCommand, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
+        let rejection =
+            switch command {
+            case .audit(let settings): audit.configure(settings, at: time(at: place), revision: revision)
+            case .quota(let quota): quotas.set(quota, in: view)
+            }
+        return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)
+    }
+}

@@ -1,0 +1,153 @@
+internal import Bytes
+internal import MVCC
+
+/// The quotas of tenants, and how many bytes each prefix uses. A key counts for every quota whose prefix it has.
+public struct QuotaTable: Hashable, Sendable {
+    public static let countMax = 4_096
+
+    /// Those of prefixes in ascending order, then those of users.
+    public private(set) var quotas: [Quota] = []
+    /// For each quota of a prefix, the bytes of its current keys and values. They follow from the store, so no snapshot has them.
+    public private(set) var usedBytes: [Int] = []
+    private var index = PrefixIndex()
+    private var users: [[UInt8]: Int] = [:]
+
+    public init() {}
+
+    public var isEmpty: Bool { quotas.isEmpty }
+
+    /// Calls `body` with the position of each quota whose prefix the key has.
+    public func forEach(of key: [UInt8], _ body: (Int) -> Void) { index.forEach(of: key, body) }
+
+    public func position(of user: UserName) -> Int? { users[user.utf8] }
+
+    private static func precedes(_ a: Quota, _ b: Quota) -> Bool {
+        a.isOfUser == b.isOfUser ? KeyRange.precedes(a.name, b.name) : b.isOfUser
+    }
+
+    /// A new quota of a prefix reads all its keys once.
+    mutating func set(_ quota: Quota, in view: StoreView) -> RegistryError? {
+        let position = quotas.firstIndex { !Self.precedes($0, quota) } ?? quotas.count
+        let exists = position < quotas.count && quotas[position].subject == quota.subject
+        switch (exists, quota.hasLimits) {
+        case (true, true): quotas[position] = quota
+        case (false, false): return RegistryError(.notFound, "\(quota) does not exist")
+        case (true, false):
+            quotas.remove(at: position)
+            if !quota.isOfUser { usedBytes.remove(at: position) }
+        case (false, true):
+            guard quotas.count < Self.countMax else {
+                return RegistryError(
+                    .limit, "the cluster has its maximum number of quotas", current: Int64(Self.countMax))
+            }
+            quotas.insert(quota, at: position)
+            if !quota.isOfUser { usedBytes.insert(Self.bytes(below: quota.name, in: view), at: position) }
+        }
+        makeIndexes()
+        return nil
+    }
+
+    private mutating func makeIndexes() {
+        index = PrefixIndex(quotas.filter { !$0.isOfUser }.map(\.name))
+        users = Dictionary(
+            uniqueKeysWithValues: quotas.indices.filter { quotas[$0].isOfUser }.map { (quotas[$0].name, $0) })
+    }
+
+    private static func bytes(below prefix: [UInt8], in view: StoreView) -> Int {
+        var bytes = 0
+        view.scan(.prefix(prefix)) { key, value in
+            bytes += key.count + value.count
+            return true
+        }
+        return bytes
+    }
+
+    /// Call this after the store was replaced.
+    mutating func recount(in view: StoreView) {
+        usedBytes = quotas.filter { !$0.isOfUser }.map { Self.bytes(below: $0.name, in: view) }
+    }
+
+    mutating func note(_ changes: [Change]) {
+        let index = index
+        for change in changes {
+            let key = change.current.key
+            let added = change.kind == .put ? key.count + change.current.value.count : 0
+            let growth = added - (change.previous.map { key.count + $0.value.count } ?? 0)
+            index.forEach(of: key) { usedBytes[$0] += growth }
+        }
+    }
+
+    // MARK: Enforcing
+
+    /// What a command adds, by the position of the quota.
+    private typealias Growth = [Int: (keys: Int, bytes: Int)]
+
+    /// The error if a command would take a prefix beyond its quota. One that adds nothing is allowed also above the quota.
+    ///
+    /// The store cannot undo a write, so this is decided before it: the larger branch of a transaction counts, and its deletions do not.
+    func rejection(of command: Command, in view: StoreView) -> RegistryError? {
+        let operations: [MVCC.Operation] =
+            switch command {
+            case .put(let put): [.put(put)]
+            case .transaction(let transaction), .registry(_, let transaction?): [.transaction(transaction)]
+            default: []
+            }
+        for (position, growth) in growth(of: operations, in: view).sorted(by: { $0.key < $1.key }) {
+            let quota = quotas[position]
+            if quota.keys > 0, growth.keys > 0, view.count(.prefix(quota.name)) + growth.keys > quota.keys {
+                return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))
+            }
+            if quota.bytes > 0, growth.bytes > 0, usedBytes[position] + growth.bytes > quota.bytes {
+                return RegistryError(
+                    .limit, "\(quota) allows \(quota.bytes) bytes", current: Int64(clamping: quota.bytes))
+            }
+        }
+        return nil
+    }
+
+    private func growth(of operations: [MVCC.Operation], in view: StoreView) -> Growth {
+        var total = Growth()
+        func add(_ position: Int, _ keys: Int, _ bytes: Int) {
+            let sum = total[position] ?? (0, 0)
+            total[position] = (sum.keys + keys, sum.bytes + bytes)
+        }
+        for operation in operations {
+            switch operation {
+            case .range, .deleteRange: break
+            case .put(let put):
+                index.forEach(of: put.key) { position in
+                    guard quotas[position].limitsStorage, !put.ignoresValue else { return }
+                    // A smaller value frees nothing here: its put may be in a branch that is not taken.
+                    let old = view.get(put.key)?.value.count
+                    add(position, old == nil ? 1 : 0, max(put.value.count - (old ?? -put.key.count), 0))
+                }
+            case .transaction(let nested):
+                let branches = growth(of: nested.success, in: view)
+                    .merging(growth(of: nested.failure, in: view)) { (max($0.keys, $1.keys), max($0.bytes, $1.bytes)) }
+                for (position, larger) in branches { add(position, larger.keys, larger.bytes) }
+            }
+        }
+        return total
+    }
+
+    // MARK: Snapshots
+
+    func encode() -> [UInt8] {
+        var bytes: [UInt8] = []
+        for quota in quotas { quota.encode(to: &bytes) }
+        return bytes
+    }
+
+    /// Call ``recount(in:)`` afterwards.
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        repeat {
+            let quota = try Quota(&reader)
+            guard quota.hasLimits, quotas.count < Self.countMax, quotas.last.map({ Self.precedes($0, quota) }) ?? true
+            else {
+                throw CommandReader.Malformed()
+            }
+            quotas.append(quota)
+        } while !reader.cursor.isAtEnd
+        makeIndexes()
+    }
+}

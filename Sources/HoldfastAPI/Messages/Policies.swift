@@ -1,0 +1,177 @@
+public import EtcdAPI
+
+// holdfast.v1.Audit and holdfast.v1.Quotas
+
+public struct AuditedRange: DescribedMessage {
+    /// Up to 1,024 bytes. Empty for all keys.
+    public var prefix: [UInt8] = []
+    /// Records are deleted at this age, in cluster time. 0 in a request: 30 days.
+    public var milliseconds: UInt64 = 0
+    /// The oldest records are deleted when all have this size, which counts for the quota of the store. 0 in a request: 16 MiB.
+    public var bytes: UInt64 = 0
+    /// Records also contain the new and the replaced value, of up to 4 MiB each.
+    public var values = false
+    /// No more records are made. The others stay until they are too old.
+    public var disabled = false
+    /// Only in responses.
+    public var records: UInt64 = 0
+    public var usedBytes: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.AuditedRange"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "prefix", \.prefix), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "bytes", \.bytes),
+        .bool(4, "values", \.values), .bool(5, "disabled", \.disabled), .uint64(6, "records", \.records),
+        .uint64(7, "used_bytes", \.usedBytes),
+    ]
+}
+
+public struct PolicyListRequest: DescribedMessage {
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PolicyListRequest"
+    public static let fields: [MessageField<Self>] = []
+}
+
+public struct PolicyResponse: DescribedMessage {
+    public var header: ResponseHeader?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PolicyResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header)
+    ]
+}
+
+public struct AuditedRanges: DescribedMessage {
+    public var header: ResponseHeader?
+    public var ranges: [AuditedRange] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.AuditedRanges"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "ranges", \.ranges),
+    ]
+}
+
+public struct ReadAuditRequest: DescribedMessage {
+    /// A prefix of keys.
+    public var name: [UInt8] = []
+    /// `name` is a whole key.
+    public var exact = false
+    /// Only records up to this age; 0 for all.
+    public var milliseconds: UInt64 = 0
+    /// The `next` of the previous response.
+    public var before: UInt64 = 0
+    /// At most 1,000, which 0 means too.
+    public var limit: UInt64 = 0
+    /// Whether the member may respond from its own, possibly stale, state.
+    public var serializable = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ReadAuditRequest"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "name", \.name), .bool(2, "exact", \.exact), .uint64(3, "milliseconds", \.milliseconds),
+        .uint64(4, "before", \.before), .uint64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
+    ]
+}
+
+public struct ReadAuditResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Newest first.
+    public var entries: [AuditEntry] = []
+    /// 0 at the end. A response may contain few or no entries although more follow.
+    public var next: UInt64 = 0
+    /// Whether writes to all these keys are being recorded.
+    public var audited = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ReadAuditResponse"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "entries", \.entries), .uint64(3, "next", \.next),
+        .bool(4, "audited", \.audited),
+    ]
+}
+
+public struct AuditEntry: DescribedMessage {
+    /// The first 64 KiB.
+    public var key: [UInt8] = []
+    /// create, update, delete; revoke or expire, for a key that ended with its lease; configure or disable, for a change of the range itself
+    public var action = ""
+    public var revision: Int64 = 0
+    /// Empty while authentication is off.
+    public var user = ""
+    /// The common name in the client's certificate.
+    public var certificate = ""
+    public var address = ""
+    /// The member that received the write; 0 if no client sent it, or if that member did not know the range yet.
+    public var member: UInt64 = 0
+    /// The wall clock of that member. Without one, it is estimated from the cluster time.
+    public var unixMilliseconds: UInt64 = 0
+    public var clusterMilliseconds: UInt64 = 0
+    public var requestID = ""
+    public var lease: Int64 = 0
+    public var valueBytes: UInt64 = 0
+    public var hasValue = false
+    public var value: [UInt8] = []
+    public var hasPrevious = false
+    public var previous: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.AuditEntry"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "key", \.key), .string(2, "action", \.action), .int64(3, "revision", \.revision),
+        .string(4, "user", \.user), .string(5, "certificate", \.certificate), .string(6, "address", \.address),
+        .uint64(7, "member", \.member), .uint64(8, "unix_milliseconds", \.unixMilliseconds),
+        .uint64(9, "cluster_milliseconds", \.clusterMilliseconds), .string(10, "request_id", \.requestID),
+        .int64(11, "lease", \.lease), .uint64(12, "value_bytes", \.valueBytes), .bool(13, "has_value", \.hasValue),
+        .bytes(14, "value", \.value), .bool(15, "has_previous", \.hasPrevious), .bytes(16, "previous", \.previous),
+    ]
+}
+
+/// 0 is no limit.
+public struct TenantQuota: DescribedMessage {
+    /// Up to 1,024 bytes. Empty for all keys, unless `user` is set.
+    public var prefix: [UInt8] = []
+    public var user = ""
+    /// Only for a prefix: the number of its current keys, and the bytes of these keys and their values.
+    public var keys: UInt64 = 0
+    public var bytes: UInt64 = 0
+    /// At each member.
+    public var writesPerSecond: UInt64 = 0
+    public var watchers: UInt64 = 0
+    /// Only in responses.
+    public var usedKeys: UInt64 = 0
+    public var usedBytes: UInt64 = 0
+    /// How many writes and watchers the responding member has rejected for their rate or number.
+    public var rejected: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.TenantQuota"
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "prefix", \.prefix), .string(2, "user", \.user), .uint64(3, "keys", \.keys),
+        .uint64(4, "bytes", \.bytes), .uint64(5, "writes_per_second", \.writesPerSecond),
+        .uint64(6, "watchers", \.watchers), .uint64(7, "used_keys", \.usedKeys), .uint64(8, "used_bytes", \.usedBytes),
+        .uint64(9, "rejected", \.rejected),
+    ]
+}
+
+public struct TenantQuotas: DescribedMessage {
+    public var header: ResponseHeader?
+    public var quotas: [TenantQuota] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.TenantQuotas"
+    public static let fields: [MessageField<Self>] = [
+        .header(\.header), .messages(2, "quotas", \.quotas),
+    ]
+}

@@ -1,0 +1,34 @@
+/// Decides when a member makes a backup. Times are seconds since 1970.
+///
+/// The members divide each interval among them by their position in the cluster, so they save one at a time without asking each other.
+struct BackupSchedule {
+    let interval: Int64
+    /// When this member began to run.
+    let started: Int64
+    /// This member's position among the members, and their number.
+    var place = (position: 0, count: 1)
+    /// The time of the newest verified backup.
+    var lastGood: Int64?
+    /// The log does not continue the newest backup, so later moments cannot be restored until there is a new one.
+    var hasGap = true
+    /// When the last attempt began.
+    var lastAttempt: Int64?
+
+    init(interval: Int, started: Int64) { (self.interval, self.started) = (Int64(interval), started) }
+
+    private var offset: Int64 { interval * Int64(place.position) / Int64(place.count) }
+
+    /// The number of the interval of a moment.
+    var period: @Sendable (Int64) -> Int64 { { [offset, interval] in ($0 - offset) / interval } }
+
+    func isDue(at now: Int64) -> Bool {
+        // Members that start together have no backup, or an outdated one.
+        guard abs(now - started) >= min(offset, 30 * Int64(place.position)) else { return false }
+        // The distance counts in both directions, because a clock that is set back must not stop the backups.
+        if let lastAttempt, abs(now - lastAttempt) < min(max(interval / 10, 1), 300) { return false }
+        return hasGap || lastGood.map { period($0) != period(now) } ?? true
+    }
+
+    /// Whether two backups in a row are missing.
+    func isOverdue(at now: Int64) -> Bool { now - (lastGood ?? started) > 2 * interval + 10 }
+}

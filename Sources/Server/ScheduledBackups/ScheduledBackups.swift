@@ -1,0 +1,228 @@
+internal import BackupArchive
+internal import Coordination
+internal import Determinism
+internal import LinuxSystem
+internal import MVCC
+internal import Observability
+internal import Raft
+internal import Reactor
+internal import Replica
+internal import ServerConfiguration
+internal import Services
+internal import Synchronization
+
+/// Makes the backups of `--backup-directory`, and keeps the applied log entries beside them.
+///
+/// Two threads do all work on files, and nothing waits for them. If they fail or hang, entries are dropped and a later backup closes the gap.
+final class ScheduledBackups {
+    /// A chunk ends after a second, or at this size.
+    private static let chunkBytes = 4 << 20
+    /// The most bytes of entries that wait for the backup disk.
+    private static let backlogBytesMax = 64 << 20
+    /// Without entries, a chunk is written after this many seconds.
+    private static let idleSeconds = 10
+
+    /// What the threads share with the event loop.
+    private final class Shared: Sendable {
+        let isStopping = Atomic(false)
+        let runningJobs = Atomic(0)
+        let appender: Mutex<LogAppender>
+
+        init(_ folder: ArchiveFolder) { appender = Mutex(LogAppender(folder)) }
+    }
+
+    private enum Phase { case scanning, idle, saving }
+
+    private unowned let member: MemberServer
+    private let settings: BackupSettings
+    private let folder: ArchiveFolder
+    private let shared: Shared
+    private let backupThread: WorkerThread
+    private let logThread: WorkerThread
+    private var phase = Phase.scanning
+    private(set) var schedule: BackupSchedule
+    private(set) var metrics = BackupMetrics()
+
+    /// The entries that are collected, up to `chunk.lastIndex`; nil during a gap.
+    private var chunk: LogChunk?
+    private var chunkBytes = 0
+    private var backlogBytes = 0
+    private var idleSeconds = 0
+    private var beginsFile = false
+
+    init(_ settings: BackupSettings, storeID: UInt64, of member: MemberServer) throws(SystemError) {
+        (self.member, self.settings) = (member, settings)
+        folder = ArchiveFolder(in: settings.directory, member: member.settings.name, storeID: storeID)
+        shared = Shared(folder)
+        schedule = BackupSchedule(interval: settings.intervalSeconds, started: Self.unixSeconds)
+        backupThread = try WorkerThread(name: "backup", hasLowPriority: true, for: member.loop)
+        logThread = try WorkerThread(name: "backup-log", for: member.loop)
+        submit(to: backupThread) { [folder] in
+            (try? folder.backups().last?.unixSeconds, try? folder.end())
+        } then: { [unowned self] time, end in
+            (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil)
+            if let end { beginCollecting(after: end) }
+        }
+    }
+
+    static var unixSeconds: Int64 { Int64(Clocks.realtime() / 1_000_000_000) }
+
+    /// Call this about once a second.
+    func everySecond() {
+        guard let node = member.host.node else { return }
+        let members = node.raft.configuration.members.sorted()
+        schedule.place = (members.firstIndex(of: member.id) ?? 0, max(members.count, 1))
+        idleSeconds += 1
+        if chunk?.entries.isEmpty == false || idleSeconds >= Self.idleSeconds { writeChunk() }
+        guard phase == .idle, node.raft.leader != nil, node.state.appliedIndex > 0, !node.state.isApplying,
+            !node.state.isMigrating,
+            !node.state.alarms.isCorrupt(member.id.rawValue), schedule.isDue(at: Self.unixSeconds)
+        else { return }
+        save(node.state)
+    }
+
+    /// Call this at the end of each turn: applied entries stay in memory only for a short time.
+    func collect() {
+        guard let collected = chunk?.lastIndex, let applied = member.host.node?.appliedIndex,
+            applied.position > collected
+        else {
+            return
+        }
+        guard let entries = member.host.node?.raft.appliedEntries(after: LogIndex(collected), through: applied) else {
+            writeChunk()
+            return noteGap("this member no longer has the entries after \(collected)")
+        }
+        chunk?.entries += entries
+        chunk?.lastIndex = applied.position
+        chunk?.hash = member.host.node?.state.hash ?? 0
+        chunk?.revision = member.host.node?.state.revision.number ?? 0
+        chunkBytes += entries.reduce(0) { $0 + $1.payload.count + 64 }
+        if chunkBytes >= Self.chunkBytes { writeChunk() }
+    }
+
+    /// Writes the last entries. A disk that hangs delays the end of the process by at most three seconds.
+    func stop() {
+        writeChunk()
+        shared.isStopping.store(true, ordering: .relaxed)
+        for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
+        guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
+            // Releasing a thread would wait for it.
+            _ = Unmanaged.passRetained(self)
+            return
+        }
+        backupThread.stop()
+        logThread.stop()
+    }
+
+    // MARK: The log
+
+    private func beginCollecting(after index: UInt64) {
+        (chunk, chunkBytes) = (LogChunk(), 0)
+        chunk?.lastIndex = index
+    }
+
+    private func writeChunk() {
+        guard var full = chunk, let node = member.host.node else { return }
+        if full.entries.isEmpty {
+            // A member that is cut off or catching up does not know that nothing has happened.
+            guard node.raft.leader != nil, node.appliedIndex >= node.raft.commitIndex,
+                node.state.appliedIndex == full.lastIndex
+            else {
+                return
+            }
+            (full.hash, full.revision) = (node.state.hash, node.state.revision.number)
+        }
+        (full.unixNanoseconds, full.clusterTime) = (Clocks.realtime(), node.clusterTime(at: member.loop.readClock()))
+        let bytes = chunkBytes + 4_096
+        guard backlogBytes < Self.backlogBytesMax, bytes < LogChunk.bodyBytesMax else {
+            return noteGap("the backup directory is too slow")
+        }
+        let beginsFile = self.beginsFile
+        if !full.entries.isEmpty { self.beginsFile = false }
+        beginCollecting(after: full.lastIndex)
+        (backlogBytes, idleSeconds) = (backlogBytes + bytes, 0)
+        submit(to: logThread) { [shared, full, space = space(for: node.state)] in
+            Result { () throws(ArchiveError) in
+                try shared.appender.withLock { appender throws(ArchiveError) in
+                    try appender.append(full, beginsFile: beginsFile, space)
+                }
+            }
+        } then: { [unowned self] result in
+            backlogBytes -= bytes
+            if case .failure(let error) = result { noteGap(error.message) }
+        }
+    }
+
+    private func noteGap(_ reason: String) {
+        guard chunk != nil else { return }
+        (chunk, schedule.hasGap) = (nil, true)
+        metrics.logGaps += 1
+        member.log.warn(
+            "the log beside the backups has a gap: moments before the next backup cannot be restored from this member",
+            ["reason": .text(reason)])
+    }
+
+    // MARK: Backups
+
+    private func save(_ state: CoordinationState) {
+        let (now, began) = (Self.unixSeconds, Clocks.monotonic())
+        // Rounded up, so that a restore to a moment never begins with a backup that has later writes.
+        let backup = ArchiveFolder.Backup(unixSeconds: now + 1, index: state.appliedIndex)
+        collect()
+        writeChunk()
+        if chunk == nil { beginCollecting(after: state.appliedIndex) }
+        let (hadGap, gaps) = (schedule.hasGap, metrics.logGaps)
+        (phase, beginsFile, schedule.lastAttempt) = (.saving, true, now)
+        submit(to: backupThread) { [shared, folder, clusterID = member.clusterID, space = space(for: state)] in
+            Result { () throws(ArchiveError) in
+                try folder.save(state, clusterID: clusterID, as: backup, space) {
+                    shared.isStopping.load(ordering: .relaxed)
+                }
+            }
+        } then: { [unowned self] result in
+            guard case .failure(let error) = result else {
+                (schedule.lastGood, schedule.hasGap) = (now, metrics.logGaps > gaps)
+                return saved(backup, after: Clocks.monotonic() - began)
+            }
+            // Entries without a backup before them are of no use.
+            if hadGap { chunk = nil }
+            (phase, metrics.failure) = (.idle, error.message)
+            metrics.failures += 1
+            member.log.error("backup failed", ["error": .text(error.message)])
+        }
+    }
+
+    private func saved(_ backup: ArchiveFolder.Backup, after nanoseconds: UInt64) {
+        metrics.failure = nil
+        member.log.info(
+            "backup verified",
+            ["file": .text("\(folder.path)/\(backup.name)"), "ms": .unsigned(nanoseconds / 1_000_000)])
+        let command = settings.command.map { BackupCommand(path: $0, secondsMax: max(settings.intervalSeconds, 60)) }
+        submit(to: backupThread) { [shared, folder, keep = settings.keep, period = schedule.period] in
+            let pruned = Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
+            return (pruned, command?.run(backup, in: folder) { shared.isStopping.load(ordering: .relaxed) })
+        } then: { [unowned self] pruned, failure in
+            (phase, metrics.commandFailure) = (.idle, failure)
+            if case .failure(let error) = pruned {
+                member.log.warn("cannot delete old backups", ["error": .text(error.message)])
+            }
+            guard let failure else { return }
+            member.log.error("--backup-command failed", ["error": .text(failure)])
+        }
+    }
+
+    private func space(for state: CoordinationState) -> SpaceGuard {
+        SpaceGuard(dataDirectory: member.settings.dataDirectory, storeBytes: member.host.quota.bytes(of: state.view))
+    }
+
+    private func submit<Output: Sendable>(
+        to thread: WorkerThread, _ work: @escaping @Sendable () -> Output, then completion: @escaping (Output) -> Void
+    ) {
+        shared.runningJobs.add(1, ordering: .relaxed)
+        thread.submit(
+            { [shared] in
+                defer { shared.runningJobs.subtract(1, ordering: .releasing) }
+                return work()
+            }, then: completion)
+    }
+}

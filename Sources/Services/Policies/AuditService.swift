@@ -1,0 +1,133 @@
+internal import Coordination
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+
+/// holdfast.v1.Audit: configures and reads the audit log.
+final class AuditService: Service {
+    static let methods: [EtcdMethod] = [.auditConfigure, .auditRanges, .auditRead]
+
+    private static let millisecondsDefault: UInt64 = 30 * 86_400_000
+    private static let bytesDefault: UInt64 = 16 << 20
+    private static let entriesMax: UInt64 = 1_000
+
+    private unowned let member: ServiceHost
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        switch method {
+        case .auditConfigure: try member.write(.policy(.audit(settings(member.decode(message)))), call)
+        case .auditRanges: member.read(call) { [unowned self] in respondRanges(call) }
+        default:
+            let request: ReadAuditRequest = try member.decode(message)
+            guard !request.serializable else { return try read(request, call) }
+            member.read(call) { [unowned self] () throws(RequestError) in try read(request, call) }
+        }
+    }
+
+    private func settings(_ request: AuditedRange) throws(RequestError) -> AuditSettings {
+        try RequestError.checkPolicyName(request.prefix)
+        var settings = AuditSettings(
+            prefix: request.prefix,
+            milliseconds: request.milliseconds == 0 ? Self.millisecondsDefault : request.milliseconds,
+            bytes: request.bytes == 0 ? Self.bytesDefault : request.bytes)
+        (settings.keepsValues, settings.isEnabled) = (request.values, !request.disabled)
+        guard settings.milliseconds <= AuditSettings.millisecondsMax, settings.bytes <= AuditSettings.bytesMax else {
+            throw RequestError(.invalidArgument, "holdfast: records can be kept for at most ten years, and up to 1 TiB")
+        }
+        // Deleting keys does not shrink the audit log, so it must not be able to fill the store.
+        let others = member.node?.state.audit.ranges.map(\.settings).filter { $0.prefix != settings.prefix } ?? []
+        if settings.isEnabled, let quota = member.quota.bytesMax,
+            others.reduce(settings.bytes, { $0 + $1.bytes }) > quota / 2
+        {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: the sizes of all audited ranges may add up to \(quota / 2) bytes, half of --quota-backend-bytes"
+            )
+        }
+        return settings
+    }
+
+    private func respondRanges(_ call: Call) {
+        var response = AuditedRanges()
+        response.header = member.header()
+        response.ranges = (member.node?.state.audit.ranges ?? []).map { range in
+            let settings = range.settings
+            var listed = AuditedRange()
+            (listed.prefix, listed.milliseconds, listed.bytes) = (
+                settings.prefix, settings.milliseconds, settings.bytes
+            )
+            (listed.values, listed.disabled) = (settings.keepsValues, !settings.isEnabled)
+            (listed.records, listed.usedBytes) = (UInt64(range.count), UInt64(range.bytes))
+            return listed
+        }
+        call.respond(response.encoded())
+    }
+
+    private func read(_ request: ReadAuditRequest, _ call: Call) throws(RequestError) {
+        try member.checkReliable()
+        guard let audit = member.node?.state.audit, let now = member.node?.clusterTime(at: member.loop.now) else {
+            return
+        }
+        let (clusterNow, unixNow) = (now / 1_000_000, Clocks.realtime() / 1_000_000)
+        let age = request.milliseconds == 0 ? .max : request.milliseconds
+        let page = audit.records(
+            of: request.name, isExact: request.exact, before: request.before == 0 ? .max : request.before,
+            since: (clusterNow - min(age, clusterNow)) * 1_000_000,
+            atMost: Int(request.limit == 0 ? Self.entriesMax : min(request.limit, Self.entriesMax)))
+        var response = ReadAuditResponse()
+        (response.header, response.next, response.audited) = (
+            member.header(), page.next ?? 0, audit.covers(request.name)
+        )
+        // Cluster time stands still while there is no leader, so a record may be older than it says.
+        response.entries = page.records.map { AuditEntry($0, clusterNow: clusterNow, unixNow: unixNow) }
+            .filter { $0.unixMilliseconds >= unixNow - min(age, unixNow) }
+        call.respond(response.encoded())
+    }
+}
+
+extension AuditEntry {
+    fileprivate init(_ record: WriteRecord, clusterNow: UInt64, unixNow: UInt64) {
+        self.init()
+        func text(_ bytes: [UInt8]?) -> String { String(decoding: bytes ?? [], as: UTF8.self) }
+        let origin = record.author.origin
+        (key, action, revision) = (record.key, Self.name(of: record.action), record.revision.number)
+        (user, requestID) = (text(record.author.user), text(record.author.requestID))
+        (member, address, certificate) = (origin?.member ?? 0, text(origin?.address), text(origin?.certificate))
+        clusterMilliseconds = record.time / 1_000_000
+        unixMilliseconds =
+            origin?.unixMilliseconds ?? unixNow - min(clusterNow - min(clusterMilliseconds, clusterNow), unixNow)
+        (lease, valueBytes) = (record.lease.rawValue, record.valueBytes)
+        (hasValue, value) = (record.value != nil, record.value ?? [])
+        (hasPrevious, previous) = (record.previous != nil, record.previous ?? [])
+    }
+
+    private static func name(of action: WriteRecord.Action) -> String {
+        switch action {
+        case .create: "create"
+        case .update: "update"
+        case .delete: "delete"
+        case .revoke: "revoke"
+        case .expire: "expire"
+        case .configure: "configure"
+        case .disable: "disable"
+        }
+    }
+}
+
+extension RequestError {
+    /// Members would stop at an entry with such a name.
+    static func checkPolicyName(_ name: [UInt8]) throws(RequestError) {
+        guard name.count > PolicyCommand.nameBytesMax || SystemKeyspace.contains(name) else { return }
+        throw RequestError(
+            .invalidArgument,
+            "holdfast: a prefix or user may have \(PolicyCommand.nameBytesMax) bytes, and may not begin with \\0holdfast/"
+        )
+    }
+}

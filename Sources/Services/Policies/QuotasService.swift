@@ -1,0 +1,189 @@
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+
+/// holdfast.v1.Quotas: sets and lists the quotas of tenants, and enforces the limits that each member has for its own clients.
+final class QuotasService: Service {
+    static let methods: [EtcdMethod] = [.quotasSet, .quotasList]
+
+    /// A write that exceeds a rate is rejected after this time. An immediate error would make its client send the next one at once.
+    static let pause: Duration = .milliseconds(250)
+    private static let heldMax = 65_536
+    /// The rejections of one turn of the event loop, so that other clients do not wait for thousands of them.
+    private static let rejectionsPerTurn = 8
+
+    private struct Usage {
+        /// The moment at which the admitted writes have used up their rate. Writes are admitted while it is less than a second ahead.
+        var busyUntil: UInt64 = 0
+        var rejected: UInt64 = 0
+        /// The watchers at the last count, and those that were created since.
+        var watchersAtMost: UInt64?
+    }
+
+    private unowned let member: ServiceHost
+    private var usage: [Quota.Subject: Usage] = [:]
+    private var held: [(call: Call, quota: Quota, due: Instant)] = []
+    private var released = 0
+    private var watchersCountedAt: Instant?
+
+    init(_ member: ServiceHost) { self.member = member }
+
+    private var table: QuotaTable { member.node?.state.quotas ?? QuotaTable() }
+
+    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        guard method == .quotasSet else { return try list(call) }
+        let request: TenantQuota = try member.decode(message)
+        var quota = Quota(request.user.isEmpty ? .prefix(request.prefix) : .user(Array(request.user.utf8)))
+        (quota.keys, quota.bytes) = (request.keys, request.bytes)
+        (quota.writesPerSecond, quota.watchers) = (request.writesPerSecond, request.watchers)
+        try RequestError.checkPolicyName(quota.name)
+        guard request.user.isEmpty || (request.prefix.isEmpty && request.keys == 0 && request.bytes == 0) else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: keys have no owner, so the quota of a user can limit only writes and watchers. Give the user's prefix a quota of its own"
+            )
+        }
+        try member.write(.policy(.quota(quota)), call)
+    }
+
+    private func list(_ call: Call) throws(RequestError) {
+        guard let state = member.node?.state else { return }
+        let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
+        var response = TenantQuotas()
+        response.header = member.header()
+        for (position, quota) in state.quotas.quotas.enumerated() {
+            var listed = TenantQuota()
+            if quota.isOfUser {
+                guard state.auth.adminError(principal) == nil || principal?.user.utf8 == quota.name else { continue }
+                listed.user = String(decoding: quota.name, as: UTF8.self)
+            } else {
+                guard state.auth.readError(.prefix(quota.name), principal) == nil else { continue }
+                (listed.prefix, listed.usedKeys) = (quota.name, UInt64(state.view.count(.prefix(quota.name))))
+                listed.usedBytes = UInt64(state.quotas.usedBytes[position])
+            }
+            (listed.keys, listed.bytes) = (quota.keys, quota.bytes)
+            (listed.writesPerSecond, listed.watchers) = (quota.writesPerSecond, quota.watchers)
+            listed.rejected = usage[quota.subject]?.rejected ?? 0
+            response.quotas.append(listed)
+        }
+        call.respond(response.encoded())
+    }
+
+    func everySecond() {
+        guard !usage.isEmpty else { return }
+        let quotas = Dictionary(table.quotas.map { ($0.subject, $0) }) { first, _ in first }
+        usage = usage.filter { quotas[$0.key] != nil }
+        // Watchers are not counted while there is no limit, so the count would be outdated when one is set.
+        for (subject, quota) in quotas where quota.watchers == 0 { usage[subject]?.watchersAtMost = nil }
+    }
+
+    private func quotas(of keys: [[UInt8]], _ user: UserName?, in table: QuotaTable) -> [Quota] {
+        var positions = user.flatMap(table.position).map { [$0] } ?? []
+        for key in keys { table.forEach(of: key) { if !positions.contains($0) { positions.append($0) } } }
+        return positions.map { table.quotas[$0] }
+    }
+
+    // MARK: Writes
+
+    /// Counts a write for the quotas of its user and its keys. Returns false if it exceeds a rate: the call then fails after a pause.
+    func admits(_ command: Command, _ call: Call) throws(RequestError) -> Bool {
+        guard let keys = Self.writtenKeys(of: command) else { return true }
+        let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
+        let limited = quotas(of: keys, user, in: table).filter { $0.writesPerSecond > 0 }
+        let now = member.loop.now.nanoseconds
+        if let exceeded = limited.first(where: { usage[$0.subject]?.busyUntil ?? 0 >= now + 1_000_000_000 }) {
+            usage[exceeded.subject]?.rejected += 1
+            guard held.count - released < Self.heldMax else { throw Self.rateError(exceeded) }
+            held.append((call, exceeded, member.loop.now + Self.pause))
+            if held.count == 1 { member.loop.schedule(after: Self.pause) { [unowned self] in releaseDue() } }
+            return false
+        }
+        // Otherwise a user without permission could use up the rate of another tenant's prefix.
+        for quota in limited where quota.isOfUser || (try? member.requireWritable(keys, call)) != nil {
+            let start = max(usage[quota.subject]?.busyUntil ?? 0, now)
+            usage[quota.subject, default: Usage()].busyUntil = start + 1_000_000_000 / quota.writesPerSecond
+        }
+        return true
+    }
+
+    /// Nil for commands that no rate limits: those of operators, and those that release something.
+    private static func writtenKeys(of command: Command) -> [[UInt8]]? {
+        func keys(of operation: MVCC.Operation) -> [[UInt8]] {
+            switch operation {
+            case .range: []
+            case .put(let put): [put.key]
+            case .deleteRange(let delete): [delete.range.key]
+            case .transaction(let nested): (nested.success + nested.failure).flatMap(keys)
+            }
+        }
+        return switch command {
+        case .put(let put): [put.key]
+        case .deleteRange(let delete): [delete.range.key]
+        case .transaction(let transaction), .registry(_, let transaction?): keys(of: .transaction(transaction))
+        case .grantLease, .registry: command.needsRoom ? [] : nil
+        default: nil
+        }
+    }
+
+    private static func rateError(_ quota: Quota) -> RequestError {
+        RequestError(
+            RegistryError(
+                .limit, "\(quota) allows \(quota.writesPerSecond) writes per second",
+                current: Int64(clamping: quota.writesPerSecond)))
+    }
+
+    private func releaseDue() {
+        for (call, quota, due) in held[released...].prefix(Self.rejectionsPerTurn) where due <= member.loop.now {
+            released += 1
+            member.rejectUndecided(call, Self.rateError(quota))
+        }
+        if released > held.count / 2 {
+            held.removeFirst(released)
+            released = 0
+        }
+        guard released < held.count else { return }
+        member.loop.schedule(at: max(held[released].due, member.loop.now + .milliseconds(1))) { [unowned self] in
+            releaseDue()
+        }
+    }
+
+    // MARK: Watchers
+
+    /// The error if one more watcher would exceed the quota of its user, or of a prefix of its first key. Otherwise it is counted.
+    func watcherError(_ range: KeyRange, of user: UserName?) -> RequestError? {
+        guard member.node?.state.quotas.isEmpty == false else { return nil }
+        let limited = quotas(of: [range.key], user, in: table).filter { $0.watchers > 0 }
+        func firstExceeded() -> Quota? { limited.first { usage[$0.subject]?.watchersAtMost ?? .max >= $0.watchers } }
+        // Watchers that have ended are found by counting all, which a tenant at its limit must not cause for every request.
+        let isUncounted = limited.contains { usage[$0.subject]?.watchersAtMost == nil }
+        if firstExceeded() != nil, isUncounted || watchersCountedAt.map({ member.loop.now >= $0 + Self.pause }) ?? true
+        {
+            countWatchers()
+        }
+        if let exceeded = firstExceeded() {
+            usage[exceeded.subject]?.rejected += 1
+            return RequestError(.resourceExhausted, "holdfast: \(exceeded) allows \(exceeded.watchers) watchers")
+        }
+        for quota in limited { usage[quota.subject]?.watchersAtMost? += 1 }
+        return nil
+    }
+
+    private func countWatchers() {
+        let table = table
+        var counts = [UInt64](repeating: 0, count: table.quotas.count)
+        member.services.watch.forEachWatcher { range, user in
+            table.forEach(of: range.key) { counts[$0] += 1 }
+            if let position = user.flatMap(table.position) { counts[position] += 1 }
+        }
+        for (quota, count) in zip(table.quotas, counts) where quota.watchers > 0 {
+            usage[quota.subject, default: Usage()].watchersAtMost = count
+        }
+        watchersCountedAt = member.loop.now
+    }
+}

@@ -1,0 +1,164 @@
+import BackupArchive
+import Coordination
+import Foundation
+import LinuxSystem
+import MVCC
+import Raft
+import Replica
+import Testing
+
+/// A member that puts one key a second, and keeps the state after each entry.
+private final class Archiver {
+    let path = NSTemporaryDirectory() + "holdfast-archive-\(UUID().uuidString)"
+    let folder: ArchiveFolder
+    private(set) var states = [CoordinationState()]
+    private var appender: LogAppender
+    private var beginsFile = false
+    /// Another file system, so that the free space of this machine does not matter.
+    private let space = SpaceGuard(dataDirectory: "/proc", storeBytes: 0)
+
+    static let start: Int64 = 1_800_000_000
+
+    init() {
+        folder = ArchiveFolder(in: path, member: "../m 1", storeID: 0xAB)
+        appender = LogAppender(folder)
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: path) }
+
+    /// Entry N is applied N seconds after the start, and makes revision N + 1.
+    func put(_ count: Int, isLogged: Bool = true, changing change: (inout LogChunk) -> Void = { _ in }) throws {
+        var chunk = LogChunk()
+        for _ in 0..<count {
+            var state = states[states.count - 1]
+            let index = UInt64(states.count)
+            let command = Command.put(PutOperation(key: [UInt8(index % 5 + 1)], value: Array("\(index)".utf8))).encode()
+            _ = state.apply(index: index, term: 1, stamp: index * 1_000_000_000, payload: command[...])
+            states.append(state)
+            let payload = ProposalHeader(origin: MemberID(1), incarnationID: 1, sequence: index).payload(with: command)
+            chunk.entries.append(
+                Entry(
+                    index: LogIndex(index), term: Term(1), stamp: ClusterTime(nanoseconds: state.time), kind: .command,
+                    payload: payload))
+            (chunk.lastIndex, chunk.revision, chunk.hash) = (index, state.revision.number, state.hash)
+            chunk.clusterTime = state.time + 500_000_000
+        }
+        chunk.unixNanoseconds = UInt64(Self.start) * 1_000_000_000 + chunk.clusterTime
+        change(&chunk)
+        guard isLogged else { return }
+        try appender.append(chunk, beginsFile: beginsFile, space)
+        beginsFile = false
+    }
+
+    @discardableResult
+    func save(clusterID: UInt64 = 7, to other: ArchiveFolder? = nil) throws -> String {
+        let state = states[states.count - 1]
+        let backup = ArchiveFolder.Backup(
+            unixSeconds: Self.start + Int64(state.appliedIndex), index: state.appliedIndex)
+        try (other ?? folder).save(state, clusterID: clusterID, as: backup, space) { false }
+        beginsFile = true
+        return "\(folder.path)/\(backup.name)"
+    }
+
+    /// The index of the state that is rebuilt; nil if none is.
+    func rebuild(_ target: RecoveryPoint.Target) -> Int? {
+        guard let state = try? RecoveryPoint.rebuild(target, from: path).state else { return nil }
+        #expect(state.hash == states[Int(state.appliedIndex)].hash)
+        return Int(state.appliedIndex)
+    }
+
+    /// The indexes of all states that can be rebuilt by revision.
+    var restorable: [Int] { states.indices.filter { rebuild(.revision(Int64($0) + 1)) == $0 } }
+
+    func damage(_ path: String, at offset: Int) throws {
+        let file = try File.open(path, .readWrite)
+        try file.write([~file.read(1, at: offset)[0]], at: offset)
+    }
+}
+
+@Suite struct ArchiveTests {
+    private let member = Archiver()
+
+    /// Backups at the indexes 2, 8 and 14, and the log up to 20.
+    private func fill() throws -> [String] {
+        try member.put(2, isLogged: false)
+        return try (0..<3).map { _ in
+            let path = try member.save()
+            for _ in 0..<2 { try member.put(3) }
+            return path
+        }
+    }
+
+    @Test func `every revision and every moment from the first backup to the end of the log is rebuilt`() throws {
+        _ = try fill()
+        #expect(member.folder.path == member.path + "/___m_1-ab")
+        #expect(member.restorable == Array(2...20) && member.rebuild(.revision(22)) == nil)
+        for second in 0...21 {
+            let found = member.rebuild(.time((Archiver.start + Int64(second)) * 1_000 + 250))
+            #expect(found == ((2...20).contains(second) ? second : nil))
+        }
+        #expect(try member.folder.end() == 20)
+    }
+
+    @Test func `a gap in the log ends at the next backup`() throws {
+        try member.put(2, isLogged: false)
+        try member.save()
+        try member.put(2)
+        try member.put(2, isLogged: false)
+        try member.put(2)
+        #expect(try member.folder.end() == 4)
+        try member.save()
+        try member.put(2)
+        #expect(member.restorable == [2, 3, 4, 8, 9, 10])
+        #expect(member.rebuild(.time((Archiver.start + 6) * 1_000)) == nil)
+    }
+
+    @Test func `an earlier backup takes the place of a damaged one`() throws {
+        let paths = try fill()
+        try member.damage(paths[1], at: 20)
+        try member.damage(paths[2], at: 100)
+        #expect(member.restorable == Array(2...20))
+    }
+
+    @Test func `a damaged byte in the log never gives a wrong state`() throws {
+        _ = try fill()
+        let path = member.folder.path + "/9.log"
+        for offset in stride(from: 0, to: try File.open(path, .read).size(), by: 7) {
+            try member.damage(path, at: offset)
+            #expect(member.rebuild(.revision(14)) == nil && member.rebuild(.revision(21)) == 20)
+            try member.damage(path, at: offset)
+        }
+    }
+
+    @Test func `entries that give another hash than the member had are rejected`() throws {
+        try member.put(2, isLogged: false)
+        try member.save()
+        try member.put(3) { $0.entries[2].payload = $0.entries[0].payload }
+        let error = #expect(throws: ArchiveError.self) { try RecoveryPoint.rebuild(.revision(4), from: member.path) }
+        #expect(error?.message.contains("does not give the state") == true)
+    }
+
+    @Test func `old backups are deleted with their log, and several of one period count once`() throws {
+        _ = try fill()
+        try member.folder.prune(keeping: 1) { _ in 0 }
+        #expect(member.restorable == Array(2...20))
+        try member.folder.prune(keeping: 2) { $0 }
+        #expect(member.restorable == Array(8...20))
+        #expect(try FileManager.default.contentsOfDirectory(atPath: member.folder.path).count == 4)
+    }
+
+    @Test func `a directory with two clusters is rejected, and a cancelled backup leaves no file`() throws {
+        _ = try fill()
+        let other = ArchiveFolder(in: member.path, member: "m2", storeID: 1)
+        #expect(throws: ArchiveError.self) {
+            try other.save(
+                member.states[5], clusterID: 8, as: .init(unixSeconds: 1, index: 5),
+                SpaceGuard(dataDirectory: "/proc", storeBytes: 0)
+            ) { true }
+        }
+        #expect(try FileManager.default.contentsOfDirectory(atPath: other.path).isEmpty)
+        try member.save(clusterID: 8, to: other)
+        #expect(member.rebuild(.revision(5)) == nil)
+        #expect(try RecoveryPoint.rebuild(.revision(5), from: member.folder.path).entries == 2)
+    }
+}

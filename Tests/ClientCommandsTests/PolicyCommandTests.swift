@@ -1,0 +1,108 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+
+@testable import ClientCommands
+
+extension ServedCommands {
+    @Suite struct PolicyCommandTests {
+        @Test func `audit says who changed a key, and only to root`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                #expect(await shell.run("audit", "k").errors.contains("are not recorded"))
+                for line in [
+                    "user add root:r", "user grant-role root root", "user add ann:a", "role add w",
+                    "role grant-permission w readwrite k --prefix", "user grant-role ann w",
+                    "audit configure k --values --keep 90d", "auth enable",
+                ] {
+                    #expect(await shell.run(line.split(separator: " ").map(String.init)).code == 0)
+                }
+                for value in ["1", "2\n"] { _ = await shell.run("put", "key", value, "--user", "ann:a") }
+                let lines = await shell.run("audit", "key", "--since", "2h", "--user", "root:r").output.split(
+                    separator: "\n")
+                try #require(lines.count == 5)
+                #expect(
+                    lines[0].contains(" user ann from 127.0.0.1:")
+                        && lines[0].contains(" changed \"key\" at revision 3 (request c/"))
+                #expect(lines[1...2] == ["  - \"1\"", "  + \"2\\n\""] && lines[3].contains(" created \"key\""))
+                let limited = await shell.run("audit", "--json", "--limit", "1", "--user", "root:r")
+                #expect(limited.output.contains(#""user":"ann""#) && limited.errors.contains("--limit"))
+                #expect(await shell.run("audit", "ranges", "--user", "root:r").output.contains("with values"))
+                for words in [
+                    ["audit", "key"], ["audit", "disable", "k"], ["quota", "set", "user", "ann", "--writes", "9"],
+                ] {
+                    #expect(await shell.run(words + ["--user", "ann:a"]).errors.contains("permission denied"))
+                }
+                let large = await shell.run("audit", "configure", "", "--size", "2000000000", "--user", "root:r")
+                #expect(large.code == 1 && large.errors.contains("half of --quota-backend-bytes"))
+            }
+        }
+
+        @Test func `a quota limits keys, writes and watchers, and its errors name it`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                #expect(
+                    await shell.run("quota", "set", "user", "ann", "--keys", "1").errors.contains("keys have no owner"))
+                _ = await shell.run("quota", "set", "prefix", "a/", "--keys", "1", "--watchers", "1")
+                _ = await shell.run("quota", "set", "prefix", "slow/", "--writes", "1")
+                #expect(await shell.run("put", "a/1", "v").code == 0)
+                let full = await shell.run("put", "a/2", "v").errors
+                #expect(
+                    full.contains("the quota of prefix \"a/\" allows 1 keys") && full.contains("Nothing was changed"))
+                #expect(await shell.run("quota", "list").output.contains("1 of 1"))
+                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                    let errors = await withTaskGroup(of: HoldfastError?.self) { group in
+                        for _ in 0..<30 {
+                            group.addTask {
+                                do throws(HoldfastError) { try await client.put("slow/k", "v") } catch { return error }
+                                return nil
+                            }
+                        }
+                        return await group.reduce(into: [HoldfastError]()) { if let error = $1 { $0.append(error) } }
+                    }
+                    #expect((1..<30).contains(errors.count))
+                    #expect(
+                        errors.allSatisfy {
+                            $0.outcome == .notApplied && $0.message.contains("\"slow/\" allows 1 writes per second")
+                        })
+                    let version = try await client.get("slow/k").content?.version
+                    #expect(version == Int64(30 - errors.count))
+                    try await client.withWatch(of: "a/1") { _ in
+                        let error = await #expect(throws: HoldfastError.self) {
+                            try await client.withWatch(of: "a/2") { _ in }
+                        }
+                        #expect(error?.message.contains("\"a/\" allows 1 watchers") == true)
+                        try await client.withWatch(of: "b") { _ in }
+                    }
+                    var isAccepted = false
+                    for _ in 0..<600 where !isAccepted {
+                        try await Task.sleep(for: .milliseconds(100))
+                        isAccepted = (try? await client.withWatch(of: "a/2") { _ in true }) ?? false
+                    }
+                    #expect(isAccepted)
+                }
+                _ = await shell.run("quota", "delete", "prefix", "a/")
+                #expect(await shell.run("put", "a/2", "v").code == 0)
+            }
+        }
+
+        @Test func `top and lock --who show the cluster and a lock`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                let top = await shell.run("top").output
+                #expect(top.contains("m0 is the only member.") && top.contains("| m0   | leader |"))
+                #expect(await shell.run("lock", "--who", "jobs").output == "lock jobs is free\n")
+                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                    try await client.withSession { session in
+                        try await session.withLock("jobs", label: "a\u{1B}[2J") { lock in
+                            let who = await shell.run("lock", "--who", "jobs").output
+                            #expect(
+                                who.contains("| holds ") && who.contains("| \(lock.token.number) ")
+                                    && !who.contains("\u{1B}"))
+                        }
+                    }
+                }
+            }
+        }
+    }
+}

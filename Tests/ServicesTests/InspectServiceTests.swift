@@ -1,0 +1,147 @@
+import Coordination
+import EtcdAPI
+import HoldfastAPI
+import MVCC
+import Protobuf
+import Testing
+
+@testable import Services
+
+private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
+
+@Suite struct InspectServiceTests {
+    private var state = CoordinationState()
+    private var times = RevisionTimes()
+    private var principal: Principal?
+
+    init() { times.note(.initial, writtenBy: 0, now: 0, unixNanoseconds: 0) }
+
+    /// Entry N is applied at second N, of cluster time and since 1970.
+    private mutating func add(_ commands: Command...) {
+        for command in commands {
+            let now = (state.appliedIndex + 1) * 1_000_000_000
+            _ = state.apply(index: state.appliedIndex + 1, term: 1, stamp: now, payload: command.encode()[...])
+            times.note(state.revision, writtenBy: now, now: now, unixNanoseconds: now)
+        }
+    }
+
+    private mutating func put(_ keys: [String], lease: Int64 = 0) {
+        for key in keys { add(.put(PutOperation(key: bytes(key), value: [1], lease: LeaseID(lease)))) }
+    }
+
+    private mutating func grant(_ leases: ClosedRange<Int64>) {
+        for lease in leases { add(.grantLease(LeaseID(lease), TimeToLive(seconds: 9_000))) }
+    }
+
+    private mutating func acquire(_ name: String, lease: Int64) throws {
+        let queue = try #require(FencedLockQueue(bytes(name)))
+        let request = FencedLockRequest(
+            queue, .exclusive, lease: LeaseID(lease), mayWait: true, delayMilliseconds: 0, label: [])
+        add(.registry(.hold(.acquire(request)), nil))
+    }
+
+    private mutating func logIn(reading ranges: [KeyRange]) {
+        let (ann, role) = (UserName("ann"), RoleName("reader"))
+        add(.auth(.addUser(.root, .password(hash: [1]))), .auth(.grantRole(.root, to: .root)))
+        add(.auth(.addUser(ann, .password(hash: [1]))), .auth(.addRole(role)), .auth(.grantRole(role, to: ann)))
+        for range in ranges { add(.auth(.grantPermission(KeyPermission(.read, range), to: role))) }
+        add(.auth(.enable))
+        principal = Principal(ann, at: state.auth.revision)
+    }
+
+    /// All rows of a list, from as many pages as it has.
+    private func all<Row>(
+        _ name: String = "", from start: [UInt8] = [], _ page: (Listings, InspectRequest) -> ([Row], [UInt8])
+    ) throws -> [Row] {
+        let listings = try Listings(state, for: principal, times, at: state.time, ResponseHeader())
+        var (request, rows) = (InspectRequest(), [Row]())
+        (request.name, request.from) = (bytes(name), start)
+        repeat {
+            let (found, next) = page(listings, request)
+            #expect(found.count <= 2 * Listings.rowsMax)
+            (rows, request.from) = (rows + found, next)
+        } while !request.from.isEmpty
+        return rows
+    }
+
+    private func keys(_ prefix: String = "", from start: [UInt8] = []) throws -> [String] {
+        try all(prefix, from: start) { ($0.keys($1).entries, $0.keys($1).next) }
+            .map { String(decoding: $0.key, as: UTF8.self) + ($0.count > 0 ? " \($0.count)" : "") }
+    }
+
+    private func locks() throws -> [ListedLock] { try all { ($0.locks($1).locks, $0.locks($1).next) } }
+
+    private func history(_ key: String) throws -> [Int64] {
+        try all(key) { ($0.history($1).versions, $0.history($1).next) }.map {
+            $0.version == 0 ? -$0.revision : $0.revision
+        }
+    }
+
+    @Test mutating func `keys are listed by folder and in pages`() throws {
+        let many = (100..<350).map { "m/\($0)" }
+        put(["a", "a/", "a/b", "a/c/d", "a0", "/x"] + many)
+        #expect(try keys() == ["/ 1", "a", "a/ 3", "a0", "m/ 250"])
+        #expect(try keys("a/") == ["a/", "a/b", "a/c/ 1"] && keys("m/") == many && keys("z").isEmpty)
+    }
+
+    @Test mutating func `a user sees only what the user may read, and no key of a registry`() throws {
+        grant(1...3)
+        put(["a/1", "a/2", "b/1", "c"])
+        put(["a/lock/1"], lease: 1)
+        put(["b/lock/2"], lease: 2)
+        try acquire("secret", lease: 3)
+        #expect(try keys("\0holdfast/").isEmpty && keys(from: SystemKeyspace.prefix).count == 3 && locks().count == 3)
+        logIn(reading: [KeyRange(key: bytes("a/2"), end: bytes("b")), KeyRange(key: bytes("c"))])
+        #expect(try keys() == ["a/ 2", "c"] && keys("b/").isEmpty && locks().map(\.name) == [bytes("a/lock")])
+        #expect(try all { ($0.leases($1).leases, $0.leases($1).next) }.map(\.id) == [1])
+    }
+
+    @Test mutating func `the history has every version and deletion that is not compacted`() throws {
+        put(["j", "k"] + Array(repeating: "k", count: 248) + ["l"])
+        add(.deleteRange(DeleteRangeOperation(.all)))
+        put(["k"])
+        #expect(try history("k") == [254, -253] + (3...251).reversed())
+        add(.compact(Compaction(revision: Revision(151))))
+        #expect(try history("k") == [254, -253] + (151...251).reversed() && history("j") == [-253, 2])
+    }
+
+    @Test mutating func `a holder holds since the one before it left`() throws {
+        grant(1...3)
+        for lease: Int64 in 1...3 {
+            try acquire("fenced", lease: lease)
+            put(["plain/\(lease)"], lease: lease)
+        }
+        add(.revokeLease(LeaseID(1)))
+        let found = try locks()
+        #expect(found.map(\.etcd) == [false, true] && found.map { $0.entries.map(\.lease) } == [[2, 3], [2, 3]])
+        #expect(found.map { $0.entries.map(\.sinceUnixSeconds) } == [[10, 8], [10, 9]])
+        #expect(found.allSatisfy { $0.entries.map(\.held) == [true, false] })
+    }
+
+    @Test mutating func `pages of locks and leases have each of them once`() throws {
+        grant(1...260)
+        for lease: Int64 in 1...260 {
+            if lease % 3 > 0 { try acquire("n\(lease)", lease: lease) }
+            if lease % 2 > 0 { put(["n\(lease)/\(String(lease, radix: 16))"], lease: lease) }
+        }
+        let found = try locks()
+        #expect(found.count == 174 + 130 && Set(found.map { $0.name + [$0.etcd ? 1 : 0] }).count == found.count)
+        #expect(try all { ($0.leases($1).leases, $0.leases($1).next) }.map(\.id).sorted() == Array(1...260))
+    }
+
+    @Test func `times of revisions stay close in bounded memory, and are unknown after a gap`() {
+        var times = RevisionTimes()
+        for second: UInt64 in 1...50_000 {
+            let now = second * 1_000_000_000
+            times.note(Revision(Int64(second)), writtenBy: now, now: now, unixNanoseconds: now)
+        }
+        #expect(times.count < RevisionTimes.marksMax && times[Revision(1)] == 0)
+        for second in stride(from: UInt64(2), through: 50_000, by: 97) {
+            #expect((second...(second + (50_000 - second) / 100)).contains(times[Revision(Int64(second))]))
+        }
+        times.note(
+            Revision(60_000), writtenBy: 59_000_000_000_000, now: 60_000_000_000_000,
+            unixNanoseconds: 60_000_000_000_000)
+        #expect(times[Revision(55_000)] == 0 && times[Revision(50_000)] == 50_000)
+    }
+}

@@ -1,0 +1,109 @@
+# Alerts for Holdfast. Add this file to `rule_files` of Prometheus. The rules need no particular job name.
+groups:
+  - name: holdfast
+    rules:
+      - alert: HoldfastMemberDown
+        expr: up == 0 and on (job, instance) present_over_time(holdfast_version[1d])
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not respond"
+          description: "Start the member, or replace it if its data is lost. One more failure may stop all writes."
+      - alert: HoldfastNoLeader
+        expr: etcd_server_has_leader == 0 and on (job, instance) holdfast_version
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader and cannot write"
+          description: "Run `holdfast check`. Start the missing members, or repair the network between them."
+      - alert: HoldfastFrequentElections
+        expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4 and on (job, instance) holdfast_version
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has seen four or more leaders in 15 minutes"
+          description: "Look for slow disks, lost packets or a lack of processor time. If flushes are slow for good, raise --election-timeout."
+      - alert: HoldfastWritesFailing
+        expr: increase(etcd_server_proposals_failed_total[5m]) > 0 and on (job, instance) holdfast_version
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "writes at {{ $labels.instance }} keep failing"
+          description: "Run `holdfast check`. If the cluster is healthy, clients send more than it can write."
+      - alert: HoldfastSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.25 and on (job, instance) holdfast_version
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "flushes at {{ $labels.instance }} take {{ $value | humanizeDuration }}"
+          description: "Every write waits for them. Move the data directory to a local SSD that nothing else uses."
+      - alert: HoldfastAlarm
+        expr: holdfast_alarms > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reports the alarm {{ $labels.alarm }}"
+          description: "Run `holdfast check`, which says how to clear it."
+      - alert: HoldfastStoreNearlyFull
+        expr: etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8 and on (job, instance) holdfast_version
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the store of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its quota"
+          description: "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+      - alert: HoldfastDiskNearlyFull
+        expr: holdfast_disk_free_bytes < 2 * etcd_mvcc_db_total_size_in_bytes + 256 * 2^20
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
+          description: "The member needs room for two snapshots and its log. Free disk space, or enlarge the disk."
+      - alert: HoldfastDiskDamaged
+        expr: increase(holdfast_disk_damage_found_total[1h]) > 0 or holdfast_disk_damage_found_total > holdfast_disk_damage_mended_total
+        labels:
+          severity: warning
+        annotations:
+          summary: "the disk of {{ $labels.instance }} has returned damaged data"
+          description: "Keep the member running until its log says that the file was replaced. Then test the disk, and replace it if that happens again."
+      - alert: HoldfastLogIncomplete
+        expr: holdfast_log_entries_missing > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} does not recover its lost log entries"
+          description: "Start the members that are down: they have the entries."
+      - alert: HoldfastDiskSetBack
+        expr: holdfast_disk_set_back_total > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} was started from an earlier copy of its data directory"
+          description: "Find out who restored the disk, and use backups instead. The alert ends when the member is restarted."
+      - alert: HoldfastMemberCopied
+        expr: increase(holdfast_peer_rejections_total{reason="copy"}[5m]) > 3
+        labels:
+          severity: warning
+        annotations:
+          summary: "a copy of the data directory of member {{ $labels.From }} was started"
+          description: "Find the copy by its address in the log of {{ $labels.instance }}, and delete it."
+      - alert: HoldfastBackupOverdue
+        expr: holdfast_backup_overdue > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has missed two backups"
+          description: "`holdfast check` prints the cause. Usually --backup-directory is full or not writable."
+      - alert: HoldfastBackupCommandFailing
+        expr: holdfast_backup_command_failing > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "the last backup of {{ $labels.instance }} was not stored elsewhere"
+          description: "Read command-output.txt in the member's folder of --backup-directory."
