@@ -9,24 +9,10 @@ import shutil
 import subprocess
 import sys
 
-from servers import Lab, Rejected, encode, run
+from servers import Lab, encode, expect, rejection, run
 
 PASSWORDS = {"root": "root-secret", "ann": "ann-secret"}
 LEASES = [7, 2**62 + 1]
-
-
-def expect(what, found, expected=True):
-    if found != expected:
-        raise SystemExit(f"FAILED: {what}\n   found: {str(found)[:600]}\nexpected: {str(expected)[:600]}")
-    print(f"  ok  {what}", flush=True)
-
-
-def rejection(call, *arguments):
-    try:
-        call(*arguments)
-    except Rejected as error:
-        return str(error)
-    return "accepted"
 
 
 def change(member, generator, count):

@@ -11,8 +11,8 @@ import subprocess
 import sys
 import threading
 
-from check import PASSWORDS, change, compare, contents, expect, fill, rejection
-from servers import Cluster, Lab, Rejected, encode, run, wait_until
+from check import PASSWORDS, change, compare, contents, fill
+from servers import Cluster, Lab, Rejected, encode, expect, rejection, run, wait_until
 
 
 class Migration:

@@ -26,11 +26,13 @@ class Lab:
 
     def __init__(self, holdfast, etcd_folder, port):
         self.holdfast, self.port = holdfast, int(port)
+        self.members = []
+        if not etcd_folder:
+            return
         self.etcd, self.etcdctl = f"{etcd_folder}/etcd", f"{etcd_folder}/etcdctl"
         # In etcd 3.4 etcdctl has the commands for files.
         self.etcdutl = f"{etcd_folder}/etcdutl" if os.path.exists(f"{etcd_folder}/etcdutl") else self.etcdctl
         self.version = run(self.etcd, "--version").split()[2]
-        self.members = []
 
     def __enter__(self):
         self.scratch = tempfile.TemporaryDirectory()
@@ -96,6 +98,13 @@ class Cluster:
             member.wait_until_ready()
         return self
 
+    def leader(self):
+        """The number of the leader."""
+        def leaders():
+            return [number for number, member in enumerate(self.members)
+                    if member.process.poll() is None and member.metrics()["etcd_server_is_leader"]]
+        return wait_until("there is a leader", leaders)[0]
+
     def kill(self):
         for member in self.members:
             member.kill()
@@ -124,12 +133,18 @@ class Member:
         return connection
 
     def call(self, path, **fields):
-        with contextlib.closing(self.request("POST", f"/v3/{path}", json.dumps(fields))) as connection:
+        """A path that does not begin with a slash is below /v3."""
+        with contextlib.closing(self.request("POST", path if path[0] == "/" else f"/v3/{path}", json.dumps(fields))) as connection:
             response = connection.getresponse()
             body = response.read()
         if response.status != 200:
             raise Rejected(f"{self.name}: {path}: {body.decode()}")
         return json.loads(body)
+
+    def metrics(self):
+        with contextlib.closing(self.request("GET", "/metrics")) as connection:
+            lines = connection.getresponse().read().decode().splitlines()
+        return {name: float(value) for name, value in (line.rsplit(" ", 1) for line in lines if line[0] != "#")}
 
     def log_in(self, user, password):
         self.token = None
@@ -171,10 +186,30 @@ class Member:
 
 def wait_until(what, condition):
     deadline = time.monotonic() + 180
-    while not condition():
+    while not (found := condition()):
         if time.monotonic() > deadline:
             raise SystemExit(f"FAILED: {what}")
         time.sleep(0.2)
+    return found
+
+
+@contextlib.contextmanager
+def small_disk(path, size):
+    """Mounts a file system of this size. Yields False where that is not permitted."""
+    os.mkdir(path)
+    is_mounted = subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", path], capture_output=True, check=False).returncode == 0
+    try:
+        yield is_mounted
+    finally:
+        if is_mounted:
+            run("umount", "--lazy", path)
+
+
+def skip(what):
+    """Lists something that was left out at the end of the gate's output."""
+    print(f"  skipped: {what}")
+    with open(os.environ.get("SKIPS_FILE", os.devnull), "a", encoding="utf-8") as skips:
+        print(what, file=skips)
 
 
 def run(*command):
@@ -182,3 +217,17 @@ def run(*command):
     if done.returncode != 0:
         raise SystemExit(f"{' '.join(command)} ended with {done.returncode}:\n{done.stdout}{done.stderr}")
     return done.stdout
+
+
+def expect(what, found, expected=True):
+    if found != expected:
+        raise SystemExit(f"FAILED: {what}\n   found: {str(found)[:600]}\nexpected: {str(expected)[:600]}")
+    print(f"  ok  {what}", flush=True)
+
+
+def rejection(call, *arguments):
+    try:
+        call(*arguments)
+    except Rejected as error:
+        return str(error)
+    return "accepted"

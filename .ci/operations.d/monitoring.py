@@ -1,0 +1,188 @@
+"""Usage: monitoring.py HOLDFAST PORT REPOSITORY. Provokes each alert on a real Prometheus, and runs each query of the dashboard."""
+
+import contextlib
+import glob
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+import urllib.parse
+import urllib.request
+
+from servers import Cluster, Lab, Member, Rejected, expect, run, skip, small_disk, wait_until
+
+
+class Prometheus:
+    """Scrapes the ports of the lab twice a second. Its rules are those of the file without their `for` delays."""
+
+    def __init__(self, lab, rules_path):
+        with open(rules_path, encoding="utf-8") as file:
+            rules = file.read()
+        self.left = set(re.findall(r"alert: Holdfast(\w+)", rules))
+        targets = [f"127.0.0.1:{lab.port + offset}" for offset in [0, 10, 11, 12]]
+        with open("rules.yml", "w", encoding="utf-8") as file:
+            file.write(re.sub(r" +for: \w+\n", "", rules))
+        with open("prometheus.yml", "w", encoding="utf-8") as file:
+            json.dump({"global": {"scrape_interval": "500ms", "evaluation_interval": "500ms"}, "rule_files": ["rules.yml"],
+                       "scrape_configs": [{"job_name": "store", "static_configs": [{"targets": targets}]}]}, file)
+        self.port = lab.port + 20
+        lab.members.append(Member("prometheus", ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb",
+                                                 f"--web.listen-address=127.0.0.1:{self.port}"], self.port))
+
+    def query(self, expression):
+        url = f"http://127.0.0.1:{self.port}/api/v1/query?{urllib.parse.urlencode({'query': expression})}"
+        with contextlib.suppress(OSError), urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=30) as response:
+            return json.load(response)["data"]["result"]
+        return []
+
+    def sees(self, member):
+        """Counters must be scraped before they rise."""
+        since = time.time()
+        wait_until("Prometheus scrapes the member", lambda: self.query(f'timestamp(holdfast_version{{instance="{member.endpoint}"}}) > {since}'))
+
+    def fires(self, alert, meanwhile=lambda: None):
+        def has_fired():
+            meanwhile()
+            return self.query(f'ALERTS{{alertname="Holdfast{alert}", alertstate="firing"}}')
+        wait_until(f"{alert} fires", has_fired)
+        self.left.remove(alert)
+        print(f"  ok  Holdfast{alert} fires", flush=True)
+
+    def leave_out(self, alert, reason):
+        self.left.remove(alert)
+        skip(f"monitoring: {alert}: {reason}")
+
+
+def try_put(member, key="key", value="value"):
+    with contextlib.suppress(Rejected, OSError):
+        member.put(key, value)
+
+
+def damage(directory, marker):
+    """Changes a byte of a value in the log."""
+    for path in glob.glob(f"{directory}/wal-*"):
+        with open(path, "r+b") as file:
+            if (offset := file.read().find(marker.encode())) >= 0:
+                file.seek(offset)
+                file.write(b"!")
+                file.flush()
+                return os.fsync(file.fileno())
+    raise SystemExit(f"FAILED: {marker} is not in the log of {directory}")
+
+
+def check_dashboard(prometheus, path, member):
+    with open(path, encoding="utf-8") as file:
+        queries = [target["expr"] for panel in json.load(file)["panels"] for target in panel["targets"]]
+    for query in queries:
+        expression = query.replace("$job", "store").replace("$__rate_interval", "1m")
+        wait_until(f"the query {query} has a result", lambda expression=expression: try_put(member) or prometheus.query(expression))
+    # A busy machine can cause these three.
+    alerts = prometheus.query('ALERTS{alertname!~"Holdfast(SlowDisk|NoLeader|WritesFailing)"}')
+    expect(f"all {len(queries)} queries of the dashboard have results, and a healthy cluster has no alert", alerts, [])
+
+
+def of_cluster(lab, prometheus, dashboard):
+    cluster = Cluster(lab, "watched", [lab.holdfast, "serve", "--backup-directory", "backups"], offset=10).start()
+    for member in cluster.members:
+        prometheus.sees(member)
+    check_dashboard(prometheus, dashboard, cluster.members[0])
+
+    def move_leader():
+        subprocess.run([lab.holdfast, "move-leader", f"m{(cluster.leader() + 1) % 3}", "--endpoints", cluster.endpoints],
+                       capture_output=True, timeout=60, check=False)
+    prometheus.fires("FrequentElections", move_leader)
+
+    number = (cluster.leader() + 1) % 3
+    member, other = cluster.members[number], cluster.members[number - 1]
+    member.process.send_signal(signal.SIGSTOP)
+    for copy in ["copy", "earlier"]:
+        shutil.copytree(member.name, copy)
+    member.process.send_signal(signal.SIGCONT)
+    flags = [flag.replace(member.name, "copy") for flag in cluster.identity(number)]
+    urls = [f"--listen-{kind}-urls=http://127.0.0.1:{lab.port + offset}" for kind, offset in [("client", 21), ("peer", 22)]]
+
+    def keep_copy_running():
+        if lab.members[-1].name != "copy" or lab.members[-1].process.poll() is not None:
+            lab.members.append(Member("copy", [lab.holdfast, "serve", *flags, *urls], lab.port + 21))
+    prometheus.fires("MemberCopied", keep_copy_running)
+    lab.members[-1].kill()
+
+    member.wait_until_ready()
+    for index in range(20):
+        member.put("key", f"entry {index:02} of the log")
+    member.kill()
+    prometheus.fires("MemberDown")
+    shutil.rmtree(member.name)
+    os.rename("earlier", member.name)
+    cluster.start_member(number)
+    prometheus.fires("DiskSetBack")
+
+    other.put("key", "the lost entry")
+    for _ in range(5):
+        other.put("key")
+    other.stop()
+    cluster.kill()
+    damage(other.name, "the lost entry")
+    cluster.start_member((number - 1) % 3)
+    alone = cluster.members[number - 1]
+    prometheus.fires("LogIncomplete")
+    prometheus.fires("NoLeader")
+    prometheus.fires("WritesFailing", lambda: try_put(alone))
+    alone.kill()
+
+
+def of_single_members(lab, prometheus):
+    with open("not a directory", "w", encoding="utf-8"):
+        pass
+    member = lab.start_holdfast("overdue", "--backup-directory", "not a directory", "--backup-interval", "1s", "--log-verify-interval", "2s",
+                                "--quota-backend-bytes", "1000000")
+    prometheus.sees(member)
+    for value in ["a damaged entry", "after", "it"]:
+        member.put("key", value)
+    damage("overdue", "a damaged entry")
+    prometheus.fires("DiskDamaged")
+    member.put("large", "x" * 850_000)
+    prometheus.fires("StoreNearlyFull")
+    prometheus.fires("Alarm", lambda: try_put(member, f"more/{time.time()}", "x" * 100_000))
+    prometheus.fires("BackupOverdue")
+    member.kill()
+
+    with small_disk("small", "200m") as is_mounted:
+        os.mkdir("small/data", 0o700)
+        os.symlink("small/data", "slow")
+        member = lab.start_holdfast("slow", "--backup-directory", "backups", "--backup-command", "/bin/false", "--election-timeout", "5000")
+        prometheus.fires("BackupCommandFailing")
+        if is_mounted:
+            prometheus.fires("DiskNearlyFull")
+        else:
+            prometheus.leave_out("DiskNearlyFull", "a small file system cannot be mounted")
+        delay = ["strace", "-f", "-qq", "-o", os.devnull, "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_exit=600000", "-p", f"{member.process.pid}"]
+        tracer = subprocess.Popen(delay, stderr=subprocess.DEVNULL) if shutil.which("strace") else None
+        time.sleep(0.5)
+        if tracer and tracer.poll() is None:
+            prometheus.fires("SlowDisk", lambda: try_put(member))
+            tracer.kill()
+        else:
+            prometheus.leave_out("SlowDisk", "strace cannot delay the member's flushes")
+        member.kill()
+
+
+def main():
+    program, port, repository = sys.argv[1:]
+    print("monitoring")
+    if not shutil.which("prometheus") or not shutil.which("promtool"):
+        return skip("monitoring: there is no prometheus")
+    rules = f"{repository}/cluster/monitoring/alerts.yml"
+    run("promtool", "check", "rules", rules)
+    with Lab(program, None, port) as lab:
+        prometheus = Prometheus(lab, rules)
+        of_cluster(lab, prometheus, f"{repository}/cluster/monitoring/dashboard.json")
+        of_single_members(lab, prometheus)
+        expect("every alert was provoked", prometheus.left, set())
+
+
+main()

@@ -1,0 +1,246 @@
+"""Usage: web.py HOLDFAST PORT REPOSITORY. Clicks through the web page of a cluster, and kills the member that serves it."""
+
+import contextlib
+import http.client
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+from browser import Browser
+from servers import Cluster, Lab, Member, encode, expect, run, skip, wait_until
+
+MARKUP = "<img src=x onerror=document.title=1>\"'&#?%41"
+DOCUMENT = '{"region":"eu","limit":18446744073709551615,"replicas":%d,"zones":["a","b"]}'
+
+
+def fill(lab, cluster):
+    member = cluster.members[0]
+
+    def holdfast(*words):
+        return run(lab.holdfast, *words, "--endpoints", cluster.endpoints, "--timeout", "60s")
+
+    holdfast("audit", "configure", "config/", "--values")
+    holdfast("quota", "set", "prefix", "many/", "--keys", "300", "--writes", "1000")
+    for first in range(0, 250, 50):
+        member.put_all((f"many/{number:03}", f"value {number}") for number in range(first, first + 50))
+    for replicas in [3, 5]:
+        member.put("config/app", DOCUMENT % replicas)
+    member.put("config/binary", bytes(range(256)))
+    member.put(f"config/{MARKUP}", "<script>document.title=1</script>")
+    member.put(b"config/\xff\n", "\u202etxet")
+    for lease in range(1, 5):
+        member.call("lease/grant", ID=lease, TTL=900)
+    for lease, label in [(1, "backup.sh on db1"), (2, MARKUP)]:
+        member.call("/holdfast/v1/locks/acquire", name="jobs/nightly", lease=lease, label=label)
+    member.call("election/campaign", name=encode("scheduler"), lease=3, value=encode("node-7"))
+    holdfast("topic", "configure", "orders")
+    offset = int(member.call("/holdfast/v1/topics/publish", topic="orders", payloads=[encode("order")] * 50)["offset"])
+    member.call("/holdfast/v1/topics/commit", topic="orders", consumer="billing", offset=offset + 13)
+    holdfast("unique", "configure", "users")
+    holdfast("unique", "claim", "users", "ann", "account-1")
+    holdfast("partition", "configure", "shards", "--partitions", "64", "--approval", "rebalancing")
+    for lease in [1, 2, 3]:
+        member.call("/holdfast/v1/partitions/join", group="shards", member={"name": f"worker-{lease}"}, lease=lease)
+    return holdfast
+
+
+def fetch(member, method, path, body=None, **fields):
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", member.port, timeout=60)) as connection:
+        connection.request(method, path, body, {"Origin": "http://127.0.0.1:1", **fields})
+        response = connection.getresponse()
+        return response.status, {name.lower(): value for name, value in response.getheaders()}
+
+
+def check_routes(member):
+    as_json = {"Content-Type": "application/json"}
+    requests = [("GET", "/", None, 200), ("GET", "/ui/app.js", None, 200), ("OPTIONS", "/ui/events", None, 405), ("GET", "/ui/none", None, 404),
+                ("POST", "/ui/events", '{"/holdfast/v1/inspect/cluster":{}}', 200), ("POST", "/ui/events", '{"/v3/kv/put":{"key":"aw=="}}', 400),
+                ("POST", "/ui/events", "{", 400), ("POST", "/ui/call/v3/kv/put", '{"key":"aw=="}', 404)]
+    responses = [fetch(member, method, path, body, **as_json) for method, path, body, _ in requests]
+    expect("the routes of the page only read", [status for status, _ in responses], [status for *_, status in requests])
+    expect("they send no CORS fields, and cannot be framed",
+           {("access-control-allow-origin" in fields, "frame-ancestors 'none'" in fields["content-security-policy"]) for _, fields in responses},
+           {(False, True)})
+    expect("a form of another site cannot call them", fetch(member, "POST", "/ui/events", "{}", **{"Content-Type": "text/plain"})[0], 415)
+
+
+def look(page, name, *words):
+    """Waits for the words, and takes screenshots at the smallest and at a usual width."""
+    page.wait_for(*words)
+    page.resize(360, "dark")
+    too_wide = page.evaluate("document.documentElement.scrollWidth > innerWidth")
+    page.screenshot(f"{name}-360-dark")
+    page.resize(1280)
+    page.screenshot(name)
+    expect(f"{name}: fits 360 pixels, controls have names, no script error", (too_wide, page.unnamed_controls(), page.problems), (False, [], []))
+
+
+def check_keys(page, member):
+    page.click("Keys")
+    # The keys of the load add a row, which moves the others.
+    page.wait_for("250 keys", "holdfast-bench/")
+    page.click("many/")
+    page.wait_for("value 99")
+    page.click("Next page")
+    page.wait_for("value 100", "value 199")
+    page.click("Keys")
+    page.click("config/")
+    look(page, "keys", MARKUP, "\\xff\\x0a", "\\u{202e}txet")
+    page.click(MARKUP)
+    page.wait_for("Download", "<script>document.title=1</script>")
+    expect("markup in keys and values stays text", page.evaluate("[document.title, document.querySelectorAll('main img, main script').length]"), ["Key – Holdfast", 0])
+    page.send("Browser.setDownloadBehavior", behavior="allow", downloadPath=os.path.abspath("downloads"))
+    page.click("config/")
+    page.click("binary")
+    look(page, "binary", "0000f0  f0 f1 f2")
+    page.click("Download")
+    wait_until("the value is downloaded", lambda: os.path.exists("downloads/config_binary.value"))
+    with open("downloads/config_binary.value", "rb") as file:
+        expect("a download has the bytes of the value", file.read(), bytes(range(256)))
+    page.click("config/")
+    page.click("app")
+    look(page, "key", '"limit": 18446744073709551615', '-   "replicas": 3,', '+   "replicas": 5,', "Who changed it", "created", "127.0.0.1:")
+    member.put("config/app", DOCUMENT % 7)
+    page.wait_for('-   "replicas": 5,', '+   "replicas": 7,')
+    page.click("Keys")
+    page.wait_for("250 keys")
+    page.press("Tab")
+    page.type("config/\\xff")
+    member.put("typing")
+    page.wait_for("typing")
+    page.press("Enter")
+    page.wait_for("txet")
+    expect("the keyboard is enough, and an update keeps what was typed", page.evaluate("location.hash"), "#keys?prefix=config/%ff")
+
+
+def check_registries(page, member, holdfast):
+    page.click("Locks and elections")
+    look(page, "locks", "backup.sh on db1", "waits (1)", MARKUP, "node-7")
+    who = json.loads(holdfast("lock", "--who", "jobs/nightly", "-w", "json"))["entries"]
+    expect("lock --who", [(entry["held"], entry["label"]) for entry in who], [(True, "backup.sh on db1"), (False, MARKUP)])
+    page.click("Leases")
+    look(page, "leases", "lock jobs/nightly", "scheduler/3", "member of shards")
+    page.click("Topics")
+    page.click("orders")
+    look(page, "topic", "billing", "37")
+    page.click("Unique names")
+    page.click("users")
+    look(page, "names", "account-1")
+    page.click("Quotas")
+    look(page, "quotas", "250 of 300")
+    page.click("Partitions")
+    page.click("shards")
+    plan = f"{int(member.call('/holdfast/v1/partitions/plan', group='shards')['plan']):016x}"
+    look(page, "plan", f"Plan {plan} waits for approval", "worker-3")
+    holdfast("partition", "approve", "shards", plan)
+    wait_until("moves are drawn", lambda: page.evaluate("document.querySelectorAll('svg.partitions circle').length") == 42)
+    look(page, "partitions", "64 partitions")
+
+
+def check_failover(page, cluster, holdfast):
+    number = cluster.leader()
+    page.open(f"http://{cluster.members[number].endpoint}/")
+    look(page, "overview", "Healthy: 3 of 3 members run, and m", f"Connected to m{number}")
+    page.resize(2560)
+    page.screenshot("overview-2560")
+    cluster.members[number].kill()
+    look(page, "leader-killed", "continues on another member", "Working, but needs care: 2 of 3", "unreachable", f"m{cluster.leader()} leads in term")
+    expect("holdfast top", json.loads(holdfast("top", "-w", "json"))["members"][number]["role"], "unreachable")
+    serving = [member.endpoint for member in cluster.members].index(page.evaluate("location.host"))
+    other = 3 - number - serving
+    cluster.members[other].kill()
+    look(page, "no-quorum", "No leader", "no quorum")
+    page.click("Keys")
+    page.wait_for("250 keys")
+    for stopped in [number, other]:
+        cluster.start_member(stopped)
+    page.wait_for("Healthy: 3 of 3")
+
+
+def check_login(page, member, holdfast):
+    for words in ["user add root:secret", "user grant-role root root", "user add ann:secret", "role add reader",
+                  "role grant-permission reader read many/24 --prefix", "user grant-role ann reader", "auth enable"]:
+        holdfast(*words.split())
+    look(page, "login", "Password")
+    expect("the page forgets the data when it needs a login", "250 keys" in page.text(), False)
+
+    def log_in(password):
+        page.evaluate("document.querySelector('form').reset(); document.querySelector('input').focus()")
+        page.type("ann")
+        page.press("Tab")
+        page.type(password)
+        page.press("Enter")
+
+    log_in("guess")
+    page.wait_for("authentication failed")
+    log_in("secret")
+    page.wait_for("as ann", "10 keys")
+    expect("a user sees only what the user may read", "config/" in page.text(), False)
+    expect("the token is stored nowhere", page.evaluate("[localStorage.length, sessionStorage.length, document.cookie, location.hash]"), [0, 0, "", "#keys"])
+    page.click("Locks and elections")
+    page.wait_for("No lock is held")
+    holdfast("user", "delete", "ann", "--user", "root:secret")
+    page.wait_for("The login has ended")
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", member.port, timeout=60)) as connection:
+        connection.request("POST", "/ui/events", '{"/holdfast/v1/inspect/cluster":{}}', {"Content-Type": "application/json"})
+        expect("a stream without a login ends with its error", b"user name is empty" in connection.getresponse().read())
+    expect("with authentication, the page does not reveal the members' hosts", "127.0.0.1" in fetch(member, "GET", "/")[1]["content-security-policy"], False)
+
+
+def check_tls(page, lab):
+    """Browsers use HTTP/2 over TLS."""
+    url = f"https://127.0.0.1:{lab.port + 20}"
+    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=secure", "-keyout", "key.pem", "-out", "cert.pem")
+    lab.members.append(Member("secure", [lab.holdfast, "serve", "--cert-file", "cert.pem", "--key-file", "key.pem", "--listen-client-urls", url, "--advertise-client-urls", url,
+                                         "--listen-peer-urls", f"http://127.0.0.1:{lab.port + 1}", *lab.identity("secure")], lab.port + 20))
+    put = [lab.holdfast, "put", "--endpoints", url, "--insecure-skip-tls-verify", "--timeout", "60s", "key"]
+    run(*put, "first")
+    page.send("Security.setIgnoreCertificateErrors", ignore=True)
+    page.open(f"{url}/#key?name=key")
+    page.wait_for("secure is the only member", "Download")
+    run(*put, "second")
+    page.wait_for("- first", "+ second")
+    page.click("Leases")
+    page.wait_for("No leases")
+    expect("the page works over TLS and HTTP/2", (page.evaluate("performance.getEntriesByType('navigation')[0].nextHopProtocol"), page.problems), ("h2", []))
+
+
+def main():
+    program, port, repository = sys.argv[1:]
+    print("the web page")
+    with Lab(program, None, port) as lab:
+        without = lab.start_holdfast("without", "--web-page=false")
+        expect("--web-page=false", [fetch(without, "GET", path)[0] for path in ["/", "/ui/app.js"]], [404, 404])
+        without.kill()
+        cluster = Cluster(lab, "web", [lab.holdfast, "serve", "--bcrypt-cost", "4"]).start()
+        member, holdfast = cluster.members[0], fill(lab, cluster)
+        check_routes(member)
+        if not shutil.which("chromium"):
+            return skip("web page: there is no chromium")
+        # Traffic for the charts.
+        load = subprocess.Popen([lab.holdfast, "bench", "put", "--endpoints", cluster.endpoints, "--rate", "200", "--time", "400s"],
+                                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        try:
+            with Browser(f"{repository}/.build/screenshots") as page:
+                page.open(f"http://{member.endpoint}/")
+                check_keys(page, member)
+                check_registries(page, member, holdfast)
+                check_failover(page, cluster, holdfast)
+                load.kill()
+                check_login(page, wait_until_ready(cluster), holdfast)
+                cluster.kill()
+                check_tls(page, lab)
+                print(f"  screenshots: {', '.join(sorted(os.listdir(page.screenshots)))} in {page.screenshots}")
+        finally:
+            load.kill()
+
+
+def wait_until_ready(cluster):
+    for member in cluster.members:
+        member.wait_until_ready()
+    return cluster.members[0]
+
+
+main()
