@@ -3,7 +3,9 @@
 import contextlib
 import http.client
 import json
+import os
 import select
+import signal
 import statistics
 import subprocess
 import sys
@@ -12,19 +14,32 @@ import time
 
 from servers import Cluster, Lab, encode, run, wait_until
 
-ROUNDS, SECONDS = 5, 4
-FULL_LOAD, STEADY_LOAD = ["--clients", "128"], ["--clients", "16", "--rate", "2000"]
+ROUNDS, SECONDS = 5, 2
+FULL_LOAD, STEADY_LOAD = ["-c", "8", "-m", "32"], ["-c", "4", "-m", "8", "--rps", "500"]
 
 
-def measure(lab, cluster, load):
+def puts(member, key, value_bytes, *flags):
+    """An h2load command that puts one key. The value has less than 16 KiB."""
+    length = bytes([value_bytes]) if value_bytes < 128 else bytes([value_bytes & 127 | 128, value_bytes >> 7])
+    message = bytes([0x0A, len(key)]) + key.encode() + b"\x12" + length + bytes(value_bytes)
+    with open(f"put-{value_bytes}", "wb") as file:
+        file.write(b"\0" + len(message).to_bytes(4, "big") + message)
+    return ["h2load", *flags, "-d", file.name, "-H", "content-type: application/grpc", "-H", "te: trailers", f"http://{member.endpoint}/etcdserverpb.KV/Put"]
+
+
+def measure(cluster, load):
     def processor_seconds():
         return sum(member.metrics()["process_cpu_seconds_total"] for member in cluster.members)
 
+    leader = cluster.members[cluster.leader()]
     before = processor_seconds()
-    result = json.loads(run(lab.holdfast, "bench", "put", "--endpoints", cluster.endpoints, "--time", f"{SECONDS}s", "--value-size", "64", "--json", *load))
+    run(*puts(leader, "load/key", 64, *load, "-D", f"{SECONDS}", "--log-file", "times"))
     used = processor_seconds() - before
-    cluster.members[0].call("kv/compaction", revision=cluster.members[0].revision())
-    return result["per_second"], 1e6 * used / result["operations"], result["latency_ms"]["p99"]
+    with open("times", encoding="utf-8") as file:
+        times = sorted(int(line.split()[2]) for line in file)
+    os.remove("times")
+    leader.call("kv/compaction", revision=leader.revision())
+    return len(times) / SECONDS, 1e6 * used / len(times), times[len(times) * 99 // 100] / 1000
 
 
 def compare(title, without, having):
@@ -62,24 +77,20 @@ def open_pages(member):
 @contextlib.contextmanager
 def flood(member):
     """A tenant that keeps 512 puts of 1 KiB in flight."""
-    message = b"\x0a\x08tenant/k\x12\x80\x08" + bytes(1024)
-    with open("put", "wb") as file:
-        file.write(b"\0" + len(message).to_bytes(4, "big") + message)
-    with subprocess.Popen(["h2load", "-c", "8", "-m", "64", "-D", f"{SECONDS + 2}", "-d", "put", "-H", "content-type: application/grpc", "-H", "te: trailers",
-                           f"http://{member.endpoint}/etcdserverpb.KV/Put"], stdout=subprocess.DEVNULL):
-        time.sleep(1)
+    with subprocess.Popen(puts(member, "tenant/key", 1024, "-c", "8", "-m", "64", "-D", f"{SECONDS + 1}"), stdout=subprocess.DEVNULL):
+        time.sleep(0.7)
         yield
 
 
 def start(lab, name, offset, *flags):
     cluster = Cluster(lab, name, [lab.holdfast, "serve", *flags], offset=offset).start()
-    for first in range(0, 100_000, 100):
-        cluster.members[0].put_all((f"stored/{number:05}", "x" * 64) for number in range(first, first + 100))
+    for first in range(0, 10_000, 100):
+        cluster.members[0].put_all((f"stored/{number:04}", "x" * 64) for number in range(first, first + 100))
     return cluster
 
 
 def main():
-    print(f"without -> with: medians of {ROUNDS} runs in turn, 100,000 keys stored")
+    print(f"without -> with: medians of {ROUNDS} runs in turn, 10,000 keys stored")
     with Lab(sys.argv[1], None, sys.argv[2]) as lab:
         cluster = start(lab, "plain", 0)
         leader = cluster.members[cluster.leader()]
@@ -89,16 +100,16 @@ def main():
 
         def beside(context, load):
             with context:
-                return measure(lab, cluster, load)
+                return measure(cluster, load)
 
         @contextlib.contextmanager
         def audit(*flags):
-            holdfast("audit", "configure", "holdfast-bench/", *flags)
+            holdfast("audit", "configure", "load/", *flags)
             yield
-            holdfast("audit", "disable", "holdfast-bench/")
+            holdfast("audit", "disable", "load/")
 
         def alone(load):
-            return lambda: measure(lab, cluster, load)
+            return lambda: measure(cluster, load)
 
         compare("100 open pages, 2,000 puts/s", alone(STEADY_LOAD), lambda: beside(open_pages(leader), STEADY_LOAD))
         compare("audit log", alone(FULL_LOAD), lambda: beside(audit(), FULL_LOAD))
@@ -107,13 +118,22 @@ def main():
         holdfast("quota", "set", "prefix", "tenant/", "--writes", "500", "--keys", "1000")
         compare("a flood with --writes 500", alone(STEADY_LOAD), lambda: beside(flood(leader), STEADY_LOAD))
         holdfast("quota", "delete", "prefix", "tenant/")
-        for name, interval in [("log", "8760h"), ("saving", "10s")]:
-            other = start(lab, name, 10, "--backup-directory", name, "--backup-interval", interval, "--backup-keep", "2")
-            for member in other.members:
-                wait_until("the member has a backup", lambda member=member: member.metrics()["holdfast_backup_last_success_timestamp_seconds"])
-            for title, load in [("", FULL_LOAD), (", 2,000 puts/s", STEADY_LOAD)]:
-                compare(f"backups every {interval}{title}", alone(load), lambda other=other, load=load: measure(lab, other, load))
-            other.kill()
+        other = start(lab, "saving", 10, "--backup-directory", "backups", "--backup-interval", "6s", "--backup-keep", "2")
+        for member in other.members:
+            wait_until("the member has a backup", lambda member=member: member.metrics()["holdfast_backup_last_success_timestamp_seconds"])
+
+        @contextlib.contextmanager
+        def paused(members):
+            """So that the backups of one cluster do not slow down the other."""
+            for member in members:
+                member.process.send_signal(signal.SIGSTOP)
+            yield
+            for member in members:
+                member.process.send_signal(signal.SIGCONT)
+            for member in members:
+                member.wait_until_ready()
+
+        compare("a backup every 2 s, and the log", lambda: beside(paused(other.members), FULL_LOAD), lambda: measure(other, FULL_LOAD))
 
 
 main()
