@@ -20,6 +20,8 @@ DEBIAN = Path(__file__).parent / "debian"
 def add_holdfast(tree, prefix, program, page, zsh_directory, fish_directory):
     tree.file(f"{prefix}/bin/holdfast", program.read_bytes(), 0o755)
     tree.file(f"{prefix}/share/man/man1/holdfast.1.gz", page)
+    for name in ["alerts.yml", "dashboard.json"]:
+        tree.file(f"{prefix}/share/holdfast/monitoring/{name}", (DEBIAN.parent.parent / "monitoring" / name).read_bytes())
     tree.file(f"{prefix}/share/bash-completion/completions/holdfast", run(program, "completion", "bash"))
     tree.file(f"{prefix}/share/zsh/{zsh_directory}/_holdfast", run(program, "completion", "zsh"))
     tree.file(f"{prefix}/share/fish/{fish_directory}/holdfast.fish", run(program, "completion", "fish"))
