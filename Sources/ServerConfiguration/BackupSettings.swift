@@ -11,12 +11,8 @@ public struct BackupSettings: Hashable, Sendable {
 
     /// Nil without `--backup-directory`.
     static func read(_ values: FlagValues) throws(SettingsError) -> BackupSettings? {
-        guard let directory = try values.line(.backupDirectory, bytesMax: SettingsLimits.pathBytesMax) else {
-            guard let flag = [SupportedFlag.backupInterval, .backupKeep, .backupCommand].first(where: values.isSet)
-            else { return nil }
-            throw SettingsError(values.subject(flag), "has no effect without --backup-directory")
-        }
-        var settings = BackupSettings(directory: directory)
+        let directory = try values.line(.backupDirectory, bytesMax: SettingsLimits.pathBytesMax)
+        var settings = BackupSettings(directory: directory ?? "")
         settings.intervalSeconds =
             try values.milliseconds(.backupInterval, in: 1_000...31_536_000_000, else: settings.intervalSeconds * 1_000)
             / 1_000
@@ -26,6 +22,11 @@ public struct BackupSettings: Hashable, Sendable {
             throw SettingsError(
                 values.subject(.backupCommand), "must be the absolute path of a program, without arguments")
         }
-        return settings
+        guard directory == nil else { return settings }
+        // A template may list the defaults. Any other value shows that its author expects backups.
+        guard settings != BackupSettings(directory: ""),
+            let flag = [SupportedFlag.backupCommand, .backupInterval, .backupKeep].first(where: values.isSet)
+        else { return nil }
+        throw SettingsError(values.subject(flag), "has no effect without --backup-directory")
     }
 }

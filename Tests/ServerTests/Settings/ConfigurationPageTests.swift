@@ -34,6 +34,17 @@ import Testing
         }
     }
 
+    @Test("settings of backups that differ from the defaults need a directory")
+    func backups() throws {
+        guard case .rejected(let error) = ServerSettings.parse(arguments: ["--backup-keep=3"]) else {
+            Issue.record("it is accepted")
+            return
+        }
+        #expect("\(error)".contains("--backup-directory"))
+        let (settings, _) = try accepted(["--backup-directory=b", "--backup-keep=3", "--backup-interval=2m"])
+        #expect(settings.backups?.keep == 3 && settings.backups?.intervalSeconds == 120)
+    }
+
     private static let descriptions = FlagTable.descriptions(for: .holdfast).flatMap(\.flags)
 
     // MARK: Tables
