@@ -24,7 +24,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has seen four or more leaders in 15 minutes"
-          description: "Look for slow disks, lost packets or a lack of processor time. If flushes are slow for good, raise --election-timeout."
+          description: "Look for slow disks, lost packets or a lack of processor time. If flushes are always slow, raise --election-timeout."
       - alert: HoldfastWritesFailing
         expr: increase(etcd_server_proposals_failed_total[5m]) > 0 and on (job, instance) holdfast_version
         for: 10m

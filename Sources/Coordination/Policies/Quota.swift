@@ -3,7 +3,7 @@ internal import Bytes
 /// The limits of a tenant. 0 is no limit.
 public struct Quota: Hashable, Sendable, CustomStringConvertible {
     public enum Subject: Hashable, Sendable {
-        /// The keys with this prefix, whoever writes or watches them.
+        /// The keys with this prefix, for all clients together.
         case prefix([UInt8])
         /// The calls of this user. Keys have no owner, so these quotas cannot limit keys or bytes.
         case user([UInt8])
