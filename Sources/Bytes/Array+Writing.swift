@@ -8,12 +8,16 @@ extension [UInt8] {
     /// Appends a base-128 varint, least significant group first, at most ten bytes.
     @inlinable
     public mutating func appendVarint(_ integer: UInt64) {
-        var rest = integer
-        while rest >= 0x80 {
-            append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
+        if integer < 0x80 { append(UInt8(truncatingIfNeeded: integer)) } else { appendLongVarint(integer) }
+    }
+
+    @usableFromInline
+    mutating func appendLongVarint(_ integer: UInt64) {
+        guard integer >= 1 << 21 else {
+            append(UInt8(truncatingIfNeeded: integer) | 0x80)
+            return appendVarint(integer >> 7)
         }
-        append(UInt8(truncatingIfNeeded: rest))
+        append(atMost: ByteWriter.varintBytesMax) { $0.writeVarint(integer) }
     }
 
     /// Appends the count as a varint, then the bytes.

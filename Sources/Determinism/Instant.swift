@@ -25,9 +25,11 @@ public struct Instant: Hashable, Comparable, Sendable {
     /// The time from the second instant to the first; negative if the first is earlier.
     @inlinable
     public static func - (later: Instant, earlier: Instant) -> Duration {
-        later >= earlier
-            ? .nanoseconds(Int64(clamping: later.nanoseconds - earlier.nanoseconds))
-            : .nanoseconds(-Int64(clamping: earlier.nanoseconds - later.nanoseconds))
+        let nanoseconds =
+            later >= earlier
+            ? Int64(clamping: later.nanoseconds - earlier.nanoseconds)
+            : -Int64(clamping: earlier.nanoseconds - later.nanoseconds)
+        return Duration(attoseconds: Int128(nanoseconds) &* 1_000_000_000)
     }
 }
 
@@ -35,6 +37,8 @@ extension Duration {
     /// The absolute value, rounded down to nanoseconds and clamped to 64 bits, and whether the duration is negative.
     @inlinable
     var magnitudeInNanoseconds: (UInt64, negative: Bool) {
+        // Up to 18 seconds, this avoids a division of 128 bits.
+        if let short = UInt64(exactly: self.attoseconds) { return (short / 1_000_000_000, false) }
         let (seconds, attoseconds) = components
         let negative = seconds < 0 || attoseconds < 0
         let (whole, overflow) = seconds.magnitude.multipliedReportingOverflow(by: 1_000_000_000)

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import HPACK
 
 /// The parts of a request's headers that the server needs before it looks up the method, found in one pass.

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// The methods of a server, looked up by `:path` without creating a string.
 public struct MethodTable: Sendable {
     public struct Method: Sendable {

@@ -1,6 +1,7 @@
 extension UnsafeRawBufferPointer {
     /// Whether both buffers have the same bytes. Compares eight bytes at a time.
-    func isEqual(to other: UnsafeRawBufferPointer) -> Bool {
+    @inlinable
+    public func isEqual(to other: UnsafeRawBufferPointer) -> Bool {
         guard count == other.count else { return false }
         var position = 0
         while count &- position >= 8 {
@@ -17,9 +18,9 @@ extension UnsafeRawBufferPointer {
         return true
     }
 
-    func hasPrefix(_ text: StaticString) -> Bool {
-        guard count >= text.utf8CodeUnitCount else { return false }
-        return prefix(text.utf8CodeUnitCount).elementsEqual(
-            UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+    @inlinable
+    public func hasPrefix(_ text: StaticString) -> Bool {
+        let prefix = UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount)
+        return count >= prefix.count && prefix.isEqual(to: UnsafeRawBufferPointer(rebasing: self[..<prefix.count]))
     }
 }

@@ -1,0 +1,75 @@
+/// Writes into memory of a known size. An array checks its owner and its capacity for each part that is appended; this checks only the bounds.
+///
+/// Writing more than was announced stops the process.
+public struct ByteWriter {
+    @usableFromInline let buffer: UnsafeMutableRawBufferPointer
+    @usableFromInline var count = 0
+
+    /// The most bytes that a varint takes.
+    @inlinable public static var varintBytesMax: Int { 10 }
+
+    @inlinable
+    init(_ buffer: UnsafeMutableRawBufferPointer) { self.buffer = buffer }
+
+    @inlinable @inline(__always)
+    public mutating func write(_ byte: UInt8) { buffer[advance(by: 1)] = byte }
+
+    @inlinable @inline(__always)
+    public mutating func writeBigEndian<Integer: FixedWidthInteger & BitwiseCopyable>(_ integer: Integer) {
+        buffer.storeBytes(
+            of: integer.bigEndian, toByteOffset: advance(by: MemoryLayout<Integer>.size), as: Integer.self)
+    }
+
+    @inlinable @inline(__always)
+    public mutating func writeVarint(_ integer: UInt64) {
+        var rest = integer
+        while rest >= 0x80 {
+            write(UInt8(truncatingIfNeeded: rest) | 0x80)
+            rest >>= 7
+        }
+        write(UInt8(truncatingIfNeeded: rest))
+    }
+
+    @inlinable @inline(__always)
+    public mutating func write(_ bytes: [UInt8]) {
+        let rest = UnsafeMutableRawBufferPointer(rebasing: buffer[advance(by: bytes.count)...])
+        bytes.withUnsafeBytes { rest.copyMemory(from: $0) }
+    }
+
+    /// Writes the count as a varint, then the bytes.
+    @inlinable @inline(__always)
+    public mutating func writeLengthPrefixed(_ bytes: [UInt8]) {
+        writeVarint(UInt64(bytes.count))
+        write(bytes)
+    }
+
+    /// Returns the position of the next `size` bytes.
+    @inlinable @inline(__always)
+    mutating func advance(by size: Int) -> Int {
+        invariant(size <= buffer.count &- count, "a writer stays within the size that was announced")
+        defer { count &+= size }
+        return count
+    }
+}
+
+extension [UInt8] {
+    /// The bytes that `body` writes, in one allocation.
+    @inlinable @inline(__always)
+    public init(atMost size: Int, _ body: (inout ByteWriter) -> Void) {
+        self.init(unsafeUninitializedCapacity: size) { buffer, count in
+            var writer = ByteWriter(UnsafeMutableRawBufferPointer(buffer))
+            body(&writer)
+            count = writer.count
+        }
+    }
+
+    /// Appends the bytes that `body` writes, in one step. For a few small fields: they pass through the stack.
+    @inlinable @inline(__always)
+    public mutating func append(atMost size: Int, _ body: (inout ByteWriter) -> Void) {
+        withUnsafeTemporaryAllocation(byteCount: size, alignment: 1) { buffer in
+            var writer = ByteWriter(buffer)
+            body(&writer)
+            append(contentsOf: UnsafeRawBufferPointer(rebasing: buffer[..<writer.count]))
+        }
+    }
+}
