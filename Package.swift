@@ -81,7 +81,7 @@ let cores: [Target] = [
     module("Coordination", ["MVCC", "Bytes", mutations]),
     module("Storage", ["Raft", "Bytes", mutations]),
     module("Replica", ["Raft", "Storage", "Coordination", "MVCC", "Determinism", "Bytes", mutations]),
-    module("HPACK"),
+    module("HPACK", ["Bytes"]),
     module("HTTP1", ["Bytes"]),
     module("HTTP2", ["HPACK", "Bytes"]),
     module("GRPC", ["HTTP2", "HPACK", "Bytes"]),

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// An ordered list of header fields in one flat buffer. It needs no allocation per field, and none at all once it has grown.
 ///
 /// Names and values are bytes. Duplicates and order are kept.
@@ -8,6 +10,9 @@ public struct HeaderList: Sendable {
 
     /// The sum of both lengths plus 32 for each field, as SETTINGS_MAX_HEADER_LIST_SIZE counts.
     public internal(set) var accountedBytes = 0
+
+    /// Whether a decoder keeps this list too, so that its memory cannot be used again.
+    var isShared = false
 
     public init() {}
 
@@ -39,6 +44,8 @@ public struct HeaderList: Sendable {
 
     /// Removes all fields and keeps the allocated memory.
     public mutating func removeAll() {
+        guard !isShared else { return self = HeaderList() }
+        guard !isEmpty || !bytes.isEmpty else { return }
         bytes.removeAll(keepingCapacity: true)
         fields.removeAll(keepingCapacity: true)
         accountedBytes = 0
@@ -76,7 +83,10 @@ public struct HeaderList: Sendable {
 
     /// The index of the first field with this name, given as bytes.
     public func firstIndex(of name: [UInt8]) -> Int? {
-        fields.indices.first { bytes[fields[$0].nameRange].elementsEqual(name) }
+        for index in fields.indices where Int(fields[index].nameCount) == name.count {
+            if withName(at: index, { own in name.withUnsafeBytes(own.isEqual) }) { return index }
+        }
+        return nil
     }
 
     public func first(_ name: KnownName) -> [UInt8]? { firstIndex(of: name).map(value(at:)) }
@@ -104,6 +114,12 @@ public struct HeaderList: Sendable {
             for position in 0..<value.count where value[position] != text.utf8Start[position] { return false }
             return true
         }
+    }
+
+    /// Makes room for the request of a gRPC client, instead of growing to it in ten steps.
+    mutating func reserveUsualCapacity() {
+        bytes.reserveCapacity(200)
+        fields.reserveCapacity(8)
     }
 
     mutating func append(_ field: HeaderField) {

@@ -38,6 +38,8 @@ extension ProtobufMessage {
     @inlinable
     public func encoded() -> [UInt8] {
         var bytes: [UInt8] = []
+        // Enough for a response header. Growing from nothing would take three allocations.
+        bytes.reserveCapacity(40)
         encode(to: &bytes)
         return bytes
     }

@@ -31,9 +31,6 @@ public struct ResponseHeader: ProtobufMessage {
     }
 
     public func encode(to bytes: inout [UInt8]) {
-        bytes.appendField(1, clusterID)
-        bytes.appendField(2, memberID)
-        bytes.appendField(3, revision)
-        bytes.appendField(4, raftTerm)
+        bytes.appendFields(from: 1, clusterID, memberID, UInt64(bitPattern: revision), raftTerm)
     }
 }

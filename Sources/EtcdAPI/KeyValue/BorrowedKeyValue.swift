@@ -27,9 +27,8 @@ public struct BorrowedKeyValue {
     /// Appends the encoded fields, without a length prefix.
     public func encode(to bytes: inout [UInt8]) {
         bytes.appendField(1, key)
-        bytes.appendField(2, createRevision)
-        bytes.appendField(3, modRevision)
-        bytes.appendField(4, version)
+        bytes.appendFields(
+            from: 2, UInt64(bitPattern: createRevision), UInt64(bitPattern: modRevision), UInt64(bitPattern: version))
         bytes.appendField(5, value)
         bytes.appendField(6, lease)
     }

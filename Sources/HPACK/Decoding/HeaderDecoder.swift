@@ -13,6 +13,7 @@ public struct HeaderDecoder: Sendable {
     private var tableBytesLimit: Int
     /// Whether the limit was reduced below the table's maximum size and the encoder has not confirmed it yet (§4.2).
     private var mustUpdate = false
+    private var recent = RecentBlocks()
     private let statics = StaticTable.shared
     private let huffman = HuffmanCode.shared
 
@@ -35,6 +36,24 @@ public struct HeaderDecoder: Sendable {
 
     /// Decodes one whole header block and appends its fields to `list`.
     public mutating func decode(
+        _ block: UnsafeRawBufferPointer, into list: inout HeaderList
+    ) throws(HeaderDecodingError) {
+        // A size update changes the table even if it evicts nothing.
+        guard list.isEmpty, !mustUpdate, let first = block.first, first & 0xE0 != 0x20 else {
+            return try decodeFields(block, into: &list)
+        }
+        let generation = table.generation
+        if let known = recent.fields(of: block, generation: generation), known.count <= fieldsMax,
+            known.accountedBytes <= listBytesMax
+        {
+            return list = known
+        }
+        if list.bytes.capacity == 0 { list.reserveUsualCapacity() }
+        try decodeFields(block, into: &list)
+        if table.generation == generation { recent.add(block, &list, generation: generation) }
+    }
+
+    private mutating func decodeFields(
         _ block: UnsafeRawBufferPointer, into list: inout HeaderList
     ) throws(HeaderDecodingError) {
         var reader = BlockReader(block)

@@ -147,8 +147,10 @@ extension Connection {
         }
         writePrepared(slot, &headers, endStream: false)
         writeData(slot, count, endStream: false)
-        output.append(prefix.0)
-        output.appendBigEndian(prefix.1)
+        output.append(atMost: 5) {
+            $0.write(prefix.0)
+            $0.writeBigEndian(prefix.1)
+        }
         output.append(contentsOf: body)
         writePrepared(slot, &trailers, endStream: true)
         endLocal(slot)

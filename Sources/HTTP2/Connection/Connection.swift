@@ -21,6 +21,10 @@ public struct Connection: ~Copyable {
     /// The header fields of the last `headers` or `trailers` event.
     public internal(set) var fields = HeaderList()
 
+    /// Unused. A type with an existential is always passed by its address. Without it, each call of a method that does not mutate would first copy
+    /// the whole connection, if that is a property of a class.
+    private let addressOnly: (any Sendable)? = nil
+
     // MARK: Input
 
     /// The number of client preface octets received so far (server only).
