@@ -16,6 +16,23 @@ extension Command {
         }
     }
 
+    /// The request in an encoded put or transaction without origin, user and conditions; nil for all other bytes.
+    static func plainWrite(in command: ArraySlice<UInt8>) -> WriteRequest? {
+        command.withUnsafeBytes { buffer in
+            var reader = CommandReader(cursor: ByteCursor(buffer))
+            guard let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init),
+                (try? reader.byte()) == CommandFormat.version(of: kind)
+            else { return nil }
+            let request: WriteRequest? =
+                switch kind {
+                case .put: try? .put(reader.put())
+                case .transaction: try? .transaction(reader.transaction())
+                default: nil
+                }
+            return reader.cursor.isAtEnd ? request : nil
+        }
+    }
+
     /// The leases that an encoded command renews. Of other commands only the first byte is read.
     public static func leasesRenewed(by command: ArraySlice<UInt8>) -> [LeaseID] {
         guard command.first == CommandFormat.Kind.renewLeases.rawValue,

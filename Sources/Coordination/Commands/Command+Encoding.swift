@@ -7,13 +7,16 @@ extension Command {
         var bytes: [UInt8] = []
         switch self {
         case .put(let put):
-            bytes.reserveCapacity(put.key.count + put.value.count + 24)
-            bytes.begin(.put)
-            bytes.append(put)
+            return [UInt8](atMost: 2 + put.encodedBytesMax) {
+                $0.write(CommandFormat.Kind.put.rawValue)
+                $0.write(CommandFormat.version(of: .put))
+                put.encode(to: &$0)
+            }
         case .deleteRange(let delete):
             bytes.begin(.deleteRange)
             bytes.append(delete)
         case .transaction(let transaction):
+            bytes.reserveCapacity(transaction.encodedBytesEstimate)
             bytes.begin(.transaction)
             bytes.append(transaction)
         case .compact(let compaction):
@@ -131,16 +134,7 @@ extension [UInt8] {
     }
 
     fileprivate mutating func append(_ put: PutOperation) {
-        typealias Flags = CommandFormat.PutFlags
-        var flags: UInt8 = 0
-        if put.returnsPrevious { flags |= Flags.returnsPrevious }
-        if put.ignoresValue { flags |= Flags.ignoresValue }
-        if put.ignoresLease { flags |= Flags.ignoresLease }
-        if put.lease != .none { flags |= Flags.hasLease }
-        append(flags)
-        if put.lease != .none { appendBigEndian(put.lease.rawValue) }
-        appendLengthPrefixed(put.key)
-        appendLengthPrefixed(put.value)
+        append(atMost: put.encodedBytesMax) { put.encode(to: &$0) }
     }
 
     fileprivate mutating func append(_ delete: DeleteRangeOperation) {
@@ -257,5 +251,31 @@ extension [UInt8] {
         appendLengthPrefixed(Array(attributes.version.utf8))
         appendVarint(UInt64(attributes.clientURLs.count))
         for url in attributes.clientURLs { appendLengthPrefixed(Array(url.utf8)) }
+    }
+}
+
+extension PutOperation {
+    fileprivate var encodedBytesMax: Int { 1 + 8 + 2 * 5 + key.count + value.count }
+
+    @inline(__always)
+    fileprivate func encode(to writer: inout ByteWriter) {
+        typealias Flags = CommandFormat.PutFlags
+        var flags: UInt8 = 0
+        if returnsPrevious { flags |= Flags.returnsPrevious }
+        if ignoresValue { flags |= Flags.ignoresValue }
+        if ignoresLease { flags |= Flags.ignoresLease }
+        if lease != .none { flags |= Flags.hasLease }
+        writer.write(flags)
+        if lease != .none { writer.writeBigEndian(lease.rawValue) }
+        writer.writeLengthPrefixed(key)
+        writer.writeLengthPrefixed(value)
+    }
+}
+
+extension Transaction {
+    /// Enough for a comparison, a put and a read of one key. The array grows for anything larger.
+    fileprivate var encodedBytesEstimate: Int {
+        guard case .put(let put) = success.first else { return 128 }
+        return 32 + 2 * put.key.count + put.encodedBytesMax
     }
 }

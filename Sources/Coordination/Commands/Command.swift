@@ -1,6 +1,8 @@
 public import MVCC
 
 /// One change of the replicated state, as a log entry contains it.
+///
+/// Large and rare cases are `indirect`: each copy of a put has the size of the largest case.
 public enum Command: Hashable, Sendable {
     case put(PutOperation)
     case deleteRange(DeleteRangeOperation)
@@ -22,32 +24,32 @@ public enum Command: Hashable, Sendable {
     case alarm(AlarmChange)
     /// Automatic compaction by a member. No client can send this command.
     case compactByItself(Compaction)
-    case checkpoint(Checkpoint)
-    case compareStates(CheckpointResult)
+    indirect case checkpoint(Checkpoint)
+    indirect case compareStates(CheckpointResult)
     /// A member publishes its attributes: its first entry after each start.
-    case publish(MemberAttributes)
+    indirect case publish(MemberAttributes)
     /// A member pledges how long it keeps its vote after a message from a leader.
     case pledgeVote(VotePledge)
     /// Allows kinds of entries that need this feature level. The level is never lowered.
     case raiseFeatureLevel(UInt32)
 
     /// Manages the request IDs of clients.
-    case operation(ClientRequestCommand)
+    indirect case operation(ClientRequestCommand)
     /// A request to a registry, with an optional transaction of the client. Both are executed, or neither.
-    case registry(RegistryCommand, Transaction?)
+    indirect case registry(RegistryCommand, Transaction?)
     /// A client's command that is executed only under conditions.
     indirect case conditional(Conditions, Command)
 
     /// A part of a migration from etcd.
-    case migration(MigrationCommand)
+    indirect case migration(MigrationCommand)
 
     /// A change of an audited range or of a quota.
-    case policy(PolicyCommand)
+    indirect case policy(PolicyCommand)
     /// A client's command with its origin, for the audit log. It comes before the user and the conditions.
     indirect case attributed(WriteOrigin, Command)
 
     /// A change of users, roles or tokens.
-    case auth(AuthCommand)
+    indirect case auth(AuthCommand)
     /// A client's command with its user. Members add the user only while authentication is enabled, so that there is no cost without it.
     indirect case authorised(Principal, Command)
 

@@ -52,7 +52,7 @@ extension CoordinationState {
             return finish(.registry(RegistryResult(result)), at: place, about: payload)
         case .done(let changes, let result):
             var place = place
-            place.registry = RegistryWork(result: result, hasTransaction: transaction != nil)
+            place.purpose = .registry(RegistryWork(result: result, hasTransaction: transaction != nil))
             guard var whole = transaction else { return change(changes, at: place, &budget) }
             whole.success.append(.transaction(Transaction(success: changes)))
             return write(.transaction(whole), by: .registry, at: place, &budget)

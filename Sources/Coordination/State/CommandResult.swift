@@ -1,6 +1,6 @@
 public import MVCC
 
-/// The result of a ``Command``, if the store returned no error.
+/// The result of a ``Command``, if the store returned no error. Large and rare cases are `indirect`, as there.
 public enum CommandResult: Hashable, Sendable {
     case put(PutResult)
     case deleteRange(DeleteResult)
@@ -17,19 +17,19 @@ public enum CommandResult: Hashable, Sendable {
     case expireLeases([LeaseID])
     case deferLeases
     case stamp
-    case checkpoint(Checkpoint)
-    case compareStates(CheckpointResult)
+    indirect case checkpoint(Checkpoint)
+    indirect case compareStates(CheckpointResult)
     /// The alarm that is active or was cleared; nil if there was none to clear.
     case alarm(Alarm?)
-    case auth(AuthResult)
-    case operation(ClientRequestResult)
-    case migration(MigrationStatus)
+    indirect case auth(AuthResult)
+    indirect case operation(ClientRequestResult)
+    indirect case migration(MigrationStatus)
     case policy
-    case registry(RegistryResult)
+    indirect case registry(RegistryResult)
     /// The state does not allow the command: nothing was changed.
-    case rejected(RegistryError)
+    indirect case rejected(RegistryError)
     /// Users and roles do not allow the command: nothing was changed.
-    case denied(AuthError)
+    indirect case denied(AuthError)
 
     init(_ response: WriteResult) {
         switch response {

@@ -21,7 +21,7 @@ extension CoordinationState {
     ) -> ApplyProgress {
         guard leases[id] != nil else { return finish(.failure(.leaseNotFound), at: place, about: payload) }
         var place = place
-        place.ending = Ending(leases: [id], result: .revokeLease)
+        place.purpose = .ending([id], .revokeLease)
         leases.counts.revoked &+= 1
         return delete(leases.attached.keys(of: id), at: place, &budget)
     }
@@ -58,7 +58,7 @@ extension CoordinationState {
         ended = Set(ended).sorted()
         guard !ended.isEmpty else { return finish(.success(.expireLeases([])), at: place, about: payload) }
         var place = place
-        place.ending = Ending(leases: ended, result: .expireLeases(ended))
+        place.purpose = .ending(ended, .expireLeases(ended))
         leases.counts.expired &+= UInt64(ended.count)
         var keys = ended.flatMap { leases.attached.keys(of: $0) }
         if ended.count > 1 { keys.sort { KeyRange.precedes($0, $1) } }

@@ -36,15 +36,16 @@ public struct CoordinationState: Sendable {
         var index: UInt64
         var term: UInt64
         var stamp: UInt64
-        /// The leases that end with the write, and the result of the command.
-        var ending: Ending?
-        /// The result of the registry that makes the changes.
-        var registry: RegistryWork?
+        /// Nil for a client's own write.
+        var purpose: Purpose?
     }
 
-    struct Ending: Sendable {
-        var leases: [LeaseID]
-        var result: CommandResult
+    /// What a write is a part of. Indirect, because a place is copied often.
+    indirect enum Purpose: Sendable {
+        /// The leases that end with the write, and the result of the command.
+        case ending([LeaseID], CommandResult)
+        /// The result of the registry that makes the changes.
+        case registry(RegistryWork)
     }
 
     /// The state before any entry.
@@ -99,6 +100,21 @@ public struct CoordinationState: Sendable {
     ) -> ApplyProgress {
         checkFollows(index: index, term: term)
         let place = Place(index: index, term: term, stamp: stamp)
+        if !hasRulesForWrites, let request = Command.plainWrite(in: payload) {
+            return write(request, at: place, &budget)
+        }
+        return admit(payload, at: place, &budget)
+    }
+
+    /// Whether ``admit(_:at:_:)`` may reject or record a write without user and conditions. If not, such a write goes straight to the store.
+    @inline(__always)
+    private var hasRulesForWrites: Bool {
+        auth.isEnabled || audit.isRecording || isMigrating || !alarms.raised.isEmpty || !quotas.isEmpty
+    }
+
+    /// Checks permissions, conditions, alarms and quotas, then executes the command.
+    @inline(never)
+    private mutating func admit(_ payload: ArraySlice<UInt8>, at place: Place, _ budget: inout Int) -> ApplyProgress {
         var decoded = Command.decode(payload)
         var origin: WriteOrigin?
         if case .success(.attributed(let given, let command)) = decoded {
@@ -278,23 +294,23 @@ public struct CoordinationState: Sendable {
         var changes = StableHash()
         changes.add(outcome.changesHash)
         var result = outcome.result.map(CommandResult.init)
-        if let ending = place.ending {
-            for lease in ending.leases {
+        var deletion = WriteRecord.Action.delete
+        switch place.purpose {
+        case nil: leases.note(outcome.changes)
+        case .ending(let ended, let endResult):
+            for lease in ended {
                 leases.remove(lease)
                 changes.add(UInt64(bitPattern: lease.rawValue))
             }
-            result = .success(ending.result)
-        } else {
+            result = .success(endResult)
+            deletion = endResult == .revokeLease ? .revoke : .expire
+        case .registry(let registry):
             leases.note(outcome.changes)
-            if let registry = place.registry { result = outcome.result.map(registry.commandResult) }
+            result = outcome.result.map(registry.commandResult)
         }
         if !quotas.isEmpty { quotas.note(outcome.changes) }
-        if audit.isRecording {
-            let deletion: WriteRecord.Action =
-                place.ending.map { $0.result == .revokeLease ? .revoke : .expire } ?? .delete
-            audit.note(outcome.changes, deletion: deletion, at: time(at: place))
-        }
-        if place.registry != nil || place.ending != nil { forgetRegistryHistory(outcome, &changes) }
+        if audit.isRecording { audit.note(outcome.changes, deletion: deletion, at: time(at: place)) }
+        if place.purpose != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)
         return .done(Outcome(result: result, revision: outcome.revision, changes: outcome.changes))
     }

@@ -8,7 +8,7 @@ internal import Bytes
 struct ChangeLog: Sendable {
     private static let revisionsPerChunk: Int64 = 512
 
-    private var chunks: [Int64: Indirect<Chunk>] = [:]
+    private var chunks = IntegerMap<Indirect<Chunk>>()
 
     fileprivate struct Chunk: Sendable {
         /// The newest change of each revision, as an index into `changes`; -1 for none.
@@ -28,18 +28,22 @@ struct ChangeLog: Sendable {
 
     mutating func note(_ key: UnsafeRawBufferPointer, at revision: Int64, order: UInt32) {
         let (number, slot) = revision.quotientAndRemainder(dividingBy: Self.revisionsPerChunk)
-        chunks[number, default: Indirect(Chunk())].value.add(key, at: Int(slot), order)
+        chunks.change(UInt64(bitPattern: number), default: Indirect(Chunk())) {
+            $0.value.add(key, at: Int(slot), order)
+        }
     }
 
     /// The keys that were changed at a revision, in the order of their changes, each with the position of its change.
     func changes(at revision: Int64) -> [(key: [UInt8], order: UInt32)] {
         let (number, slot) = revision.quotientAndRemainder(dividingBy: Self.revisionsPerChunk)
-        return chunks[number]?.value.changes(at: Int(slot)) ?? []
+        return chunks[UInt64(bitPattern: number)]?.value.changes(at: Int(slot)) ?? []
     }
 
     /// Removes revisions below the floor, in whole chunks.
     mutating func forget(below floor: Int64) {
-        chunks = chunks.filter { $0.key >= floor / Self.revisionsPerChunk }
+        for number in chunks.keys(where: { number, _ in Int64(bitPattern: number) < floor / Self.revisionsPerChunk }) {
+            _ = chunks.remove(number)
+        }
     }
 }
 

@@ -22,6 +22,7 @@ struct Keyspace: Sendable {
     /// Sets the current version of `key` to the result of `make`, which gets the existing version.
     ///
     /// The replaced version moves to the history. Returns the new and the replaced version.
+    @inline(__always)
     mutating func put(
         _ key: [UInt8], _ make: (VersionRecord?) -> VersionRecord
     ) -> (record: VersionRecord, previous: VersionRecord?) {

@@ -1,5 +1,5 @@
 /// One step of a transaction.
-public indirect enum Operation: Hashable, Sendable {
+public enum Operation: Hashable, Sendable {
     case range(RangeQuery)
     case put(PutOperation)
     case deleteRange(DeleteRangeOperation)

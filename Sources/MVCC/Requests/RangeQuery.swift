@@ -71,4 +71,7 @@ public struct RangeQuery: Hashable, Sendable {
 
     /// Whether the result is in ascending order of keys and needs no sorting.
     public var isInKeyOrder: Bool { target == .key && order != .descending }
+
+    /// Whether it reads the current version of one key, and nothing else.
+    public var isLookup: Bool { range.isSingleKey && revision <= .zero && isInKeyOrder && !hasFilters && !countOnly }
 }

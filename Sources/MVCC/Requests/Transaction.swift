@@ -15,15 +15,28 @@ public struct Transaction: Hashable, Sendable {
     /// Whether no branch can change anything, so that the transaction needs no log entry. As in etcd,
     /// a nested transaction counts as a write, whatever it contains.
     public var isReadOnly: Bool {
-        (success + failure).allSatisfy { operation in
-            if case .range = operation { true } else { false }
-        }
+        allOperations { if case .range = $0 { true } else { false } }
     }
 
     /// Whether every range is serializable, so that a member may respond from its own state. Only valid if ``isReadOnly`` is true.
     public var isSerializable: Bool {
-        (success + failure).allSatisfy { operation in
-            if case .range(let query) = operation { query.serializable } else { false }
-        }
+        allOperations { if case .range(let query) = $0 { query.serializable } else { false } }
+    }
+
+    /// Whether it has the shape of a compare-and-set: comparisons of single keys, and in each branch at most one operation on a single key.
+    var isSimple: Bool {
+        success.count <= 1 && failure.count <= 1 && comparisons.allSatisfy(\.range.isSingleKey)
+            && allOperations { operation in
+                switch operation {
+                case .put: true
+                case .range(let query): query.isLookup
+                case .deleteRange(let delete): delete.range.isSingleKey
+                case .transaction: false
+                }
+            }
+    }
+
+    private func allOperations(_ matches: (Operation) -> Bool) -> Bool {
+        success.allSatisfy(matches) && failure.allSatisfy(matches)
     }
 }

@@ -14,7 +14,7 @@ public struct TransactionResult: Hashable, Sendable {
 ///
 /// `revision` is for the operation's own header: the store's revision after the operation, which is one higher than before the transaction as soon as
 /// anything has changed. etcd leaves it at 0 for a nested transaction.
-public indirect enum OperationResult: Hashable, Sendable {
+public enum OperationResult: Hashable, Sendable {
     case range(RangeResult, revision: Revision)
     case put(PutResult, revision: Revision)
     case deleteRange(DeleteResult, revision: Revision)

@@ -70,8 +70,9 @@ struct PendingRevision: Sendable {
     /// The store's revision including the changes so far.
     func revisionNow(_ view: StoreView) -> Revision { changes.isEmpty ? view.revision : revision }
 
+    @inline(__always)
     private mutating func add(_ change: Change) {
         change.add(to: &hash)
-        changes.append(change)
+        if changes.capacity == 0 { changes = [change] } else { changes.append(change) }
     }
 }

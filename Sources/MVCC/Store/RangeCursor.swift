@@ -15,6 +15,8 @@ public struct RangeCursor: Sendable {
     private var foundCount = 0
     /// The keys that passed the filters, if the result is not in order of keys.
     private var sorting: SortedRuns<RangeQuery>?
+    /// With a limit of 1: the rank of the best key so far. Keys that cannot replace it are not copied.
+    private var lowestRank = Int64.max
 
     /// Throws for an empty key and for a revision that the view does not have.
     public init(_ query: RangeQuery, on view: StoreView) throws(StoreError) {
@@ -86,10 +88,15 @@ public struct RangeCursor: Sendable {
 
     private mutating func lookAtNext() {
         let wantsKey = !query.countOnly && (sorting != nil ? !hasEnoughToCut : !hasAll)
-        let (hasFilters, query) = (hasFilters, query)
         let seen = walk.next { key, record -> (matches: Bool, keyValue: KeyValue?) in
             guard !hasFilters || query.admits(record) else { return (false, nil) }
-            return (true, wantsKey ? record.keyValue(key()) : nil)
+            guard wantsKey else { return (true, nil) }
+            if query.limit == 1, let rank = query.rank(of: record) {
+                // Of equal ones, the result has the lowest key, which came first.
+                guard rank < lowestRank else { return (true, nil) }
+                lowestRank = rank
+            }
+            return (true, record.keyValue(key()))
         }
         guard let seen else { return }
         walked += 1
@@ -106,6 +113,18 @@ public struct RangeCursor: Sendable {
 }
 
 extension RangeQuery {
+    /// A number that is lower for versions that come earlier in the result; nil if the order is not by a number.
+    fileprivate func rank(of record: VersionRecord) -> Int64? {
+        let number: Int64? =
+            switch target {
+            case .version: record.version
+            case .created: record.created
+            case .modified: record.modified
+            case .key, .value: nil
+            }
+        return order == .descending ? number.map { -$0 } : number
+    }
+
     /// Whether the version passes the filters.
     func admits(_ record: VersionRecord) -> Bool {
         (modifiedMin == .zero || record.modified >= modifiedMin.number)

@@ -29,6 +29,11 @@ public struct SortedRuns<Order: RunOrder>: Sendable {
     }
 
     public mutating func add(_ element: Order.Element) {
+        // Locks and elections ask for the oldest or the newest key of their queue.
+        if runLimit == 1, !pending.isEmpty {
+            if order.precedes(element, pending[0]) { pending[0] = element }
+            return
+        }
         pending.append(element)
         if pending.count == Self.runLength { closeRun() }
     }

@@ -160,8 +160,9 @@ struct TransactionRun: Sendable {
 
 extension PutOperation {
     /// Throws if the put is not possible in this state.
+    @inline(__always)
     func check(on view: StoreView, _ leaseExists: (LeaseID) -> Bool) throws(StoreError) {
         if lease != .none, !leaseExists(lease) { throw .leaseNotFound }
-        if ignoresValue || ignoresLease, view[keyspaceOf: key].current(key) == nil { throw .keyNotFound }
+        if ignoresValue || ignoresLease, view.record(of: key) == nil { throw .keyNotFound }
     }
 }

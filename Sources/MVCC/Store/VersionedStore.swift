@@ -64,6 +64,9 @@ public struct VersionedStore: Sendable {
                 var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
+                if budget >= transaction.comparisons.count + Self.stepsOfSimpleMax, transaction.isSimple {
+                    return .done(try execute(simple: transaction, leaseExists, &budget))
+                }
                 let run = TransactionRun(transaction, after: revision)
                 var work = Unfinished(run: run, results: .transaction)
                 return advance(&work, leaseExists, &budget)
@@ -158,6 +161,37 @@ public struct VersionedStore: Sendable {
         var writing = PendingRevision(after: revision)
         let result = writing.put(operation, in: &view)
         return publish(writing, .put(result))
+    }
+
+    /// The most that a simple transaction takes from a budget, besides its comparisons.
+    private static let stepsOfSimpleMax = 8
+
+    /// Executes a transaction for which `isSimple` is true. The result and the use of the budget are those of a ``TransactionRun``.
+    private mutating func execute(
+        simple transaction: Transaction, _ leaseExists: (LeaseID) -> Bool, _ budget: inout Int
+    ) throws(StoreError) -> WriteOutcome {
+        let failed = transaction.comparisons.firstIndex { !$0.holds(for: view.record(of: $0.range.key)) }
+        let operation = (failed == nil ? transaction.success : transaction.failure).first
+        budget -= (failed ?? transaction.comparisons.count) + (operation == nil ? 4 : 5)
+        var writing = PendingRevision(after: revision)
+        var result = TransactionResult(succeeded: failed == nil)
+        switch operation {
+        case nil: break
+        case .put(let put):
+            try put.check(on: view, leaseExists)
+            result.results = [.put(writing.put(put, in: &view), revision: writing.revision)]
+            budget -= 2
+        case .range(let query):
+            let found = view.lookUp(query)
+            result.results = [.range(found, revision: revision)]
+            budget -= 1 + found.keyValues.count
+        case .deleteRange(let delete):
+            var deleted = DeleteResult()
+            budget -= 1 + writing.delete(delete, atMost: 1, in: &view, &deleted)
+            result.results = [.deleteRange(deleted, revision: writing.revisionNow(view))]
+        case .transaction: unreachable("a simple transaction contains no other")
+        }
+        return publish(writing, .transaction(result))
     }
 
     private mutating func compact(

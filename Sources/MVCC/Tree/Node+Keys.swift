@@ -37,7 +37,7 @@ extension Node {
         shiftEnds(from: range.lowerBound, by: start - end)
     }
 
-    func insertRecord(_ record: VersionRecord, at index: Int) {
+    func insertRecord(_ record: consuming VersionRecord, at index: Int) {
         Self.makeRoom(in: &records)
         records.insert(record, at: index)
     }

@@ -1,34 +1,61 @@
+internal import Bytes
+
 extension OrderedTree {
-    struct Insertion {
-        var replaced: VersionRecord?
-        /// The new right node, if the node was full and was split.
-        var split: Node.Split?
-    }
+    /// The nodes from the root to the place of a position, none of them shared with another tree.
+    ///
+    /// The tree owns them, and nothing is removed while a path exists, so the path does not count references.
+    struct Path {
+        typealias Step = (node: Unmanaged<Node>, child: Int)
 
-    /// Inserts a record below `node`. There must be no other reference to the node.
-    func insert(
-        into node: Node, _ position: TreePosition, _ make: (VersionRecord?) -> VersionRecord
-    ) -> Insertion {
-        guard !node.isLeaf else { return insert(intoLeaf: node, position, make) }
-        let index = node.rank(position, inclusive: true)
-        let insertion = insert(into: node.uniqueChild(index), position, make)
-        if insertion.replaced == nil { node.counts[index] += 1 }
-        guard let split = insertion.split else { return insertion }
-        return Insertion(replaced: nil, split: node.take(split, of: index))
-    }
+        /// A root is split only after twice as many insertions as the one before.
+        static var stepsMax: Int { 64 }
 
-    private func insert(
-        intoLeaf node: Node, _ position: TreePosition, _ make: (VersionRecord?) -> VersionRecord
-    ) -> Insertion {
-        let index = node.rank(position, inclusive: false)
-        if node.isAt(index, position) {
-            let replaced = node.records[index]
-            node.records[index] = make(replaced)
-            return Insertion(replaced: replaced, split: nil)
+        private let steps: UnsafeMutableBufferPointer<Step>
+        private var depth = 0
+        private let leaf: Unmanaged<Node>
+        private let index: Int
+        /// Whether the tree has a record at the position.
+        let isAtRecord: Bool
+
+        /// There must be no other reference to `root`.
+        init(from root: Node, to position: TreePosition, in steps: UnsafeMutableBufferPointer<Step>) {
+            self.steps = steps
+            var node = root
+            while !node.isLeaf {
+                invariant(depth < steps.count, "a tree has at most 64 levels")
+                let child = node.rank(position, inclusive: true)
+                steps.initializeElement(at: depth, to: (.passUnretained(node), child))
+                depth += 1
+                node = node.uniqueChild(child)
+            }
+            leaf = .passUnretained(node)
+            index = node.rank(position, inclusive: false)
+            isAtRecord = node.isAt(index, position)
         }
-        node.insertRecord(make(nil), at: index)
-        node.insertKey(position, at: index)
-        return Insertion(replaced: nil, split: node.isOverfull ? node.split(inserted: index) : nil)
+
+        /// Returns the replaced record.
+        @inline(__always)
+        func replace(_ make: (VersionRecord?) -> VersionRecord) -> VersionRecord {
+            let leaf = leaf.takeUnretainedValue()
+            var record = make(leaf.records[index])
+            swap(&record, &leaf.records[index])
+            return record
+        }
+
+        /// Returns the split of the root, if it was full.
+        func insert(_ record: consuming VersionRecord, at position: TreePosition) -> Node.Split? {
+            let leaf = leaf.takeUnretainedValue()
+            leaf.insertRecord(record, at: index)
+            leaf.insertKey(position, at: index)
+            for (node, child) in steps[..<depth] { node.takeUnretainedValue().counts[child] += 1 }
+            guard leaf.isOverfull else { return nil }
+            var split = leaf.split(inserted: index)
+            for (node, child) in steps[..<depth].reversed() {
+                guard let above = node.takeUnretainedValue().take(split, of: child) else { return nil }
+                split = above
+            }
+            return split
+        }
     }
 
     /// Inserts records from index `next` on: all that belong to the same leaf below `node` and fit there, and at least one.

@@ -83,12 +83,16 @@ struct OrderedTree: Sendable {
 
     /// Stores the result of `make`, which gets the existing record. Returns the existing record.
     @discardableResult
+    @inline(__always)
     mutating func upsert(_ position: TreePosition, _ make: (VersionRecord?) -> VersionRecord) -> VersionRecord? {
         if !isKnownUniquelyReferenced(&root) { root = root.copy() }
-        let insertion = insert(into: root, position, make)
-        if insertion.replaced == nil { count += 1 }
-        if let split = insertion.split { grow(split) }
-        return insertion.replaced
+        return withUnsafeTemporaryAllocation(of: Path.Step.self, capacity: Path.stepsMax) { steps in
+            let path = Path(from: root, to: position, in: steps)
+            if path.isAtRecord { return path.replace(make) }
+            count += 1
+            if let split = path.insert(make(nil), at: position) { grow(split) }
+            return nil
+        }
     }
 
     /// Inserts this many new records, in the order of their positions. Adjacent records share one search.

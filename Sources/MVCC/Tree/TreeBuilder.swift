@@ -23,6 +23,7 @@ struct TreeBuilder: Sendable {
             finishLeaf()
         }
         if !isKnownUniquelyReferenced(&leaf) { leaf = leaf.copy() }
+        if leaf.keyCount == 0 { reserve(forKeysOf: position.key.count + leaf.suffix) }
         leaf.insertKey(position, at: leaf.keyCount)
         leaf.insertRecord(record, at: leaf.records.count)
         count += 1
@@ -36,6 +37,13 @@ struct TreeBuilder: Sendable {
             depth += 1
         }
         return OrderedTree(root: levels[depth].nodes[0], count: count)
+    }
+
+    /// One allocation for each array of a leaf, instead of seven.
+    private func reserve(forKeysOf bytes: Int) {
+        leaf.keyBytes.reserveCapacity(min(Self.keysPerNode * bytes, Node.keyBytesMax))
+        leaf.slots.reserveCapacity(Self.keysPerNode)
+        leaf.records.reserveCapacity(Self.keysPerNode)
     }
 
     private mutating func finishLeaf() {

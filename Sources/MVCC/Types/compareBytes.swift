@@ -9,6 +9,12 @@ func compareBytes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> I
         if left != right { return left < right ? -1 : 1 }
         at &+= 8
     }
+    if at < common, common >= 8 {
+        // The last word overlaps bytes that are known to be equal.
+        let left = UInt64(bigEndian: a.loadUnaligned(fromByteOffset: common &- 8, as: UInt64.self))
+        let right = UInt64(bigEndian: b.loadUnaligned(fromByteOffset: common &- 8, as: UInt64.self))
+        return left == right ? a.count &- b.count : left < right ? -1 : 1
+    }
     while at < common {
         if a[at] != b[at] { return a[at] < b[at] ? -1 : 1 }
         at &+= 1

@@ -3,7 +3,7 @@ extension Transaction {
         _ limits: StoreLimits = .standard, by author: WriteRequest.Author = .client
     ) throws(StoreError) {
         try validateOperations(limits, by: author, depth: 1)
-        try checkForDuplicateKeys()
+        if !isSimple { try checkForDuplicateKeys() }
     }
 
     fileprivate func validateOperations(

@@ -9,10 +9,13 @@ extension [Entry] {
         var stamp: UInt64 = 0
         for slot in indices {
             // Wrapping subtraction: every value can be encoded, and decoding restores it.
-            bytes.append(self[slot].kind.rawValue)
-            bytes.appendVarint(self[slot].term.number &- term)
-            bytes.appendVarint(self[slot].stamp.nanoseconds &- stamp)
-            bytes.appendLengthPrefixed(self[slot].payload)
+            bytes.append(atMost: 1 + 3 * ByteWriter.varintBytesMax) {
+                $0.write(self[slot].kind.rawValue)
+                $0.writeVarint(self[slot].term.number &- term)
+                $0.writeVarint(self[slot].stamp.nanoseconds &- stamp)
+                $0.writeVarint(UInt64(self[slot].payload.count))
+            }
+            bytes.append(contentsOf: self[slot].payload)
             term = self[slot].term.number
             stamp = self[slot].stamp.nanoseconds
         }
