@@ -20,6 +20,8 @@ final class MemberInMemory {
     private var disk = SimulatedDisk()
     private var operations: [DiskOperation] = []
 
+    static let requestsPendingMax = 200
+
     struct NotStarted: Error {}
 
     init() throws {
@@ -29,8 +31,10 @@ final class MemberInMemory {
         let id = MemberID(1)
         (host.id, host.clusterID) = (id, 7)
         let members = Configuration(voters: [id], addresses: [.init(member: id, peerURLs: ["http://127.0.0.1:2380"])])
+        var options = Replica.Options()
+        options.requestsPendingMax = Self.requestsPendingMax
         var recovery = ReplicaRecovery(
-            member: id, options: Replica.Options(),
+            member: id, options: options,
             storage: DurableLog(options: Self.storage, identity: Identity(clusterID: 7, memberID: id, storeID: 1)),
             start: .newCluster(members), description: MemberDescription(name: "m1", clientURLs: [], version: ""),
             seed: 1)

@@ -41,6 +41,19 @@ import Testing
         #expect(try storedValues() == (isProposed ? [[1]] : []))
     }
 
+    @Test("a lease is renewed while puts are rejected because too many wait")
+    func renewalUnderOverload() throws {
+        _ = try member.request(.leaseGrant, LeaseGrantRequest(ttl: 60, id: 5))
+        member.settle()
+        let puts = try (0...MemberInMemory.requestsPendingMax).map { _ in
+            try member.request(.kvPut, PutRequest(key: key))
+        }
+        let renewal = try member.stream(.leaseKeepAlive, [LeaseKeepAliveRequest(id: 5)])
+        member.settle()
+        #expect(puts.last?.status == .resourceExhausted)
+        #expect(try renewal.responses.map { try LeaseKeepAliveResponse(decoding: $0).ttl } == [60])
+    }
+
     @Test("a watcher's memory counts for its connection until the call is cancelled")
     func watcherMemory() throws {
         let watch = try member.stream(.watch, [WatchRequest(request: .create(WatchCreateRequest(key: key)))])

@@ -8,7 +8,8 @@ public struct LoopLimits: Sendable {
     /// than `heavyInputFor`.
     public var ordinaryReadBytesMax = 16 << 10
     /// The time limit for reading ordinary connections in one turn. At least one ready connection is always read; the rest wait for the next turn.
-    public var ordinaryInputFor: Duration = .microseconds(250)
+    /// A turn has a fixed cost, for `epoll` and for the messages to other members, so shorter turns lower the throughput.
+    public var ordinaryInputFor: Duration = .milliseconds(1)
     /// The same limit for new and heavy connections, and for accepting connections (at least one per listener). This time delays all other
     /// connections.
     public var heavyInputFor: Duration = .microseconds(150)

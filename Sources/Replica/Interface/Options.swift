@@ -8,6 +8,8 @@ public struct Options: Sendable {
     /// Maximum bytes of commands that a member keeps to hand them over, or to hand them over again after the leader rejected them.
     /// Further ones are rejected with ``RequestFailureReason/tooManyRequests``. The consensus core limits what a leader itself has appended.
     public var commandBytesPendingMax = 64 << 20
+    /// Requests with ``Request/usesReserve`` may exceed these two limits by this many requests, and by 32 KiB for each of them.
+    public var requestsReserved = 256
     /// The duration of a tick of the consensus core.
     public var tickNanoseconds: UInt64 = 10_000_000
     /// The resolution of this member's clock. The real time between two readings can be shorter than their difference by up to this much.
@@ -25,7 +27,7 @@ public struct Options: Sendable {
     public var retainedEntriesMax: UInt64 = 50_000
     /// Bytes of applied entries that stay in memory.
     public var retainedBytesMax = 16 << 20
-    /// Size of the pieces in which a snapshot is encoded and written.
+    /// Maximum size of the pieces in which a snapshot is encoded and sent.
     public var snapshotChunkBytes = 256 << 10
     /// The consensus core's own limits. Its timeouts and chunk size are set from the options here.
     public var core = Raft.Options()

@@ -8,7 +8,7 @@ public enum Reply: Sendable {
     /// The local state is recent enough. Read it now.
     case readable
     /// The membership change is committed, and this configuration is in force.
-    case configuration(Configuration)
+    indirect case configuration(Configuration)
     /// This member is now the leader.
     case leader(MemberID)
     case rejected(RequestFailureReason)

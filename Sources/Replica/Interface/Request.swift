@@ -22,7 +22,7 @@ public struct Request: Sendable {
         case read
         /// A membership change. The result is ``Reply/configuration(_:)`` with the configuration in force,
         /// once the change is committed and any joint phase has ended.
-        case changeMembership(MembershipChange)
+        indirect case changeMembership(MembershipChange)
         /// Transfers leadership to another voter; nil leaves the choice to the leader.
         /// The result is ``Reply/leader(_:)`` once this member follows the new leader.
         case transferLeadership(to: MemberID?)
@@ -34,6 +34,8 @@ public struct Request: Sendable {
     public var deadline: Instant
     /// Fail at once if there is no leader, instead of waiting for one (etcd's `hasleader` metadata).
     public var requiresLeader: Bool
+    /// Whether it is admitted when the requests of clients have reached their limits. Otherwise a flood of puts could end leases.
+    public var usesReserve = false
     /// The request arrived after this cluster time, in nanoseconds, as known to the member when it admitted the request.
     var cameAfter: UInt64 = 0
 

@@ -38,14 +38,17 @@ extension ReplicaNode {
     private func rejection(of request: Request, whilePending count: Int, bytes: Int) -> RequestFailureReason? {
         if mode != .serving { return .stopping(handedOver: false) }
         if request.requiresLeader, raft.facts.leader == nil { return .noLeader }
-        if count >= options.requestsPendingMax { return .tooManyRequests }
+        let reserved = request.usesReserve ? options.requestsReserved : 0
+        if count - reserved >= options.requestsPendingMax { return .tooManyRequests }
         switch request.operation {
         case .read, .transferLeadership: return nil
         case .changeMembership(let change): if !change.isInBounds { return .membership(.malformed) }
         case .write(let command):
             if ProposalHeader.byteCount + command.count > storage.options.payloadBytesMax { return .tooLarge }
         }
-        if bytes + request.commandBytes > options.commandBytesPendingMax { return .tooManyRequests }
+        if bytes + request.commandBytes - reserved * (32 << 10) > options.commandBytesPendingMax {
+            return .tooManyRequests
+        }
         return isDiskFull ? .diskFull : nil
     }
 

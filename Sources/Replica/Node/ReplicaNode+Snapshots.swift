@@ -47,7 +47,8 @@ extension ReplicaNode {
     /// Encodes the next piece of the snapshot, one per step, so that a large state does not delay other work.
     mutating func writeSnapshot(_ effects: inout Effects) {
         guard maySnapshotGoOn() else { return }
-        if let bytes = snapshots.writing?.value.encoder?.next(bytesMax: options.snapshotChunkBytes) {
+        let bytesMax = snapshots.takePieceBytes(atMost: options.snapshotChunkBytes)
+        if let bytes = snapshots.writing?.value.encoder?.next(bytesMax: bytesMax) {
             record(storage.step(.snapshotBytes(bytes)), &effects)
         } else {
             snapshots.writing?.value.encoder = nil

@@ -31,6 +31,8 @@ struct SnapshotWork: Sendable {
         /// The counts since the previous snapshot. They are added again if this snapshot fails.
         let entriesBefore: UInt64
         let bytesBefore: UInt64
+        /// The value of `bytesSince` when the last piece was encoded.
+        var bytesAtPiece: UInt64 = 0
     }
 
     /// A received snapshot while it is read from the disk into the state machine.
@@ -79,6 +81,17 @@ struct SnapshotWork: Sendable {
         entriesSince = 0
         bytesSince = 0
     }
+
+    /// The size of the next piece to encode: small, so that requests hardly wait, but enough for the snapshot to grow faster than the log.
+    mutating func takePieceBytes(atMost most: Int) -> Int {
+        let logged = Int(clamping: bytesSince - min(bytesSince, writing?.value.bytesAtPiece ?? 0))
+        let since = bytesSince
+        writing?.value.bytesAtPiece = since
+        return min(most, max(Self.pieceBytesMin, Self.pieceBytesPerLogByte * logged))
+    }
+
+    private static let pieceBytesMin = 16 << 10
+    private static let pieceBytesPerLogByte = 4
 
     /// The current snapshot failed.
     mutating func gaveUp(until tick: UInt64) {

@@ -24,25 +24,16 @@ public struct ProposalHeader: Hashable, Sendable {
 
     /// The header followed by the command, as an entry's payload.
     public func payload(with command: [UInt8]) -> [UInt8] {
-        var payload: [UInt8] = []
-        payload.reserveCapacity(Self.byteCount + command.count)
-        encode(into: &payload)
-        payload.append(contentsOf: command)
-        return payload
+        [UInt8](atMost: Self.byteCount + command.count) {
+            $0.writeBigEndian(origin.rawValue)
+            $0.writeBigEndian(incarnationID)
+            $0.writeBigEndian(sequence)
+            $0.write(command)
+        }
     }
 
     /// The header alone: the tag of a configuration entry.
-    var encoded: [UInt8] {
-        var bytes: [UInt8] = []
-        encode(into: &bytes)
-        return bytes
-    }
-
-    private func encode(into bytes: inout [UInt8]) {
-        bytes.appendBigEndian(origin.rawValue)
-        bytes.appendBigEndian(incarnationID)
-        bytes.appendBigEndian(sequence)
-    }
+    var encoded: [UInt8] { payload(with: []) }
 
     /// Reads the header at the front of a payload. Returns nil if the payload is too short.
     public init?(frontOf payload: [UInt8]) {

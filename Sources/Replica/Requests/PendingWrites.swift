@@ -1,8 +1,9 @@
+internal import Bytes
 internal import Raft
 
 /// The writes that were handed over, by sequence number.
 struct PendingWrites: Sendable {
-    private var waiters: [UInt64: PendingWrite] = [:]
+    private var waiters = IntegerMap<PendingWrite>()
     /// The bytes of the commands that are kept for another handover.
     private(set) var commandBytes = 0
 
@@ -12,21 +13,18 @@ struct PendingWrites: Sendable {
     subscript(sequence: UInt64) -> PendingWrite? { waiters[sequence] }
 
     mutating func insert(_ waiter: PendingWrite, sequence: UInt64) {
-        waiters[sequence] = waiter
         commandBytes += waiter.retry?.commandBytes ?? 0
+        waiters.set(waiter, for: sequence)
     }
 
     mutating func remove(_ sequence: UInt64) -> PendingWrite? {
-        guard let waiter = waiters.removeValue(forKey: sequence) else { return nil }
+        guard let waiter = waiters.remove(sequence) else { return nil }
         commandBytes -= waiter.retry?.commandBytes ?? 0
         return waiter
     }
 
     /// Removes and returns the matching writes, in the order of their handover.
     mutating func removeAll(where matches: (UInt64, PendingWrite) -> Bool) -> [PendingWrite] {
-        var sequences: [UInt64] = []
-        for (sequence, waiter) in waiters where matches(sequence, waiter) { sequences.append(sequence) }
-        sequences.sort()
-        return sequences.compactMap { remove($0) }
+        waiters.keys(where: matches).compactMap { remove($0) }
     }
 }

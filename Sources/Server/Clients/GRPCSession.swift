@@ -224,6 +224,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Call this before the call ends: afterwards its method and start time are not known.
     func recordEnd(of call: CallID, _ code: StatusCode, withMessage: Bool = false) {
         guard let progress = server.progress(of: call) else { return }
+        let member = member
         if withMessage { member.metrics.calls.sentMessages(progress.method) }
         member.metrics.calls.ended(
             progress.method, code, after: member.loop.now.nanoseconds &- progress.begunAt)
@@ -320,6 +321,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         switch event {
         case .request(let call, let method, let message):
             hasRequested = true
+            let member = member
             member.metrics.calls.began(method)
             member.metrics.calls.receivedMessage(method)
             member.host.request(method, message, Call(self, call))

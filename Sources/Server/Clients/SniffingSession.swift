@@ -18,8 +18,8 @@ final class SniffingSession: ConnectionHandler {
         scope = .everything
         isHeldBack = true
         connection.pauseReading()
-        timer = member.loop.schedule(after: wait) { [weak self, weak connection] in
-            guard let self, let connection else { return }
+        timer = member.loop.schedule(after: wait) { [weak self] in
+            guard let self else { return }
             stopHoldingBack(connection)
             connection.resumeReading()
             awaitWord(of: connection)
@@ -34,9 +34,9 @@ final class SniffingSession: ConnectionHandler {
 
     /// Closes a connection that sends nothing.
     private func awaitWord(of connection: Connection) {
-        timer = member.loop.schedule(after: Self.timeLimit) { [weak self, weak connection] in
+        timer = member.loop.schedule(after: Self.timeLimit) { [weak self] in
             self?.timer = nil
-            connection?.close()
+            connection.close()
         }
     }
 

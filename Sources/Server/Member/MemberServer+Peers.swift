@@ -64,8 +64,8 @@ extension MemberServer {
         }
         guard links.peers.contains(where: { !wanted.contains($0) }) else { return }
         // Members that have left stay connected for a while after that is committed, so that they learn of their removal.
-        loop.schedule(after: .milliseconds(Self.farewellTimeouts * settings.electionMilliseconds)) { [weak self] in
-            self?.dropStrangers()
+        loop.schedule(after: .milliseconds(Self.farewellTimeouts * settings.electionMilliseconds)) { [unowned self] in
+            dropStrangers()
         }
     }
 

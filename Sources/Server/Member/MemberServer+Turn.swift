@@ -34,8 +34,16 @@ extension MemberServer {
         backups?.collect()
         flushSessions()
         advanceGateways()
+        sendCommitIndexes()
         backlog.endTurn()
         if hasMoreWork || !collectedCompletions.isEmpty { loop.requestTurn() }
+    }
+
+    /// Connections are written in the order of their first output. So responses leave before messages that only report the commit index.
+    private func sendCommitIndexes() {
+        guard !commitIndexes.isEmpty else { return }
+        for envelope in commitIndexes { send(envelope) }
+        commitIndexes.removeAll(keepingCapacity: true)
     }
 
     private func takeCompletions(_ body: ([DiskCompletion]) -> Void) {
@@ -63,6 +71,7 @@ extension MemberServer {
         guard !host.collectedRequests.isEmpty else { return }
         var requests: [Request] = []
         swap(&requests, &host.collectedRequests)
+        host.collectedRequests.reserveCapacity(requests.count)
         // Entries are stamped with a clock reading taken after the last byte of their batch was read.
         step(.requests(requests), now: loop.readClock())
     }
@@ -78,7 +87,13 @@ extension MemberServer {
 
     private func carryOut(_ effects: Replica.Effects) {
         if !effects.disk.isEmpty { disk?.submit(effects.disk) }
-        for envelope in effects.send { send(envelope) }
+        for envelope in effects.send {
+            if !effects.results.isEmpty, envelope.isCommitIndex {
+                commitIndexes.append(envelope)
+            } else {
+                send(envelope)
+            }
+        }
         for peerRejection in effects.rejectedPeers { rejectPeer(peerRejection) }
         for response in effects.results { host.complete(response) }
         for event in effects.events { handle(event) }
@@ -214,5 +229,12 @@ extension MemberServer {
             stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
         case .closed: stop(exitWhenClosed)
         }
+    }
+}
+
+extension PeerEnvelope {
+    fileprivate var isCommitIndex: Bool {
+        guard case .raft(let message) = message, case .heartbeat(_, _, round: 0) = message.body else { return false }
+        return true
     }
 }

@@ -58,6 +58,8 @@ final class MemberServer {
     var collectedCompletions: [DiskCompletion] = []
     var isTickDue = false
     var hasMoreWork = false
+    /// Messages that are sent after this turn's responses.
+    var commitIndexes: [PeerEnvelope] = []
 
     var clientConnections = ClientConnections()
     var abuse = AbuseTracker()

@@ -153,9 +153,9 @@ extension MemberServer {
         let path = settings.dataDirectory
         thread.submit {
             (try? Directory.open(path).freeBytes(), try? ProcessStatistics(pid: ThisProcess.id).residentBytes)
-        } then: { [weak self] free, resident in
-            self?.overviewState.diskFreeBytes = free
-            self?.overviewState.residentBytes = resident ?? 0
+        } then: { [unowned self] free, resident in
+            overviewState.diskFreeBytes = free
+            overviewState.residentBytes = resident ?? 0
         }
     }
 }

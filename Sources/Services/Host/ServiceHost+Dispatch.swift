@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
@@ -81,7 +82,7 @@ extension ServiceHost {
         services.auth.forget(call)
         cancelRevisionWait(call)
         let id = call.requestID
-        guard pending.removeValue(forKey: id) != nil else { return }
+        guard pending.remove(id.number) != nil else { return }
         // The request may not have been passed to the replica yet.
         collectedRequests.removeAll { $0.id == id }
         collectedNotices.append(.cancelled(id))

@@ -65,7 +65,7 @@ extension ServiceHost {
     func submit(_ operation: Request.Operation, _ call: Call, _ completion: PendingRequest.Completion) {
         let id = call.requestID
         let isWrite = if case .write = operation { true } else { false }
-        pending[id] = .call(call, completion, isWrite: isWrite)
+        pending.set(.call(call, completion, isWrite: isWrite), for: id.number)
         let timeLimit = loop.now + requestTimeout
         let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
         collectedRequests.append(
@@ -77,16 +77,18 @@ extension ServiceHost {
     /// Passes a request to the replica that is not the request of a call.
     public func submit(
         _ operation: Request.Operation, deadline: Instant? = nil, requiresLeader: Bool = false,
+        usesReserve: Bool = false,
         then completion: @escaping (Reply) -> Void = { _ in }
     ) {
         internalRequests &+= 1
         // Session 0 is the member itself.
         let id = RequestID(UInt64(internalRequests))
-        pending[id] = .own(completion)
-        collectedRequests.append(
-            Request(
-                id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
-                requiresLeader: requiresLeader))
+        pending.set(.own(completion), for: id.number)
+        var request = Request(
+            id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
+            requiresLeader: requiresLeader)
+        request.usesReserve = usesReserve
+        collectedRequests.append(request)
         loop.requestTurn()
     }
 
@@ -96,7 +98,7 @@ extension ServiceHost {
     // MARK: Results
 
     public func complete(_ completed: RequestResult) {
-        switch pending.removeValue(forKey: completed.id) {
+        switch pending.remove(completed.id.number) {
         case nil: break
         case .own(let completion): completion(completed.result)
         case .call(let call, let completion, let isWrite):

@@ -1,7 +1,9 @@
+internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
 public import HoldfastAPI
+internal import LinuxSystem
 internal import MVCC
 public import Observability
 public import Raft
@@ -40,7 +42,8 @@ public final class ServiceHost {
     public var collectedNotices: [Replica.Input] = []
 
     private(set) lazy var services = ServiceTable(of: self)
-    var pending: [RequestID: PendingRequest] = [:]
+    /// By the number of the ``RequestID``.
+    var pending = IntegerMap<PendingRequest>(seed: SystemRandom.seed())
     var internalRequests: UInt32 = 0
     var revisionWaits: [RevisionWait] = []
     var revisionWaitsSeen = Revision.zero
@@ -95,7 +98,7 @@ public final class ServiceHost {
 
     /// The number of clients' writes that wait for their result.
     public var pendingWrites: Int {
-        pending.values.count { if case .call(_, _, isWrite: true) = $0 { true } else { false } }
+        pending.keys { if case .call(_, _, isWrite: true) = $1 { true } else { false } }.count
     }
 
     /// Rejects reads and writes if this member's data differs from the majority's, or if no version of the data has a majority.

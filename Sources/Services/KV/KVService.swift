@@ -44,7 +44,7 @@ final class KVService: Service {
     // MARK: Writes
 
     private func put(_ request: PutRequest, _ call: Call) throws(RequestError) {
-        let operation = PutOperation(request)
+        let (member, operation) = (member, PutOperation(request))
         try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: operation))
         try member.write(.put(operation), call)
@@ -112,6 +112,7 @@ final class KVService: Service {
     }
 
     private func respond(_ query: RangeQuery, _ call: Call) throws(RequestError) {
+        let member = member
         try member.checkReliable()
         if let revision = member.revisionToWaitFor(call) {
             return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
@@ -123,6 +124,7 @@ final class KVService: Service {
         }
         member.metrics.ranges &+= 1
         try member.requireReadable(query.range, call)
+        if query.isLookup, let found = member.node?.state.view.lookUp(query) { return respond(found, nil, call) }
         guard let view = member.node?.state.view else { return }
         var cursor: RangeCursor
         do throws(StoreError) { cursor = try RangeCursor(query, on: view) } catch { throw RequestError(error) }
@@ -134,8 +136,10 @@ final class KVService: Service {
         }
     }
 
-    private func respond(_ result: RangeResult, _ revision: Revision, _ call: Call) {
+    /// `revision` is nil for the current one.
+    private func respond(_ result: RangeResult, _ revision: Revision?, _ call: Call) {
         var bytes: [UInt8] = []
+        bytes.reserveCapacity(result.keyValues.reduce(64) { $0 + $1.key.count + $1.value.count + 32 })
         EtcdResponse.encode(result, member.header(revision), to: &bytes)
         call.respond(bytes)
     }

@@ -50,6 +50,7 @@ enum EtcdResponse {
 
     static func transaction(_ result: TransactionResult, _ header: ResponseHeader) -> [UInt8] {
         var bytes: [UInt8] = []
+        bytes.reserveCapacity(64)
         encode(result, header, to: &bytes)
         return bytes
     }

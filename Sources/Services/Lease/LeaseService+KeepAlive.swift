@@ -97,7 +97,7 @@ extension LeaseService {
 
     private func submit(_ batch: [LeaseID]) {
         guard let deadline = keepAlives.renewals.underway?.deadline else { return }
-        member.submit(.write(command: Command.renewLeases(batch).encode()), deadline: deadline) {
+        member.submit(.write(command: Command.renewLeases(batch).encode()), deadline: deadline, usesReserve: true) {
             [unowned self] reply in completed(reply)
         }
     }

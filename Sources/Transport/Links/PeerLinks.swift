@@ -12,7 +12,8 @@ public import TLS
 public final class PeerLinks {
     public let identity: PeerIdentity
     public let limits: TransportLimits
-    public weak var handler: (any PeerLinksHandler)?
+    /// Not weak: a weak reference slows down all counting of references to its object, here the member.
+    public unowned var handler: (any PeerLinksHandler)?
     /// Called for each well-formed handshake of this cluster that is addressed to this member. An error rejects the sender.
     /// Used for removed members and for identities that differ from the recorded ones.
     public var admission: (PeerIdentity) -> HandshakeError? = { _ in nil }
