@@ -5,7 +5,7 @@ struct BenchCommand: ClientCommand {
     /// The group of `bench` commands.
     static let group = CommandEntry(
         group: "bench", "measure the throughput and latency of a cluster",
-        Workload.allCases.map(entry) + [BenchCompareCommand.entry])
+        Workload.allCases.map(entry) + [BenchKubernetesCommand.entry, BenchCompareCommand.entry])
 
     private static func entry(_ workload: Workload) -> CommandEntry {
         CommandEntry(

@@ -55,27 +55,32 @@ struct BenchReport {
     }
 
     var json: JSONValue {
+        .object(
+            [("workload", .text(plan.workload.rawValue)), ("clients", .number(plan.clients))] + Self.members(of: counts)
+        )
+    }
+
+    static func members(of counts: BenchCounts) -> [(name: String, value: JSONValue)] {
         let latencies = counts.latencies
         let times =
             [("mean", latencies.mean), ("min", latencies.least), ("max", latencies.most)]
-            + Self.quantiles.map { ("p\($0.name.dropLast())", latencies.quantile($0.part)) }
-        return .members([
-            "workload": .text(plan.workload.rawValue), "clients": .number(plan.clients),
-            "operations": .number(latencies.count), "failed": .number(counts.failureCount),
-            "seconds": .fraction(counts.time / .seconds(1), places: 3),
-            "per_second": .fraction(counts.perSecond, places: 1),
-            "latency_ms": .object(times.map { ($0, .fraction($1 / .milliseconds(1), places: 3)) }),
-        ])
+            + quantiles.map { ("p\($0.name.dropLast())", latencies.quantile($0.part)) }
+        return [
+            ("operations", .number(latencies.count)), ("failed", .number(counts.failureCount)),
+            ("seconds", .fraction(counts.time / .seconds(1), places: 3)),
+            ("per_second", .fraction(counts.perSecond, places: 1)),
+            ("latency_ms", .object(times.map { ($0, .fraction($1 / .milliseconds(1), places: 3)) })),
+        ]
     }
 
     var table: TextTable {
         TextTable(
             ["workload", "done", "failed", "a second"] + Self.quantiles.map(\.name),
-            [
-                [
-                    plan.workload.rawValue, "\(counts.latencies.count)", "\(counts.failureCount)",
-                    DurationText.fixed(counts.perSecond, places: 0),
-                ] + Self.quantiles.map { DurationText.write(counts.latencies.quantile($0.part)) }
-            ])
+            [[plan.workload.rawValue] + Self.cells(of: counts)])
+    }
+
+    static func cells(of counts: BenchCounts) -> [String] {
+        ["\(counts.latencies.count)", "\(counts.failureCount)", DurationText.fixed(counts.perSecond, places: 0)]
+            + quantiles.map { DurationText.write(counts.latencies.quantile($0.part)) }
     }
 }

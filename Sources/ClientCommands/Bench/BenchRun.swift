@@ -64,10 +64,10 @@ struct BenchRun: Sendable {
             let (count, time) = (pace.count, ContinuousClock.now - pace.start)
             let line =
                 "\(plan.workload.rawValue): \(count) done, \(count - before) in the last second, \(time.components.seconds)s"
-            _ = context.console.write(Array("\r\(line)\u{1B}[K".utf8), .error)
+            context.showProgress(line)
             before = count
         }
-        _ = context.console.write(Array("\r\u{1B}[K".utf8), .error)
+        context.showProgress("")
         return nil
     }
 }

@@ -138,6 +138,11 @@ struct CommandContext: Sendable {
         guard console.write(bytes, .output) else { throw OutputClosed() }
     }
 
+    /// Replaces the line that shows progress, if standard error is a terminal. An empty text removes it.
+    func showProgress(_ text: String) {
+        if console.isTerminal(.error) { _ = console.write(Array("\r\(text)\u{1B}[K".utf8), .error) }
+    }
+
     /// Prints a message to standard error.
     func note(_ text: String) {
         let bytes = Array("\(text)\n".utf8)

@@ -19,6 +19,11 @@ extension HoldfastClient {
             }
         return try await write(method, message, takesID: takesID)
     }
+
+    /// Sends a write request as a client of etcd does.
+    package func changeWithoutID<Response: ProtobufMessage>(
+        _ method: EtcdMethod, _ message: some ProtobufMessage
+    ) async throws(HoldfastError) -> Response { try await write(method, message, takesID: false) }
 }
 
 extension HoldfastClient {
