@@ -68,13 +68,13 @@ class Lab:
 
 
 class Cluster:
-    """Three members, on six ports from the lab's plus `offset` on."""
+    """Members with two ports each, from the lab's plus `offset` on."""
 
-    def __init__(self, lab, token, program, offset=0):
+    def __init__(self, lab, token, program, offset=0, size=3):
         self.lab, self.token, self.program = lab, token, program
-        self.members = [None] * 3
-        self.ports = [lab.port + offset + number for number in range(3)]
-        self.peers = [f"http://127.0.0.1:{port + 3}" for port in self.ports]
+        self.members = [None] * size
+        self.ports = [lab.port + offset + number for number in range(size)]
+        self.peers = [f"http://127.0.0.1:{port + size}" for port in self.ports]
 
     @property
     def endpoints(self):
@@ -92,7 +92,7 @@ class Cluster:
         self.lab.members.append(self.members[number])
 
     def start(self):
-        for number in range(3):
+        for number in range(len(self.members)):
             self.start_member(number)
         for member in self.members:
             member.wait_until_ready()

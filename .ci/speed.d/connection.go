@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
@@ -39,14 +40,35 @@ type call struct {
 }
 
 const window = 1 << 30
+const frameBytesMax = 16384
+
+// Read is that of the socket, after a flush of queued calls.
+func (c *connection) Read(bytes []byte) (int, error) {
+	if c.lock.TryLock() {
+		_ = c.output.Flush()
+		c.lock.Unlock()
+	} else {
+		// The owner of the lock may wait for a member that first wants its responses read.
+		go c.flush()
+	}
+	return c.socket.Read(bytes)
+}
+
+var dialled uint32
 
 func dial(address, token string) (*connection, error) {
-	socket, err := net.Dial("tcp", address)
+	// Members limit the connections of one address.
+	from := net.IPv4(127, 0, 0, byte(1+atomic.AddUint32(&dialled, 1)/2500))
+	dialer, buffer := net.Dialer{}, 1<<16
+	if *connections > 2500 {
+		dialer, buffer = net.Dialer{LocalAddr: &net.TCPAddr{IP: from}}, 1<<11
+	}
+	socket, err := dialer.Dial("tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	c := &connection{socket: socket, output: bufio.NewWriterSize(socket, 1<<16), next: 1, calls: map[uint32]*call{}, authority: address, token: token}
-	c.framer = http2.NewFramer(c.output, bufio.NewReaderSize(socket, 1<<18))
+	c := &connection{socket: socket, output: bufio.NewWriterSize(socket, buffer), next: 1, calls: map[uint32]*call{}, authority: address, token: token}
+	c.framer = http2.NewFramer(c.output, bufio.NewReaderSize(c, buffer*4))
 	c.framer.SetReuseFrames()
 	c.encoder = hpack.NewEncoder(&c.block)
 	if _, err = c.output.WriteString(http2.ClientPreface); err != nil {
@@ -67,6 +89,14 @@ func dial(address, token string) (*connection, error) {
 
 // open begins a call with a first message; a unary one also ends its side.
 func (c *connection) open(method string, first []byte, isUnary bool, own *call) {
+	c.queue(method, first, isUnary, own)
+	c.flush()
+}
+
+func (c *connection) flush() { c.control(func() error { return nil }) }
+
+// queue is like open, but the call leaves only with the next flush, or before the next read from the socket.
+func (c *connection) queue(method string, first []byte, isUnary bool, own *call) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	own.stream = c.next
@@ -82,8 +112,11 @@ func (c *connection) open(method string, first []byte, isUnary bool, own *call) 
 		}
 	}
 	_ = c.framer.WriteHeaders(http2.HeadersFrameParam{StreamID: own.stream, BlockFragment: c.block.Bytes(), EndHeaders: true})
-	_ = c.framer.WriteData(own.stream, isUnary, framed(first))
-	_ = c.output.Flush()
+	data := framed(first)
+	for ; len(data) > frameBytesMax; data = data[frameBytesMax:] {
+		_ = c.framer.WriteData(own.stream, false, data[:frameBytesMax])
+	}
+	_ = c.framer.WriteData(own.stream, isUnary, data)
 }
 
 // send gives a stream more messages, in one write.

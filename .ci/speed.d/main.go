@@ -3,10 +3,12 @@
 //	load watch --watchers N --connections C --puts P [--ahead A | --every 50ms]   one key with many watchers
 //	load keepalive --streams S --leases L --seconds T                             L leases on each stream, renewed after each response
 //	load call --method put|fresh|publish|advance|claim|grant|login|lock --connections C --streams M --total N [--seconds T]
+//	load run --method put|range|serializable|cas|create|fill|grant --connections C --streams M --total N --seconds T [--keys K] [--value-bytes B]
 //	load locks --connections C --streams M --total N [--one] [--etcd]             takes and releases locks: one each, or one for all
 //	load subscribe --total N                                                      reads N messages that are there already
 //	load partitions --total N --members M --watchers W                            members join a group while routers watch its table
 //	load hold --watchers N [--stalled]                                            watches other keys until it is ended
+//	load record --listen HOST:PORT                                                passes on the calls of other clients, and prints them
 //
 // All take --address HOST:PORT.
 package main
@@ -24,6 +26,9 @@ import (
 
 var (
 	address     = flag.String("address", "127.0.0.1:2379", "")
+	listen      = flag.String("listen", "", "")
+	keys        = flag.Int("keys", 1, "calls choose among so many")
+	valueSize   = flag.Int("value-bytes", valueBytes, "")
 	watchers    = flag.Int("watchers", 1000, "")
 	connections = flag.Int("connections", 10, "")
 	puts        = flag.Int("puts", 1000, "")
@@ -79,10 +84,14 @@ func main() {
 		catchUp()
 	case "partitions":
 		partitions()
+	case "record":
+		record()
+	case "run":
+		run()
 	case "hold":
 		hold()
 	default:
-		fmt.Fprintln(os.Stderr, "load watch|keepalive|call|locks|subscribe|partitions|hold; see main.go")
+		fmt.Fprintln(os.Stderr, "load watch|keepalive|call|run|locks|subscribe|partitions|hold|record; see main.go")
 		os.Exit(2)
 	}
 }

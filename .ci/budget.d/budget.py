@@ -1,0 +1,122 @@
+"""Counts what a request costs the leader and a follower, and compares it with budget.json. See .ci/budget."""
+
+import glob
+import json
+import os
+import shutil
+import sys
+
+from callgrind import Profile, module
+from rounds import Rounds, field
+from servers import Cluster, Lab, run
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+BUDGET = f"{HERE}/budget.json"
+STAGES = {
+    "sockets": ["Reactor", "LinuxSystem", "TLS"],
+    "HTTP/2 and gRPC": ["HPACK", "HTTP2", "GRPC"],
+    "protobuf": ["Protobuf", "EtcdAPI", "HoldfastAPI"],
+    "services": ["Services", "Server", "Observability"],
+    "replica": ["Replica"],
+    "Raft and peers": ["Raft", "Transport"],
+    "log": ["Storage"],
+    "state machine": ["Coordination", "MVCC"],
+}
+COUNTED = {
+    "allocations": r"malloc|calloc|realloc|posix_memalign|aligned_alloc",
+    "retains": r"swift_(bridgeObjectRetain|retain|unownedRetainStrong|weakLoadStrong)(_n)?",
+    "copies": r"(__)?mem(cpy|move).*",
+    "system calls": r"(__libc_)?(send|sendmsg|recv|read|write|writev|pwrite|pwritev2?|fdatasync|epoll_wait|epoll_ctl|syscall)",
+}
+VALUE = field(2, bytes(64))
+# Connections, requests on each, rounds.
+MANY, SINGLE = (64, 4, 16), (1, 1, 256)
+LOADS = {
+    "put": ("Put", MANY, lambda key: field(1, key) + VALUE),
+    # If the key's version is greater than 0, put it, else read it.
+    "compare and put": ("Txn", MANY, lambda key: field(1, b"\x08\x01" + field(3, key) + b"\x20\x00")
+                        + field(2, field(2, field(1, key) + VALUE)) + field(3, field(1, field(1, key)))),
+    "range": ("Range", MANY, lambda key: field(1, key)),
+    "single put": ("Put", SINGLE, lambda key: field(1, key) + VALUE),
+}
+
+
+def stage(symbol):
+    return next((name for name, modules in STAGES.items() if module(symbol) in modules), None)
+
+
+def count(cluster, members, name):
+    """The number of requests, and a profile of each member while it serves them."""
+    method, (connections, streams, measured), request = LOADS[name]
+    rounds = Rounds(members["leader"], f"/etcdserverpb.KV/{method}", request, connections, streams)
+    rounds.run(4)
+    for member in members.values():
+        run("callgrind_control", "--zero", str(member.process.pid))
+    requests = rounds.run(measured)
+    profiles = {}
+    for role, member in members.items():
+        run("callgrind_control", "--dump", str(member.process.pid))
+        [path] = glob.glob(f"callgrind.out.{member.process.pid}.*")
+        profiles[role] = Profile(path)
+        shutil.move(path, os.path.join(os.environ["BUDGET_PROFILES"], f"{name} {role}".replace(" ", "-")))
+    if cluster.members[cluster.leader()] is not members["leader"]:
+        raise SystemExit("the leader has changed")
+    return requests, profiles
+
+
+def report(title, profile, requests):
+    """Prints a table, and returns its sums."""
+    columns = {"instructions": profile.instructions(stage)} | {name: profile.calls_of(pattern, stage) for name, pattern in COUNTED.items()}
+    sums = {name: round(sum(column.values()) / requests, 2) for name, column in columns.items()}
+    print(f"\n{title:<28}" + "".join(f"{name:>14}" for name in columns))
+    for name in [*STAGES, None]:
+        if columns["instructions"][name] >= requests:
+            print(f"  {name or 'other':<26}" + "".join(f"{column[name] / requests:>14,.1f}" for column in columns.values()))
+    print(f"  {'all':<26}" + "".join(f"{value:>14,.1f}" for value in sums.values()), flush=True)
+    return sums
+
+
+def measure(lab):
+    run("clang", "-O2", "-shared", "-fPIC", "-o", "clock.so", f"{HERE}/clock.c")
+    with open("clock", "wb") as switch:
+        switch.write(b"\0")
+    callgrind = ["env", f"LD_PRELOAD={os.getcwd()}/clock.so", "BUDGET_CLOCK=clock",
+                 "valgrind", "--tool=callgrind", "--quiet", "--demangle=no", "--fair-sched=yes"]
+    # No election while a member is slow.
+    serve = [lab.holdfast, "serve", "--heartbeat-interval", "300", "--election-timeout", "3000"]
+    cluster = Cluster(lab, "budget", callgrind + serve).start()
+    for member in cluster.members:
+        member.put("ready")
+    with open("clock", "r+b") as switch:
+        switch.write(b"\1")
+    leader = cluster.leader()
+    members = {"leader": cluster.members[leader], "follower": cluster.members[leader - 1]}
+    found = {}
+    for name in LOADS:
+        requests, profiles = count(cluster, members, name)
+        for role in ["leader"] if name == "range" else members:
+            sums = report(f"{name}, {role}", profiles[role], requests)
+            # For a single put, the number of turns depends on the order in which the disk and the followers respond.
+            if LOADS[name][1] is not SINGLE:
+                found[f"{name}, {role}"] = sums
+    return found
+
+
+def main():
+    with Lab(sys.argv[1], None, sys.argv[2]) as lab:
+        found = measure(lab)
+    if os.environ.get("BUDGET_RECORD"):
+        with open(BUDGET, "w", encoding="utf-8") as file:
+            print(json.dumps(found, indent=2), file=file)
+        return
+    with open(BUDGET, encoding="utf-8") as file:
+        budget = json.load(file)
+    # The 0.1 is for counts near zero, which one more wake-up changes by more than a tenth.
+    excess = [f"  {title}: {value:,} {name}, the budget is {budget[title][name]:,}"
+              for title, sums in found.items() for name, value in sums.items() if value > 1.1 * budget[title][name] + 0.1]
+    if excess:
+        raise SystemExit("\nFAILED: more than a tenth above the budget\n" + "\n".join(excess))
+    print("\n  ok  every count is within a tenth of its budget")
+
+
+main()

@@ -1,0 +1,90 @@
+"""Loads clusters, and reads what that costs their members."""
+
+import collections
+import contextlib
+import glob
+import json
+import re
+import shutil
+import subprocess
+
+from servers import Cluster, run
+
+
+class Bench:
+    def __init__(self, lab, root, rounds):
+        self.lab, self.root, self.rounds = lab, root, rounds
+        self.load_program = f"{root}/.build/speed/load"
+
+    @contextlib.contextmanager
+    def cluster(self, name="holdfast", size=3, flags=(), program=None):
+        """A new cluster, whose data is deleted afterwards."""
+        programs = {"holdfast": [self.lab.holdfast, "serve"], "etcd": [self.lab.etcd, "--log-level", "error"]}
+        offset = {"holdfast": 0, "etcd": 14}.get(name, 7)
+        cluster = Cluster(self.lab, name, (program or programs[name]) + ["--quota-backend-bytes", str(8 << 30), *flags], offset, size).start()
+        try:
+            yield cluster
+        finally:
+            cluster.kill()
+            for member in cluster.members:
+                shutil.rmtree(member.name)
+
+    def command(self, member, method, connections=64, streams=4, total=10**9, seconds=3600, **more):
+        options = dict(method=method, connections=connections, streams=streams, total=total, seconds=seconds, address=member.endpoint, **more)
+        return [self.load_program, "run"] + [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
+
+    def run(self, *arguments, **options):
+        return json.loads(run(*self.command(*arguments, **options)))
+
+    def load(self, cluster, method, *arguments, **options):
+        """Loads the leader. Adds the processor time for a call in µs: of all members, and by role and thread."""
+        leader = leader_of(cluster)
+        before = [thread_times(member) for member in cluster.members]
+        result = self.run(leader, method, *arguments, **options)
+        if result["refused"]:
+            raise SystemExit(f"calls were refused: {result['refused']}")
+        used = {member: thread_times(member) - times for member, times in zip(cluster.members, before)}
+        result["cpu"] = sum(sum(times.values()) for times in used.values()) / result["count"]
+        follower = next((member for member in cluster.members if member is not leader), leader)
+        for role, member in [("leader", leader), ("follower", follower)]:
+            result[role] = {name: time / result["count"] for name, time in used[member].items()}
+        return result
+
+    @contextlib.contextmanager
+    def beside(self, *command):
+        """Runs a load meanwhile."""
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+
+def leader_of(cluster):
+    return cluster.members[cluster.leader()]
+
+
+def thread_times(member):
+    """In µs, by the name of the thread. The first thread is the event loop."""
+    times = collections.Counter()
+    for task in glob.glob(f"/proc/{member.process.pid}/task/*"):
+        with contextlib.suppress(FileNotFoundError), open(f"{task}/comm", encoding="utf-8") as name, open(f"{task}/schedstat", encoding="utf-8") as statistics:
+            is_first = task.endswith(f"/{member.process.pid}")
+            times["loop" if is_first else name.read().strip()] += int(statistics.read().split()[0]) / 1000
+    return times
+
+
+def resident_mebibytes(member):
+    with open(f"/proc/{member.process.pid}/status", encoding="utf-8") as status:
+        return int(re.search(r"VmRSS:\s+(\d+)", status.read())[1]) / 1024
+
+
+def heading(*titles):
+    print("\n| " + " | ".join(titles) + " |\n" + "|---" * len(titles) + "|")
+
+
+def row(*cells):
+    """Numbers get three significant digits."""
+    def text(cell):
+        return cell if isinstance(cell, str) else f"{cell:,}" if isinstance(cell, int) else f"{float(f'{cell:.3g}'):,.12g}"
+    print("| " + " | ".join(map(text, cells)) + " |", flush=True)

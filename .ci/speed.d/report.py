@@ -1,0 +1,118 @@
+"""The tables of the manual's page on performance that compare with etcd 3.5, as Markdown. See .ci/speed."""
+
+import contextlib
+import json
+import os
+import statistics
+import subprocess
+import sys
+import time
+
+import curves
+import kubernetes_calls
+from measure import Bench, heading, leader_of, resident_mebibytes, row
+from servers import Lab
+
+# Name, method, connections, calls at a time on each.
+WORK = [("put", "put", 64, 4), ("put, one at a time", "put", 1, 1), ("linearizable range", "range", 64, 4),
+        ("serializable range", "serializable", 64, 4), ("compare and put", "cas", 64, 4)]
+
+
+def median(results, name):
+    return statistics.median(result[name] for result in results)
+
+
+def table(bench):
+    """Throughput and processor time of both sides, in turn."""
+    with contextlib.ExitStack() as stack:
+        sides = {name: stack.enter_context(bench.cluster(name)) for name in ["holdfast", "etcd"]}
+        if peer := os.environ.get("SPEED_PEER"):
+            sides["peer"] = stack.enter_context(bench.cluster("peer", program=[peer, "serve"]))
+        for cluster in sides.values():
+            bench.load(cluster, "fill", 1, 1, total=10)
+        heading("Work", "Side", "Calls/s", "p50, ms", "µs of processor time", "Holdfast's rate ÷ this", "This time ÷ Holdfast's")
+        for work, method, connections, streams in WORK:
+            results = {name: [] for name in sides}
+            for _ in range(bench.rounds):
+                for name, cluster in sides.items():
+                    results[name].append(bench.load(cluster, method, connections, streams, seconds=1, keys=1000))
+            ours = results["holdfast"]
+            for name, own in results.items():
+                row(work, name, median(own, "rate"), median(own, "p50"), median(own, "cpu"),
+                    median(ours, "rate") / median(own, "rate"), median(own, "cpu") / median(ours, "cpu"))
+
+
+def threads(bench):
+    """Processor time for a put, by thread."""
+    with bench.cluster() as cluster:
+        results = [bench.load(cluster, "put", seconds=1, keys=1000) for _ in range(bench.rounds)]
+    heading("Member", "Event loop, µs", "Log thread, µs")
+    for role in ["leader", "follower"]:
+        row(role, *(median([result[role] for result in results], name) for name in ["loop", "log"]))
+
+
+def single(bench):
+    """The parts of one put's latency, as differences between calls that lack them."""
+    def latency(cluster, method):
+        return median([bench.load(cluster, method, 1, 1, total=1000) for _ in range(bench.rounds)], "p50")
+
+    with bench.cluster(size=1) as cluster:
+        alone = latency(cluster, "put")
+        metrics = cluster.members[0].metrics()
+        disk = sum(1000 * metrics[f"etcd_disk_wal_{name}_duration_seconds_sum"] / metrics[f"etcd_disk_wal_{name}_duration_seconds_count"] for name in ["write", "fsync"])
+    with bench.cluster() as cluster:
+        whole, local, confirmed = (latency(cluster, method) for method in ["put", "serializable", "range"])
+    heading("Part", "ms", "%")
+    for part, share in [("client to leader and back: a serializable range", local), ("leader to followers and back: what a linearizable range adds", confirmed - local),
+                        ("write and flush, the mean on a single member", disk), ("log thread and state machine: the rest of a put on a single member", alone - local - disk),
+                        ("three members share two cores and a disk: the rest", whole - alone - (confirmed - local)), ("a put", whole)]:
+        row(part, share, round(100 * share / whole))
+
+
+def restart(bench):
+    """One member with a million keys is killed, and started again."""
+    heading("Side", "Keys written by", "MiB before", "Seconds to the first put", "MiB after")
+    for name, method, total in [("holdfast", "create", 10**6), ("holdfast", "fill", 10**4), ("etcd", "fill", 10**4)]:
+        with bench.cluster(name, size=1) as cluster:
+            bench.load(cluster, method, 16, 16 if method == "create" else 1, total=total)
+            before, times = resident_mebibytes(cluster.members[0]), []
+            for _ in range(3):
+                cluster.kill()
+                began = time.monotonic()
+                cluster.start().members[0].put("first")
+                times.append(time.monotonic() - began)
+            row(name, "puts" if method == "create" else "transactions of 100", before, statistics.median(times), resident_mebibytes(cluster.members[0]))
+
+
+def nodes(bench):
+    """More and more Kubernetes nodes, until a cluster does not keep up. SPEED_NODES has other numbers, such as "holdfast:50000 etcd:9000"."""
+    sizes = [2_500, 5_000, 7_500, 10_000, 15_000, 20_000, 30_000, 40_000, 50_000, 70_000, 100_000, 150_000]
+    given = [word.split(":") for word in os.environ.get("SPEED_NODES", "").split()]
+    heading("Side", "Nodes", "Calls/s", "p99 of calls, ms", "p99 of watch events, ms", "Keeps up")
+    for name in ["holdfast", "etcd"]:
+        for size in [int(size) for side, size in given if side == name] if given else sizes:
+            with bench.cluster(name) as cluster:
+                command = [bench.lab.holdfast, "bench", "kubernetes", "--endpoints", cluster.endpoints, "--nodes", str(size), "--time", "20s", "-w", "json"]
+                done = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
+            if not done.stdout:
+                raise SystemExit(done.stderr)
+            result = json.loads(done.stdout)
+            calls, events = result["results"]["all_calls"], result["results"]["watch_events"]
+            row(name, size, calls["per_second"], calls["latency_ms"]["p99"], events["latency_ms"]["p99"], "yes" if result["keeps_up"] else "no")
+            if not result["keeps_up"]:
+                break
+
+
+def main():
+    holdfast, etcd_folder, port, root, *wanted = sys.argv[1:]
+    parts = {part.__name__: [part] for part in [table, threads, single, restart, nodes]}
+    parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
+    parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program, f"{root}/.build/kubernetes/bin")]
+    if unknown := [name for name in wanted if name not in parts]:
+        raise SystemExit(f"no part {unknown[0]}; use {', '.join(parts)}")
+    for part in [part for name in wanted for part in parts[name]]:
+        with Lab(holdfast, etcd_folder, port) as lab:
+            part(Bench(lab, root, int(os.environ.get("SPEED_ROUNDS", "5"))))
+
+
+main()
