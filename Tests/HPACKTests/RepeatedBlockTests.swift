@@ -5,7 +5,8 @@ import Testing
 @Suite struct RepeatedBlockTests {
     private var decoder = HeaderDecoder()
     /// Adds `a: 1` or `b: 2` to the table.
-    private let (addA, addB) = (hex("40 01 61 01 31"), hex("40 01 62 01 32"))
+    private let addA = hex("40 01 61 01 31")
+    private let addB = hex("40 01 62 01 32")
     private let newest = hex("be")
 
     @Test("the same block names another field once the table has changed")
