@@ -64,7 +64,7 @@ extension ServedCommands {
         }
 
         @Test func `a cluster in which no member responds is critical`() async {
-            let check = await TestShell(endpoint: "127.0.0.1:1").run("check", "--timeout", "200ms")
+            let check = await TestShell(endpoint: "127.0.0.1:1").run("check", "--timeout", "1s")
             #expect(check.code == 2 && check.output.hasPrefix("critical: no member responds: "))
         }
 

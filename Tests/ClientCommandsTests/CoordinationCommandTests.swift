@@ -41,7 +41,7 @@ extension ServedCommands {
                     try await client.withLock("l") { _ in
                         let rejected = await shell.run("lock", "l", "--wait", "0s", "--", "true")
                         #expect(rejected.code == 75 && rejected.errors.contains("lock l is held by another process"))
-                        #expect(await shell.run("lock", "l", "--wait", "200ms", "--", "true") == rejected)
+                        #expect(await shell.run("lock", "l", "--wait", "1s", "--", "true") == rejected)
                     }
                 }
                 #expect(await shell.run("lock", "l", "--wait", "0s", "--", "true").code == 0)

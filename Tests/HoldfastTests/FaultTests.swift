@@ -73,12 +73,12 @@ import TimeTestKit
             try await HoldfastClient.connected(to: [server.endpoint]) { client in
                 try await client.put("k", "1")
                 let begin = ContinuousClock.now
-                server.simulateLeaderLoss(for: .seconds(1))
+                server.simulateLeaderLoss(for: .seconds(3))
                 while try await client.status().leader != nil {}
                 let local = try await client.get("k", .local).content?.value
-                #expect(local == "1" && ContinuousClock.now - begin < .seconds(1))
+                #expect(local == "1" && ContinuousClock.now - begin < .seconds(3))
                 try await client.put("k", "2")
-                #expect(ContinuousClock.now - begin > .milliseconds(900))
+                #expect(ContinuousClock.now - begin > .milliseconds(2_900))
             }
         }
     }

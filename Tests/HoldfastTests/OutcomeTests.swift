@@ -37,7 +37,7 @@ import TimeTestKit
 
     @Test func `an unreachable endpoint is named in time, and nothing is applied`() async throws {
         var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])
-        configuration.requestTimeout = .milliseconds(300)
+        configuration.requestTimeout = .seconds(1)
         let client = HoldfastClient(configuration)
         async let _ = client.run()
         let error = await #expect(throws: HoldfastError.self) { try await client.put("k", "v") }

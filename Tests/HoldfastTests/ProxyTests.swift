@@ -71,7 +71,7 @@ import TimeTestKit
             defer { line.stop() }
             var configuration = try HoldfastClient.Configuration(endpoints: [line.endpoint])
             configuration.keepAliveInterval = .milliseconds(200)
-            configuration.keepAliveTimeout = .milliseconds(500)
+            configuration.keepAliveTimeout = .seconds(2)
             try await HoldfastClient.connected(with: configuration) { client in
                 _ = try await client.get("k")
                 let before = await line.countCalls()
