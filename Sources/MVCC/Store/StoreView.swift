@@ -44,7 +44,7 @@ public struct StoreView: Sendable {
         }
     }
 
-    /// The result of a valid query for which ``RangeQuery/isLookup`` is true, at a tenth of the cost of a ``RangeCursor``.
+    /// The result of a valid query for which ``RangeQuery/isLookup`` is true, at a fifth of the cost of a ``RangeCursor``.
     public func lookUp(_ query: RangeQuery) -> RangeResult {
         guard var found = get(query.range.key) else { return RangeResult(keyValues: [], more: false, count: 0) }
         if query.keysOnly { found.value = [] }
