@@ -1,5 +1,6 @@
 """The tables of the manual's page on performance that compare with etcd 3.5, as Markdown. See .ci/speed."""
 
+import collections
 import contextlib
 import json
 import os
@@ -43,12 +44,18 @@ def table(bench):
 
 
 def threads(bench):
-    """Processor time for a put, by thread."""
-    with bench.cluster() as cluster:
-        results = [bench.load(cluster, "put", seconds=1, keys=1000) for _ in range(bench.rounds)]
-    heading("Member", "Event loop, µs", "Log thread, µs")
-    for role in ["leader", "follower"]:
-        row(role, *(median([result[role] for result in results], name) for name in ["loop", "log"]))
+    """Processor time for a put, by thread: without connection threads and with one, in turn."""
+    results = {0: [], 1: []}
+    for _ in range(bench.rounds):
+        for count, found in results.items():
+            with bench.cluster(flags=["--connection-threads", str(count)]) as cluster:
+                bench.load(cluster, "put", total=5000, keys=1000)
+                found.append(bench.load(cluster, "put", seconds=1, keys=1000))
+    heading("Connection threads", "Puts/s", "Member", "Event loop, µs", "Connection thread, µs", "Log thread, µs")
+    for count, found in results.items():
+        for role in ["leader", "follower"]:
+            times = [collections.Counter(result[role]) for result in found]
+            row(count, median(found, "rate"), role, *(median(times, name) for name in ["loop", "connections-1", "log"]))
 
 
 def single(bench):

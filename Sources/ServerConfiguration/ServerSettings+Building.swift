@@ -77,6 +77,10 @@ extension ServerSettings {
             else: transactionOperationsMax)
         streamsMax = try values.integer(
             .maxConcurrentStreams, in: SettingsLimits.streams, unit: " streams", else: streamsMax)
+        if let text = values.text(.connectionThreads), text != "auto" {
+            connectionThreads = try values.integer(
+                .connectionThreads, in: SettingsLimits.connectionThreads, unit: " threads, or auto", else: 0)
+        }
     }
 
     private static func boolean(_ flag: SupportedFlag, _ values: FlagValues) throws(SettingsError) -> Bool? {

@@ -44,6 +44,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var transactionOperationsMax: Int
     /// Maximum number of calls and streams that a client may have open on one connection; 0 for no limit. Memory limits them in any case.
     public var streamsMax: Int
+    /// The number of threads for client connections; 0 if the member's loop serves them. Nil chooses it by the number of cores.
+    public var connectionThreads: Int?
     /// How often idle watchers that request it get progress notifications, in milliseconds.
     public var watchProgressMilliseconds: Int
     /// The shortest TTL of a lease, in milliseconds; nil for etcd's rule: one and a half election timeouts in whole seconds.
@@ -167,5 +169,12 @@ extension ServerSettings {
                 return .rejected(error)
             }
         }
+    }
+}
+
+extension ServerSettings {
+    /// The number of connection threads on a machine with this many cores. With few cores, hand-overs between threads cost more than they gain.
+    public func connectionThreadCount(cores: Int) -> Int {
+        connectionThreads ?? (cores <= 2 ? 0 : min(cores / 2, SettingsLimits.automaticConnectionThreadsMax))
     }
 }

@@ -18,6 +18,9 @@ public enum SettingsLimits {
     static let transactionOperations: ClosedRange<Int64> = 1...1_000_000
     /// The range of HTTP/2's setting.
     public static let streams: ClosedRange<Int64> = 0...4_294_967_295
+    public static let connectionThreads: ClosedRange<Int64> = 0...64
+    /// More threads than this produce requests faster than the member's loop can execute them.
+    public static let automaticConnectionThreadsMax = 4
     public static let quotaBytes: ClosedRange<Int64> = -1...1 << 50
     static let tokenSeconds: ClosedRange<Int64> = 1...31_536_000
     /// Each step doubles the time: 10 takes about 60 ms, and 16 four seconds. bcrypt allows up to 31, which would take a day.

@@ -116,7 +116,7 @@ extension Connection {
             if endStream { endLocal(slot) }
             return .accepted
         }
-        guard count == 0 || hasQueueRoom(slot) else { return .rejected }
+        guard count == 0 || !limits.rejectsData || hasQueueRoom(slot) else { return .rejected }
         return enqueue(slot, prefix, bytes, end: endStream ? .mark : .open)
     }
 

@@ -27,12 +27,12 @@ public final class Connection {
     private var number: UInt32 = 0
     private var interest: EventPoll.Events = .readable
     private var phase = Phase.open
-    private var output = OutputQueue()
+    private var output: OutputQueue
     private var tls: TLSSession?
     /// Whether the peer may still choose plain text: its first byte decides.
     private var mayBePlain: Bool
     /// Encrypted output.
-    private var sealed = OutputQueue()
+    private var sealed: OutputQueue
     /// The TLS error, if there is one. The peer gets a TLS alert, and the connection lingers like any other before it closes.
     private var tlsFailure: TLSError?
     private var isQueuedForFlush = false
@@ -58,8 +58,10 @@ public final class Connection {
 
     init(
         _ socket: consuming Socket, peer: SocketAddress, on loop: EventLoop, _ limits: ConnectionLimits,
-        tls: TLSSession?, mayBePlain: Bool = false
+        tls: TLSSession?, mayBePlain: Bool = false, output: OutputQueue = OutputQueue(),
+        sealed: OutputQueue = OutputQueue()
     ) throws(SystemError) {
+        (self.output, self.sealed) = (output, sealed)
         self.peer = peer
         self.loop = loop
         self.limits = limits
@@ -71,7 +73,7 @@ public final class Connection {
         self.socket = consume socket
         number = try loop.register(raw, interest, .connection(self))
         // A TLS client sends its handshake before there is any output.
-        if tls != nil { queueForFlush() }
+        if tls != nil || !output.isEmpty { queueForFlush() }
     }
 
     /// Whether `write` still accepts output.
@@ -448,6 +450,17 @@ extension Connection {
         output = OutputQueue()
         sealed = OutputQueue()
         loop.addToClosings(self, tlsFailure.map(CloseReason.insecure) ?? reason)
+    }
+
+    /// Takes the socket from this loop, so that another loop can adopt it. The handler gets no further calls.
+    /// Returns nil if the connection is no longer open. Do not call it from `received`: decrypted input may still wait.
+    public func detach() -> DetachedConnection? {
+        guard isOpen, let socket = socket.take() else { return nil }
+        if isPriority { loop.setPriority(self, false) }
+        loop.unregister(raw)
+        (phase, handler) = (.closed, nil)
+        return DetachedConnection(
+            socket, peer: peer, limits, tls: tls.take(), mayBePlain: mayBePlain, output: output, sealed: sealed)
     }
 
     /// Closes without calling the handler, because the loop is being destroyed.

@@ -19,6 +19,9 @@ public final class LoopHandle: Sendable {
         if isFirst { bell.ring() }
     }
 
+    /// Makes the loop run a turn.
+    func wake() { bell.ring() }
+
     /// Whether the caller is on the thread that runs the loop or ran its last turn. True if no turn has run yet.
     public var isOnLoopThread: Bool {
         let owner = threadID.load(ordering: .relaxed)

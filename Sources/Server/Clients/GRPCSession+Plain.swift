@@ -4,7 +4,7 @@ internal import Reactor
 /// Requests over HTTP/2 that are not gRPC: health, metrics, and calls as JSON.
 extension GRPCSession {
     func beginExchange(_ call: CallID, endStream: Bool) {
-        guard let fields = server.fields(of: call) else { return }
+        guard let fields = transport.fields(of: call) else { return }
         let exchange = HTTPSession(
             PlainExchange(self, call, fields, member.httpLimits), of: self, scope: scope, member: member)
         exchanges[call] = exchange

@@ -3,7 +3,6 @@ internal import GRPC
 internal import MVCC
 internal import HTTP2
 internal import Reactor
-internal import ServerConfiguration
 internal import Services
 
 /// Clients that read their responses slowly or not at all.
@@ -13,24 +12,6 @@ internal import Services
 extension GRPCSession {
     /// If more bytes than this wait on a connection, its largest stream not counted, a stream gets no more data while some of its own waits.
     static let crowdedBytes = 2 << 20
-    /// How long a stream must be stalled before it is ended for the sake of its own connection, or of other connections.
-    private static let stalledForOwn: UInt64 = 10_000_000_000
-    private static let stalledForOthers: UInt64 = 120_000_000_000
-
-    static func limits(of member: MemberServer) -> GRPC.Limits {
-        var limits = member.grpcLimits
-        if member.settings.streamsMax > 0 { limits.transport.streamsMax = member.settings.streamsMax }
-        // Stalled clients are handled here instead, depending on the memory that is available.
-        limits.transport.streamStallNanoseconds = 0
-        return limits
-    }
-
-    /// Trailers for errors of requests that never arrived completely.
-    static let notApplied: Metadata = {
-        var metadata = Metadata()
-        metadata.append("holdfast-outcome", RequestError.Outcome.notApplied.rawValue)
-        return metadata
-    }()
 
     var hasUnreadResponses: Bool { postponement != nil }
 
@@ -41,12 +22,12 @@ extension GRPCSession {
     /// Whether to hold back events for a watch stream. The stream is notified when its client has read more.
     func holdsBack(_ call: CallID) -> Bool {
         guard !hasEnded else { return true }
-        guard server.queuedBytes > Self.crowdedBytes else { return false }
-        if !server.hasRoom(for: call, messageBytes: 0) {
+        guard transport.queuedBytes > Self.crowdedBytes else { return false }
+        if !transport.hasRoom(for: call, messageBytes: 0) {
             postponed.withoutRoom.append(call)
             return true
         }
-        return server.queuedBytesBesideLargest() > Self.crowdedBytes && server.awaitsWritable(call)
+        return transport.queuedBytesBesideLargest() > Self.crowdedBytes && transport.awaitsWritable(call)
     }
 
     /// Whether the client has memory left for another watcher.
@@ -64,14 +45,14 @@ extension GRPCSession {
     }
 
     /// Stops reading requests of a call whose client does not read the responses. What its flow-control window still allows arrives.
-    func pauseRequests(_ call: CallID) { server.pause(call) }
+    func pauseRequests(_ call: CallID) { transport.pause(call) }
 
-    func resumeRequests(_ call: CallID) { server.resume(call) }
+    func resumeRequests(_ call: CallID) { transport.resume(call) }
 
     /// Resumes responses that were postponed, as far as the client has read earlier ones.
     func resumePostponed() {
         guard !postponed.isEmpty else { return }
-        postponed.sweep { server.progress(of: $0) != nil }
+        postponed.sweep { transport.progress(of: $0) != nil }
         resumeWithoutRoom()
         switch postponement {
         case .untilTaken: return
@@ -79,7 +60,7 @@ extension GRPCSession {
         case nil: break
         }
         while postponement == nil, let next = postponed.reads.popFirst() {
-            if server.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
+            if transport.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
         }
         // Each stream at most once in a turn: it may be postponed again at once.
         for _ in 0..<postponed.streams.count where postponement == nil {
@@ -94,7 +75,7 @@ extension GRPCSession {
     /// Each of these calls sends something, or waits again.
     private func resumeWithoutRoom() {
         for _ in 0..<postponed.withoutRoom.count {
-            guard let next = postponed.withoutRoom.first, server.hasRoom(for: next) else { return }
+            guard let next = postponed.withoutRoom.first, transport.hasRoom(for: next) else { return }
             _ = postponed.withoutRoom.popFirst()
             isWritable(next)
         }
@@ -102,30 +83,25 @@ extension GRPCSession {
 
     /// Ends calls whose clients do not read, if they take memory that others need: the longest stalled first.
     func endStalledCalls() {
-        let isCrowded = server.queuedBytesBesideLargest() > server.limits.transport.sendQueueBytesMax
-        guard isCrowded || (member.backlog.isTooLarge && server.queuedBytes > ResponseBackpressure.sessionShareBytes)
-        else {
-            return
-        }
-        for call in server.callsStalled(for: isCrowded ? Self.stalledForOwn : Self.stalledForOthers) {
-            cutShort(call)
-        }
+        let isCrowded = transport.queuedBytesBesideLargest() > member.grpcLimits.transport.sendQueueBytesMax
+        let burdensOthers = member.backlog.isTooLarge && transport.queuedBytes > ResponseBackpressure.sessionShareBytes
+        guard isCrowded || burdensOthers else { return }
+        let stalled = transport.stalledCalls()
+        for call in isCrowded ? stalled.forOwn : stalled.forOthers { cutShort(call) }
     }
 
     private func cutShort(_ call: CallID) {
         if exchanges[call] != nil {
             forget(call)
-            return server.reset(call, .cancel)
+            return transport.reset(call, .cancel)
         }
-        let isOpen = server.progress(of: call) != nil
+        let isOpen = transport.progress(of: call) != nil
         if isOpen {
             forget(call)
             recordEnd(of: call, .unavailable)
         }
-        var trailing = Metadata()
-        trailing.append("holdfast-outcome", RequestError.Outcome.unknown.rawValue)
         let text =
             "holdfast: the client reads its responses too slowly, and this member needs their memory; continue after the last response"
-        server.cutShort(call, Status(.unavailable, text), trailing: trailing)
+        transport.cutShort(call, Status(.unavailable, text), trailing: Metadata(outcome: .unknown))
     }
 }

@@ -8,21 +8,17 @@ internal import LinuxSystem
 internal import Reactor
 internal import Services
 
-/// One client connection that speaks gRPC. It passes bytes from the loop to the protocol state machine, and calls from there to the member.
+/// One client connection that speaks gRPC. It passes calls from its ``CallTransport`` to the member, and their responses back.
 final class GRPCSession: ConnectionHandler, CallConnection {
     let number: UInt32
     /// Which requests the connection's port serves.
     let scope: HTTPSession.Scope
     unowned let member: MemberServer
-    let carrier: SessionCarrier
-    var server: ServerConnection
+    let transport: any CallTransport
     private var isDirty = false
-    private var isReadingPaused = false
     private(set) var hasEnded = false
     /// The member has removed this session.
     private var hasLeft = false
-    /// The client broke the protocol, or exceeded the limits for useless requests.
-    private var wasAbused = false
     private var hasRequested = false
     var streams: [CallID: any ResponseStream] = [:]
     /// Requests that are not gRPC, and those whose responses were completed in this turn.
@@ -35,15 +31,11 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     var watcherBytes = 0
     var postponed = PostponedResponses()
 
-    init(number: UInt32, carrier: SessionCarrier, scope: HTTPSession.Scope = .everything, member: MemberServer) {
+    init(number: UInt32, transport: any CallTransport, scope: HTTPSession.Scope, member: MemberServer) {
         self.number = number
         self.scope = scope
-        self.carrier = carrier
+        self.transport = transport
         self.member = member
-        server = ServerConnection(
-            methods: scope == .everything ? member.methods : MethodTable([]), limits: Self.limits(of: member),
-            decompression: .system, rejectionTrailers: Self.notApplied, servesPlainHTTP: true,
-            now: member.loop.now.nanoseconds)
         markDirty()
     }
 
@@ -69,15 +61,11 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private func end() {
         guard !hasEnded else { return }
         hasEnded = true
-        if case .socket(let connection) = carrier {
-            connection.handler = nil
-            let percentUsed = server.tolerancePercentUsed(now: member.loop.now.nanoseconds)
-            member.recordAbuse(
-                wasAbused ? .abuse : .end(percentUsed: percentUsed, hasRequested: hasRequested), of: connection)
-        }
         postponed = PostponedResponses()
-        server.socketClosed()
-        if case .socket(let connection) = carrier { member.clientConnections.ended(connection.peer) }
+        if let misuse = transport.end(now: member.loop.now.nanoseconds) {
+            member.connectionEnded(
+                peer, misuse.isAbuse ? .abuse : .end(percentUsed: misuse.percentUsed, hasRequested: hasRequested))
+        }
         endCalls()
     }
 
@@ -87,7 +75,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private func endCalls() {
         var nothing = UnsafeRawBufferPointer(start: nil, count: 0)
         for _ in 0..<Self.endingsPerTurnMax {
-            guard let event = server.poll(&nothing, now: member.loop.now.nanoseconds) else { return hasEndedCalls() }
+            guard let event = transport.poll(&nothing, now: member.loop.now.nanoseconds) else { return hasEndedCalls() }
             take(event)
         }
         markDirty()
@@ -105,93 +93,52 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     // MARK: From the services
 
-    func methodIndex(of call: CallID) -> Int? { server.progress(of: call)?.method }
+    func methodIndex(of call: CallID) -> Int? { transport.progress(of: call)?.method }
 
     /// The client's deadline for a call; nil if there is none.
-    func deadline(of call: CallID) -> Instant? { server.deadline(of: call).map { Instant(nanoseconds: $0) } }
+    func deadline(of call: CallID) -> Instant? { transport.deadline(of: call).map { Instant(nanoseconds: $0) } }
 
-    /// Compares the header fields in place, because this runs for every call.
-    func requiresLeader(_ call: CallID) -> Bool {
-        guard let fields = server.fields(of: call), let index = fields.firstIndex(of: Self.hasLeader) else {
-            return false
-        }
-        return fields.value(at: index, equals: "true")
-    }
+    func requiresLeader(_ call: CallID) -> Bool { transport.fields(of: call)?.requiresLeader ?? false }
 
-    /// The value of a numeric metadata field of a call.
-    func number(of field: [UInt8], _ call: CallID) -> UInt64? {
-        guard let fields = server.fields(of: call), let index = fields.firstIndex(of: field) else { return nil }
-        return UInt64(String(decoding: fields.value(at: index), as: UTF8.self))
-    }
+    func number(of field: [UInt8], _ call: CallID) -> UInt64? { transport.fields(of: call)?.number(of: field) }
 
-    /// The conditions of a write, as in the client's metadata.
     func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) {
-        guard let fields = server.fields(of: call) else { return (nil, []) }
-        let operation = fields.firstIndex(of: ConditionsText.operationField).map(fields.value(at:))
-        guard fields.firstIndex(of: ConditionsText.fenceField) != nil else { return (operation, []) }
-        let fences = (0..<fields.count).filter { fields.name(at: $0) == ConditionsText.fenceField }
-        return (operation, fences.map(fields.value(at:)))
+        transport.fields(of: call)?.conditions ?? (nil, [])
     }
 
-    /// With this metadata etcd's clients request an error while there is no leader.
-    private static let hasLeader = Array("hasleader".utf8)
+    func token(of call: CallID) -> [UInt8]? { transport.fields(of: call)?.token }
 
-    /// The auth token of a call, from gRPC metadata or from a gateway's header field.
-    func token(of call: CallID) -> [UInt8]? {
-        guard let fields = server.fields(of: call),
-            let index = fields.firstIndex(of: Self.tokenField) ?? fields.firstIndex(of: Self.authorizationField)
-        else { return nil }
-        let value = fields.value(at: index)
-        return value.starts(with: Self.bearer) ? Array(value.dropFirst(Self.bearer.count)) : value
-    }
+    var peer: SocketAddress { transport.peer }
 
-    private static let tokenField = Array("token".utf8)
-    private static let authorizationField = Array("authorization".utf8)
-    private static let bearer = Array("Bearer ".utf8)
-
-    var peer: SocketAddress { carrier.peer }
-
-    /// The common name in the client's certificate. Calls of the gateway have none, because they arrived over HTTP.
-    var certifiedName: String? {
-        if case .socket(let connection) = carrier { connection.peerName } else { nil }
-    }
-
-    func respond(_ call: CallID, _ message: [UInt8]) {
-        guard server.hasRoom(for: call, messageBytes: message.count) else { return reject(call, Self.lostResponse) }
-        recordEnd(of: call, .ok, withMessage: true)
-        server.respond(call, message)
-        countBacklog()
-        markDirty()
-    }
+    var certifiedName: String? { transport.certifiedName }
 
     /// Sends a response. If it is the stored result of an earlier attempt, a trailer says so.
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
-        guard replay != .none else { return respond(call, message) }
-        guard server.sendMessage(call, message) != .rejected else { return reject(call, Self.lostResponse) }
-        var trailing = Metadata()
-        trailing.append("holdfast-replay", replay == .whole ? "whole" : "shortened")
+        guard transport.mayRespond(call, bytes: message.count) else {
+            return finish(call, .lostResponse, trailing: Metadata(outcome: .unknown))
+        }
+        var trailing: Metadata?
+        if replay != .none {
+            trailing = Metadata()
+            trailing?.append("holdfast-replay", replay == .whole ? "whole" : "shortened")
+        }
         recordEnd(of: call, .ok, withMessage: true)
-        server.finish(call, .ok, trailing: trailing)
+        transport.respond(call, message, trailing: trailing)
         countBacklog()
         markDirty()
     }
 
-    /// The request may have been a write that was applied: only its response is lost.
-    private static let lostResponse = RequestError(
-        .resourceExhausted, "holdfast: the client reads its responses too slowly, and too many wait", outcome: .unknown)
-
     func reject(_ call: CallID, _ rejection: RequestError) {
-        var trailing = Metadata()
-        trailing.append("holdfast-outcome", rejection.outcome.rawValue)
+        var trailing = Metadata(outcome: rejection.outcome)
         if let details = rejection.details { trailing.append("grpc-status-details-bin", details) }
-        recordEnd(of: call, rejection.code)
-        server.finish(call, Status(rejection.code, rejection.message), trailing: trailing)
-        markDirty()
+        finish(call, Status(rejection.code, rejection.message), trailing: trailing)
     }
 
-    func finish(_ call: CallID) {
-        recordEnd(of: call, .ok)
-        server.finish(call, .ok)
+    func finish(_ call: CallID) { finish(call, .ok, trailing: Metadata()) }
+
+    private func finish(_ call: CallID, _ status: Status, trailing: Metadata) {
+        recordEnd(of: call, status.code)
+        transport.finish(call, status, trailing: trailing)
         markDirty()
     }
 
@@ -199,16 +146,15 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// As after `.congested`, the call is notified when there is room.
     @discardableResult
     func send(_ call: CallID, _ message: [UInt8]) -> SendOutcome {
-        send(call, count: 1) { $0.sendMessage(call, message) }
+        sent(call, count: 1, transport.sendMessage(call, message))
     }
 
     /// Sends several messages together, or none of them.
     func send(_ call: CallID, _ batch: MessageBatch) -> SendOutcome {
-        send(call, count: batch.count) { $0.sendMessages(call, batch) }
+        sent(call, count: batch.count, transport.sendMessages(call, batch))
     }
 
-    private func send(_ call: CallID, count: Int, _ body: (inout ServerConnection) -> SendOutcome) -> SendOutcome {
-        let outcome = body(&server)
+    private func sent(_ call: CallID, count: Int, _ outcome: SendOutcome) -> SendOutcome {
         if outcome == .rejected { postponed.withoutRoom.append(call) } else { recordSent(call, count) }
         countBacklog()
         markDirty()
@@ -216,14 +162,14 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     private func recordSent(_ call: CallID, _ count: Int) {
-        if let progress = server.progress(of: call) {
+        if let progress = transport.progress(of: call) {
             member.metrics.calls.sentMessages(progress.method, count: count)
         }
     }
 
     /// Call this before the call ends: afterwards its method and start time are not known.
     func recordEnd(of call: CallID, _ code: StatusCode, withMessage: Bool = false) {
-        guard let progress = server.progress(of: call) else { return }
+        guard let progress = transport.progress(of: call) else { return }
         let member = member
         if withMessage { member.metrics.calls.sentMessages(progress.method) }
         member.metrics.calls.ended(
@@ -232,7 +178,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
     func beginResponse(_ call: CallID) {
-        server.sendInitialMetadata(call)
+        transport.sendInitialMetadata(call)
         markDirty()
     }
 
@@ -259,7 +205,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Checks the timeouts of the connection and its calls.
     func checkDeadlines(now: Instant) {
         guard !hasEnded else { return }
-        server.checkDeadlines(now: now.nanoseconds)
+        transport.checkDeadlines(now: now.nanoseconds)
         for call in exchanges.keys.sorted() { exchanges[call]?.checkDeadlines(now: now) }
         endStalledCalls()
         pollWithoutInput()
@@ -268,7 +214,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     /// Ends the connection once its calls have ended.
     func shutDown() {
-        server.shutDown()
+        transport.shutDown()
         markDirty()
     }
 
@@ -277,29 +223,16 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         isDirty = false
         endExchanges()
         guard !hasEnded else { return endCalls() }
-        if !carrier.isCongested {
-            let now = member.loop.now.nanoseconds
-            carrier.withOutput { output in
-                let before = output.count
-                server.takeOutput(into: &output, now: now)
-                member.metrics.clientBytesSent &+= UInt64(output.count - before)
-            }
+        if let bytes = transport.writeOutput(now: member.loop.now.nanoseconds) {
+            member.metrics.clientBytesSent &+= UInt64(bytes)
             pollWithoutInput()
             countBacklog()
             countHeld()
             resumePostponed()
             // What exceeds one piece of output is sent in the next turn, without waiting for another event.
-            if server.pendingOutputBytes > 0, !carrier.isCongested { member.loop.requestTurn() }
+            if transport.hasMoreOutput { member.loop.requestTurn() }
         }
-        let mustPause = !server.wantsInput
-        if mustPause != isReadingPaused {
-            isReadingPaused = mustPause
-            carrier.setReadingPaused(mustPause)
-        }
-        if server.isFinished {
-            carrier.close(afterAbuse: wasAbused)
-            end()
-        }
+        if transport.endTurn() { end() }
     }
 
     // MARK: Calls
@@ -312,9 +245,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private func poll(_ input: inout UnsafeRawBufferPointer) {
         let now = member.loop.now.nanoseconds
         countHeld()
-        while let event = server.poll(&input, now: now) { take(event) }
-        let hasMore = server.pendingOutputBytes > 0 || server.isFinished
-        if hasMore || !postponed.isEmpty { markDirty() }
+        while let event = transport.poll(&input, now: now) { take(event) }
+        if transport.needsFlush || !postponed.isEmpty { markDirty() }
     }
 
     private func take(_ event: ServerEvent) {
@@ -328,7 +260,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         case .cancelled(let call):
             forget(call)
             recordEnd(of: call, .cancelled)
-            server.finish(call, Status(.cancelled))
+            transport.finish(call, Status(.cancelled), trailing: Metadata())
         case .writable(let call): isWritable(call)
         case .plainRequest(let call, let endStream):
             hasRequested = true
@@ -339,12 +271,12 @@ final class GRPCSession: ConnectionHandler, CallConnection {
             member.metrics.calls.began(method)
             member.host.open(method, Call(self, call))
         case .message(let call, let message):
-            guard let method = server.progress(of: call)?.method else { return }
+            guard let method = transport.progress(of: call)?.method else { return }
             member.metrics.calls.receivedMessage(method)
             member.host.message(method, message, Call(self, call))
-        case .closed(let closure): wasAbused = closure.code != .noError
+        case .closed: break
         case .halfClosed(let call):
-            if let method = server.progress(of: call)?.method { member.host.halfClosed(method, Call(self, call)) }
+            if let method = transport.progress(of: call)?.method { member.host.halfClosed(method, Call(self, call)) }
         }
     }
 
@@ -360,7 +292,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     func isWritable(_ call: CallID) {
         if let exchange = exchanges[call] { return exchange.isWritable() }
         advance(call)
-        if let method = server.progress(of: call)?.method { member.host.writable(method, Call(self, call)) }
+        if let method = transport.progress(of: call)?.method { member.host.writable(method, Call(self, call)) }
     }
 
     /// Sends messages of a response stream until it must wait for the client.
@@ -371,7 +303,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
                 return
             }
             // Reading the next message consumes it, so there must be room first.
-            guard server.hasRoom(for: call) else {
+            guard transport.hasRoom(for: call) else {
                 postponed.withoutRoom.append(call)
                 return
             }
@@ -408,17 +340,17 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     var postponement: ResponseBackpressure.Postponement? { member.backlog.postponement(forSessionWith: backlogBytes) }
 
     func countBacklog() {
-        let bytes = server.queuedBytes + server.pendingOutputBytes + carrier.ownedBytes
+        let bytes = transport.unsentBytes
         member.backlog.replace(backlogBytes, with: bytes)
         backlogBytes = bytes
     }
 
     /// Updates the memory that the calls hold, and the connection's limit.
     func countHeld() {
-        let own = server.heldBytesInAll + watcherBytes
+        let own = transport.heldBytes + watcherBytes
         if own != heldBytes { member.clientConnections.replace(heldBytes, with: own) }
         heldBytes = own
-        server.bytesAllowed = member.clientConnections.bytesAllowed(holding: own) - watcherBytes
+        transport.allow(bytes: member.clientConnections.bytesAllowed(holding: own) - watcherBytes)
     }
 
     func markDirty() {

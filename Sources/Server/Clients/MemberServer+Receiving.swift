@@ -9,17 +9,42 @@ extension MemberServer {
     func receive(_ connection: Connection) {
         let decision = abuse.evaluate(connection.peer, now: loop.now)
         guard decision != .rejected else {
-            return recordRejected(connection, because: "too many protocol errors from its address")
+            return recordRejected(connection.peer, because: "too many protocol errors from its address")
         }
         guard clientConnections.admit(connection.peer) else {
             if case .waits = decision { abuse.hasWaited(connection.peer) }
-            return recordRejected(connection, because: "too many connections")
+            return recordRejected(connection.peer, because: "too many connections")
         }
-        if case .waits(let wait) = decision {
-            connection.handler = SniffingSession(member: self, connection: connection, heldBackFor: wait)
-        } else {
-            connection.handler = SniffingSession(member: self, connection: connection)
+        guard case .waits(let wait) = decision else { return serve(connection) }
+        connection.handler = HeldBackConnection(connection, for: wait, member: self)
+    }
+
+    /// Serves an admitted connection: on a connection thread, if there are any.
+    func serve(_ connection: Connection) {
+        guard let connectionThreads, let detached = connection.detach() else { return sniff(connection, .everything) }
+        connectionThreads.serve(detached)
+    }
+
+    /// Serves an admitted connection on the member's loop.
+    func sniff(_ connection: Connection, _ scope: HTTPSession.Scope) {
+        connection.handler = SniffingSession(connection) { [unowned self] version, connection in
+            switch version {
+            case .one: return makeHTTPSession(connection, scope: scope)
+            case .two: return makeGRPCSession(.socket(connection), scope: scope)
+            }
+        } ended: { [unowned self] in
+            connectionEnded($0)
         }
+    }
+
+    func connectionEnded(_ unserved: SniffingSession.Unserved) {
+        if let reason = unserved.rejection { recordRejected(unserved.peer, because: reason) }
+        connectionEnded(unserved.peer, unserved.abuse)
+    }
+
+    func connectionEnded(_ peer: SocketAddress, _ kind: AbuseTracker.Kind) {
+        abuse.note(kind, of: peer, now: loop.now)
+        clientConnections.ended(peer)
     }
 
     func recordAbuse(_ kind: AbuseTracker.Kind, of connection: Connection) {
@@ -27,7 +52,7 @@ extension MemberServer {
     }
 
     /// Logs the rejection: at most one line per second, so that clients cannot fill the disk.
-    func recordRejected(_ connection: Connection, because reason: String) {
+    private func recordRejected(_ peer: SocketAddress, because reason: String) {
         guard loop.now >= rejectionsLoggedNext else {
             rejectionsNotLogged += 1
             return
@@ -35,10 +60,36 @@ extension MemberServer {
         log.info(
             "rejected a client connection",
             [
-                "peer": .text(connection.peer.description), "because": .text(reason),
+                "peer": .text(peer.description), "because": .text(reason),
                 "others_before": .count(rejectionsNotLogged),
             ])
         rejectionsLoggedNext = loop.now + .seconds(1)
         rejectionsNotLogged = 0
+    }
+}
+
+/// A connection from an address with earlier offenses. It is not read for a while.
+private final class HeldBackConnection: ConnectionHandler {
+    private unowned let member: MemberServer
+    private var timer: TimerID?
+
+    init(_ connection: Connection, for wait: Duration, member: MemberServer) {
+        self.member = member
+        connection.pauseReading()
+        timer = member.loop.schedule(after: wait) { [unowned member] in
+            // A connection that has just been closed is counted in `closed`.
+            guard connection.isOpen else { return }
+            member.abuse.hasWaited(connection.peer)
+            connection.resumeReading()
+            member.serve(connection)
+        }
+    }
+
+    func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {}
+
+    func closed(_ connection: Connection, _ reason: CloseReason) {
+        if let timer { member.loop.cancel(timer) }
+        member.abuse.hasWaited(connection.peer)
+        member.connectionEnded(SniffingSession.Unserved(peer: connection.peer))
     }
 }

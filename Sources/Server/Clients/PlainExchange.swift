@@ -25,7 +25,7 @@ final class PlainExchange {
     }
 
     /// Bytes that the client has not read.
-    var pendingBytes: Int { hasEnded ? 0 : session.server.queuedBytes(of: call) }
+    var pendingBytes: Int { hasEnded ? 0 : session.transport.queuedBytes(of: call) }
 
     private static func request(of fields: HeaderList) -> HTTP1Request {
         var request = HTTP1Request(method: "", path: "/")
@@ -81,18 +81,18 @@ final class PlainExchange {
         for field in fields {
             list.append(field.name.lowercased(), Self.oneLine(field.value), marks: .transient)
         }
-        session.server.sendPlainHead(call, list, endStream: isWhole)
+        session.transport.sendPlainHead(call, list, endStream: isWhole)
         if isWhole { end() }
         session.hasResponded()
     }
 
     func send(_ bytes: [UInt8], isLast: Bool) {
         guard !hasEnded else { return }
-        switch session.server.sendContent(call, bytes, isLast: isLast) {
+        switch session.transport.sendContent(call, bytes, isLast: isLast) {
         case .accepted: break
         case .congested: isCongested = true
         // A response that has begun cannot report an error any more, so the stream is reset.
-        case .rejected: session.server.reset(call, .enhanceYourCalm)
+        case .rejected: session.transport.reset(call, .enhanceYourCalm)
         case .gone: return end()
         }
         if isLast { end() }

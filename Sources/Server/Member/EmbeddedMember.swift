@@ -53,6 +53,8 @@ public final class EmbeddedMember {
         settings.electionMilliseconds = 500
         settings.watchProgressMilliseconds = 200
         settings.bcryptCost = 4
+        // A paused member must not respond to pings either.
+        settings.connectionThreads = 0
         return settings
     }
 

@@ -17,6 +17,7 @@ extension MemberServer {
             takeCompletions { advanceRecovery($0) }
         }
         guard host.node != nil else { return }
+        connectionThreads?.receive()
         takeCompletions { step(.disk($0)) }
         stepMessages()
         stepNotices()
@@ -34,6 +35,7 @@ extension MemberServer {
         backups?.collect()
         flushSessions()
         advanceGateways()
+        connectionThreads?.send()
         sendCommitIndexes()
         backlog.endTurn()
         if hasMoreWork || !collectedCompletions.isEmpty { loop.requestTurn() }

@@ -3,6 +3,7 @@ internal import Coordination
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HTTP2
 internal import LinuxSystem
 internal import MVCC
 internal import Observability
@@ -39,6 +40,8 @@ final class MemberServer {
     private let freeBytes: Int
     var disk: DiskThreads?
     var links: PeerLinks?
+    /// Nil if this loop serves the connections itself, and until the client ports are open.
+    private(set) var connectionThreads: ConnectionThreads?
     private var listeners: [Listener] = []
     private var socketFiles = SocketFileKeeper()
 
@@ -94,6 +97,9 @@ final class MemberServer {
         limits.messageBytesMax = settings.requestBytesMax + MemberServer.requestOverheadBytes
         limits.assembledBytesMax = max(
             limits.assembledBytesMax, limits.messageBytesMax + MemberServer.assembledBytesBesideLargest)
+        if settings.streamsMax > 0 { limits.transport.streamsMax = settings.streamsMax }
+        // `GRPCSession` handles stalled clients instead, depending on the memory that is available.
+        limits.transport.streamStallNanoseconds = 0
         grpcLimits = limits
         certificates = try Certificates(settings, self.log)
 
@@ -193,6 +199,7 @@ final class MemberServer {
         }
         reportStopping()
         socketFiles.removeAll()
+        connectionThreads?.stop()
         disk?.stop()
         host.stop()
         overviewState.thread?.stop()
@@ -311,6 +318,8 @@ final class MemberServer {
     private func openPorts() {
         do throws(StartError) {
             try openPeerPort()
+            let threads = settings.connectionThreadCount(cores: ThisProcess.processorCount)
+            connectionThreads = try ConnectionThreads(count: threads, for: self)
             var clientURLs: [String] = []
             for (endpoint, allowsPlain) in settings.clientPorts {
                 let listener = try listen(endpoint, "--listen-client-urls", allowsPlain: allowsPlain)
@@ -359,7 +368,7 @@ final class MemberServer {
         return try MemberServer.listening(at: address, flag) { () throws(SystemError) in
             try loop.listen(on: address, tls: tls(endpoint)) { [unowned self] connection in
                 guard clientConnections.admit(connection.peer) else { return }
-                connection.handler = SniffingSession(member: self, connection: connection, scope: .probes)
+                sniff(connection, .probes)
             }
         }
     }
@@ -367,12 +376,18 @@ final class MemberServer {
     // MARK: Sessions
 
     func makeGRPCSession(_ carrier: SessionCarrier, scope: HTTPSession.Scope = .everything) -> GRPCSession {
-        let session = GRPCSession(number: newSessionNumber(), carrier: carrier, scope: scope, member: self)
+        let methods = scope == .everything ? methods : MethodTable([])
+        let transport = DirectTransport(carrier, methods: methods, limits: grpcLimits, now: loop.now.nanoseconds)
+        return makeGRPCSession(over: transport, scope: scope)
+    }
+
+    func makeGRPCSession(over transport: any CallTransport, scope: HTTPSession.Scope = .everything) -> GRPCSession {
+        let session = GRPCSession(number: newSessionNumber(), transport: transport, scope: scope, member: self)
         sessions[session.number] = session
         return session
     }
 
-    func makeHTTPSession(_ connection: Connection, scope: HTTPSession.Scope = .everything) -> HTTPSession {
+    func makeHTTPSession(_ connection: Reactor.Connection, scope: HTTPSession.Scope = .everything) -> HTTPSession {
         let session = HTTPSession(number: newSessionNumber(), connection: connection, scope: scope, member: self)
         webSessions[session.number] = session
         return session

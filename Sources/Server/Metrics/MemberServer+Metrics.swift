@@ -51,10 +51,10 @@ extension MemberServer {
         backups?.write(&text)
         text.single(
             "etcd_network_client_grpc_received_bytes_total", .counter, "Bytes received from gRPC clients.",
-            metrics.clientBytesReceived)
+            metrics.clientBytesReceived &+ (connectionThreads?.bytesReceived ?? 0))
         text.single(
             "etcd_network_client_grpc_sent_bytes_total", .counter, "Bytes sent to gRPC clients.",
-            metrics.clientBytesSent)
+            metrics.clientBytesSent &+ (connectionThreads?.bytesSent ?? 0))
         metrics.calls.write(&text)
         writeProcess(&text)
         return text.bytes

@@ -58,6 +58,10 @@ extension FlagTable {
             .maxConcurrentStreams, "N", "maximum number of open streams per client connection; 0 removes the limit",
             default: .value("0")),
         .init(
+            .connectionThreads, "N",
+            "threads for the sockets, TLS and HTTP/2 of clients, up to \(SettingsLimits.connectionThreads.upperBound); with 0 the member's event loop does that; auto is 0 on one or two cores, else half of the cores, at most \(SettingsLimits.automaticConnectionThreadsMax)",
+            default: .value("auto")),
+        .init(
             .watchProgressInterval, "TIME",
             "how often idle watches report their progress, \(times(SettingsLimits.watchProgressMilliseconds))",
             default: .value("10m")),

@@ -31,6 +31,7 @@ enum FlagTable {
         FlagRule(.maxRequestBytes, .integer),
         FlagRule(.maxTransactionOperations, .integer),
         FlagRule(.maxConcurrentStreams, .integer),
+        FlagRule(.connectionThreads, .text),
         FlagRule(.watchProgressInterval, .duration),
         FlagRule("experimental-watch-progress-notify-interval", .duration, sameAs: .watchProgressInterval),
         FlagRule(.leaseMinimum, .duration),

@@ -21,6 +21,7 @@ enum SupportedFlag: String, CaseIterable {
     case logVerifyInterval = "log-verify-interval"
     case maxRequestBytes = "max-request-bytes"
     case maxTransactionOperations = "max-txn-ops"
+    case connectionThreads = "connection-threads"
     case maxConcurrentStreams = "max-concurrent-streams"
     case watchProgressInterval = "watch-progress-notify-interval"
     case leaseMinimum = "lease-min-ttl"

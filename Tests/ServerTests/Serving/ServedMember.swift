@@ -141,6 +141,8 @@ final class ServedMember {
                 name: "m\(number)", peerURLs: [Endpoint(host: .ipv4(0x7F00_0001), port: UInt16(number))])
         }
         settings.initialCluster = InitialCluster(token: token, members: peers)
+        // Most machines have enough cores for connection threads. The tests of the client library run without them.
+        settings.connectionThreads = 2
         return settings
     }
 }

@@ -1,0 +1,130 @@
+internal import GRPC
+internal import HPACK
+internal import HTTP2
+internal import LinuxSystem
+internal import Reactor
+internal import Services
+
+/// gRPC over a socket or a gateway link of the caller's event loop.
+final class DirectTransport: CallTransport {
+    private let carrier: SessionCarrier
+    private var server: ServerConnection
+    private var isReadingPaused = false
+    private var wasAbused = false
+    /// Stops reading at the end of the turn, because the owner has too many requests that it has not passed on.
+    var isOwnerBehind = false
+
+    init(_ carrier: SessionCarrier, methods: MethodTable, limits: GRPC.Limits, now: UInt64) {
+        self.carrier = carrier
+        server = ServerConnection(
+            methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.notApplied,
+            servesPlainHTTP: true, now: now)
+    }
+
+    /// Trailers for errors of requests that never arrived completely.
+    private static let notApplied = Metadata(outcome: .notApplied)
+
+    var peer: SocketAddress { carrier.peer }
+
+    /// Calls of the gateway have none, because they arrived over HTTP.
+    var certifiedName: String? {
+        if case .socket(let connection) = carrier { connection.peerName } else { nil }
+    }
+
+    // MARK: Requests
+
+    func poll(_ input: inout UnsafeRawBufferPointer, now: UInt64) -> ServerEvent? {
+        let event = server.poll(&input, now: now)
+        if case .closed(let closure) = event { wasAbused = closure.code != .noError }
+        return event
+    }
+
+    func progress(of call: CallID) -> (method: Int, begunAt: UInt64)? { server.progress(of: call) }
+    func deadline(of call: CallID) -> UInt64? { server.deadline(of: call) }
+    func fields(of call: CallID) -> HeaderList? { server.fields(of: call) }
+    func pause(_ call: CallID) { server.pause(call) }
+    func resume(_ call: CallID) { server.resume(call) }
+
+    // MARK: Responses
+
+    func mayRespond(_ call: CallID, bytes: Int) -> Bool { server.hasRoom(for: call, messageBytes: bytes) }
+
+    func respond(_ call: CallID, _ message: [UInt8], trailing: Metadata?) {
+        guard let trailing else { return server.respond(call, message) }
+        server.sendMessage(call, message)
+        server.finish(call, .ok, trailing: trailing)
+    }
+
+    func respond(_ call: CallID, _ message: UnsafeRawBufferPointer) { server.respond(call, message) }
+    func sendInitialMetadata(_ call: CallID) { server.sendInitialMetadata(call) }
+    func sendMessage(_ call: CallID, _ message: [UInt8]) -> SendOutcome { server.sendMessage(call, message) }
+    func sendMessages(_ call: CallID, _ batch: MessageBatch) -> SendOutcome { server.sendMessages(call, batch) }
+    func finish(_ call: CallID, _ status: Status, trailing: Metadata) {
+        server.finish(call, status, trailing: trailing)
+    }
+
+    func sendPlainHead(_ call: CallID, _ fields: HeaderList, endStream: Bool) {
+        server.sendPlainHead(call, fields, endStream: endStream)
+    }
+
+    func sendContent(_ call: CallID, _ bytes: [UInt8], isLast: Bool) -> SendOutcome {
+        server.sendContent(call, bytes, isLast: isLast)
+    }
+
+    func reset(_ call: CallID, _ code: ErrorCode) { server.reset(call, code) }
+
+    func cutShort(_ call: CallID, _ status: Status, trailing: Metadata) {
+        server.cutShort(call, status, trailing: trailing)
+    }
+
+    // MARK: Backpressure and memory
+
+    var queuedBytes: Int { server.queuedBytes }
+    var unsentBytes: Int { server.queuedBytes + server.pendingOutputBytes + carrier.ownedBytes }
+    var heldBytes: Int { server.heldBytesInAll }
+    func allow(bytes: Int) { server.bytesAllowed = bytes }
+    func queuedBytes(of call: CallID) -> Int { server.queuedBytes(of: call) }
+    func queuedBytesBesideLargest() -> Int { server.queuedBytesBesideLargest() }
+    func hasRoom(for call: CallID, messageBytes: Int) -> Bool { server.hasRoom(for: call, messageBytes: messageBytes) }
+    func awaitsWritable(_ call: CallID) -> Bool { server.awaitsWritable(call) }
+
+    func stalledCalls() -> StalledCalls {
+        StalledCalls(
+            forOwn: server.callsStalled(for: StalledCalls.nanosecondsForOwn),
+            forOthers: server.callsStalled(for: StalledCalls.nanosecondsForOthers))
+    }
+
+    // MARK: The connection
+
+    var needsFlush: Bool { server.pendingOutputBytes > 0 || server.isFinished }
+
+    func writeOutput(now: UInt64) -> Int? {
+        guard !carrier.isCongested else { return nil }
+        let bytes = server.pendingOutputBytes
+        carrier.withOutput { server.takeOutput(into: &$0, now: now) }
+        return bytes
+    }
+
+    var hasMoreOutput: Bool { server.pendingOutputBytes > 0 && !carrier.isCongested }
+
+    func endTurn() -> Bool {
+        let mustPause = !server.wantsInput || isOwnerBehind
+        if mustPause != isReadingPaused {
+            isReadingPaused = mustPause
+            carrier.setReadingPaused(mustPause)
+        }
+        guard server.isFinished else { return false }
+        carrier.close(afterAbuse: wasAbused)
+        return true
+    }
+
+    func checkDeadlines(now: UInt64) { server.checkDeadlines(now: now) }
+    func shutDown() { server.shutDown() }
+
+    func end(now: UInt64) -> Misuse? {
+        defer { server.socketClosed() }
+        guard case .socket(let connection) = carrier else { return nil }
+        connection.handler = nil
+        return Misuse(isAbuse: wasAbused, percentUsed: server.tolerancePercentUsed(now: now))
+    }
+}

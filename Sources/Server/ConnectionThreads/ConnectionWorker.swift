@@ -1,0 +1,139 @@
+internal import Bytes
+internal import Determinism
+internal import GRPC
+internal import HTTP2
+internal import LinuxSystem
+internal import Observability
+internal import Reactor
+internal import Synchronization
+
+/// All that a connection thread and the member's loop share.
+final class ThreadChannel: Sendable {
+    let inbound: Mailbox<InboundBatch>
+    let outbound: Mailbox<OutboundBatch>
+    /// Bytes of HTTP/2 from and to clients, for the metrics.
+    let bytesReceived = Atomic<UInt64>(0)
+    let bytesSent = Atomic<UInt64>(0)
+
+    init(member: LoopHandle, thread: LoopHandle) {
+        inbound = Mailbox(for: member)
+        outbound = Mailbox(for: thread)
+    }
+}
+
+/// The inside of a connection thread: an event loop for sockets, TLS, HTTP/2 and gRPC.
+///
+///     turn:  read sockets ─► carry out the member's commands ─► send one batch to the member ─► one write per connection
+///
+/// Unchecked, because the member's loop only creates it. From ``run()`` on only its thread uses it.
+final class ConnectionWorker: @unchecked Sendable {
+    let loop: EventLoop
+    let channel: ThreadChannel
+    private(set) var batch = InboundBatch()
+
+    private let methods: MethodTable
+    private var limits: GRPC.Limits
+    private var connections = IntegerMap<ThreadedConnection>()
+    private var lastKey: InboundBatch.Key = 0
+    private var dirty: [ThreadedConnection] = []
+    private var returning: [ReturningConnection] = []
+
+    init(methods: MethodTable, limits: GRPC.Limits, member: LoopHandle, log: Logger) throws(SystemError) {
+        self.methods = methods
+        self.limits = limits
+        // `ThreadedTransport` has accepted a message before it arrives here.
+        self.limits.transport.rejectsData = false
+        loop = try EventLoop(log: { log.warn("event loop error", ["what": .text($0)]) })
+        channel = ThreadChannel(member: member, thread: loop.handle)
+    }
+
+    func run() {
+        loop.onEndOfTurn { [unowned self] in endTurn() }
+        loop.scheduleRepeating(every: .seconds(1)) { [unowned self] in
+            for key in connections.keys(where: { _, _ in true }) { connections[key]?.everySecond() }
+        }
+        do throws(SystemError) {
+            try loop.run()
+        } catch {
+            batch.arrivals.append(.failure(error))
+            channel.inbound.send(batch)
+        }
+        loop.closeAll()
+    }
+
+    func hasWork(_ connection: ThreadedConnection) { dirty.append(connection) }
+
+    func ended(_ connection: ThreadedConnection) { _ = connections.remove(connection.key) }
+
+    private func endTurn() {
+        for commands in channel.outbound.take() { carryOut(commands) }
+        var flushed: [ThreadedConnection] = []
+        swap(&flushed, &dirty)
+        for connection in flushed { connection.flush() }
+        for handler in returning { handler.detach(into: batch) }
+        returning = []
+        if !dirty.isEmpty { loop.requestTurn() }
+        guard !batch.isEmpty else { return }
+        channel.inbound.send(batch)
+        batch = InboundBatch()
+    }
+
+    private func carryOut(_ commands: OutboundBatch) {
+        for (connection, bytesAllowed) in commands.connections { adopt(connection, bytesAllowed) }
+        commands.bytes.withUnsafeBytes { bytes in
+            // Commands for a connection that has ended are dropped: the member is about to learn of its end.
+            for (key, command) in commands.commands { connections[key]?.carryOut(command, bytes) }
+        }
+        if commands.isLast { loop.stop() }
+    }
+
+    private func adopt(_ detached: DetachedConnection, _ bytesAllowed: Int) {
+        let connection: Reactor.Connection
+        do throws(SystemError) {
+            connection = try loop.adopt(detached)
+        } catch {
+            return batch.arrivals.append(.unserved(.init(peer: detached.peer, rejection: "\(error)")))
+        }
+        connection.handler = SniffingSession(connection) { [unowned self] version, connection in
+            version == .two ? open(connection, bytesAllowed) : handBack(connection)
+        } ended: { [unowned self] in
+            batch.arrivals.append(.unserved($0))
+        }
+    }
+
+    private func open(_ connection: Reactor.Connection, _ bytesAllowed: Int) -> any ConnectionHandler {
+        lastKey += 1
+        let transport = DirectTransport(
+            .socket(connection), methods: methods, limits: limits, now: loop.now.nanoseconds)
+        transport.allow(bytes: bytesAllowed)
+        let opened = ThreadedConnection(lastKey, transport, on: self)
+        connections.set(opened, for: lastKey)
+        batch.arrivals.append(.http2(lastKey, connection.peer, certifiedName: connection.peerName))
+        return opened
+    }
+
+    private func handBack(_ connection: Reactor.Connection) -> any ConnectionHandler {
+        let handler = ReturningConnection(connection)
+        returning.append(handler)
+        return handler
+    }
+}
+
+/// A connection that speaks HTTP/1.1. It collects the input of this turn, and then returns to the member's loop.
+private final class ReturningConnection: ConnectionHandler {
+    private let connection: Reactor.Connection
+    private var input: [UInt8] = []
+
+    init(_ connection: Reactor.Connection) { self.connection = connection }
+
+    func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) { input += bytes }
+
+    /// The member's loop reads the end of the input again.
+    func peerFinished(_ connection: Reactor.Connection) {}
+
+    func closed(_ connection: Reactor.Connection, _ reason: CloseReason) {}
+
+    func detach(into batch: InboundBatch) {
+        batch.arrivals.append(connection.detach().map { .http1($0, input) } ?? .unserved(.init(peer: connection.peer)))
+    }
+}

@@ -1,0 +1,177 @@
+internal import Determinism
+internal import GRPC
+internal import HPACK
+internal import HTTP2
+internal import Reactor
+internal import Services
+internal import Synchronization
+
+/// A gRPC connection on its connection thread. It forwards calls to the member's loop, and carries out the commands of its ``ThreadedTransport``.
+final class ThreadedConnection: ConnectionHandler {
+    /// The connection is not read while the member has not handled events of this cost: about a thousand small requests.
+    static let creditBytes = 256 << 10
+
+    let key: InboundBatch.Key
+    private let transport: DirectTransport
+    private unowned let worker: ConnectionWorker
+    private var isDirty = false
+    private var hasEnded = false
+    /// The cost of the events that the member has not credited yet.
+    private var forwarded = 0
+    private var responseBytes = 0
+    private var reported = ConnectionLoad()
+    private var hasReportedStalls = false
+    /// The calls for which the member waits for ``InboundBatch/Event/confirmed(_:)``.
+    private var confirming: Set<CallID> = []
+
+    init(_ key: InboundBatch.Key, _ transport: DirectTransport, on worker: ConnectionWorker) {
+        self.key = key
+        self.transport = transport
+        self.worker = worker
+    }
+
+    private var now: UInt64 { worker.loop.now.nanoseconds }
+
+    // MARK: From the socket
+
+    func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) {
+        worker.channel.bytesReceived.wrappingAdd(UInt64(bytes.count), ordering: .relaxed)
+        poll(bytes)
+        markDirty()
+    }
+
+    func writable(_ connection: Reactor.Connection) { markDirty() }
+
+    func closed(_ connection: Reactor.Connection, _ reason: CloseReason) { end() }
+
+    /// The member cancels the remaining calls itself.
+    private func end() {
+        guard !hasEnded else { return }
+        hasEnded = true
+        forward(.closed(transport.end(now: now) ?? Misuse()))
+        worker.ended(self)
+    }
+
+    private func poll(_ bytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)) {
+        var input = bytes
+        let (batch, now) = (worker.batch, now)
+        while let event = transport.poll(&input, now: now) {
+            switch event {
+            case .request(let call, let method, let message): forward(.request(head(call, method), batch.keep(message)))
+            case .call(let call, let method): forward(.call(head(call, method)))
+            case .message(let call, let message): forward(.message(call, batch.keep(message)))
+            case .halfClosed(let call): forward(.halfClosed(call))
+            case .plainRequest(let call, let endStream):
+                let head = InboundBatch.Head(call: call, method: 0, begunAt: now, fields: transport.fields(of: call))
+                forward(.plainRequest(head, endStream: endStream))
+            case .content(let call, let bytes, let isLast): forward(.content(call, batch.keep(bytes), isLast: isLast))
+            case .cancelled(let call): forward(.cancelled(call))
+            case .writable(let call): if confirming.remove(call) != nil { forward(.confirmed(call)) }
+            case .closed: break
+            }
+        }
+    }
+
+    private func head(_ call: CallID, _ method: Int) -> InboundBatch.Head {
+        InboundBatch.Head(
+            call: call, method: method, begunAt: transport.progress(of: call)?.begunAt ?? now,
+            deadline: transport.deadline(of: call),
+            fields: transport.fields(of: call).flatMap { $0.hasMetadataForMember ? $0 : nil })
+    }
+
+    private func forward(_ event: InboundBatch.Event) {
+        forwarded += event.cost
+        worker.batch.append(event, for: key)
+    }
+
+    // MARK: From the member
+
+    /// - Parameter bytes: those of the command's batch.
+    func carryOut(_ command: OutboundBatch.Command, _ bytes: UnsafeRawBufferPointer) {
+        responseBytes += command.bytes
+        markDirty()
+        switch command {
+        case .respondShort(let call, let place):
+            guard mayRespond(call, bytes: place.count) else { return }
+            transport.respond(call, UnsafeRawBufferPointer(rebasing: bytes[place]))
+        case .respond(let call, let message, let trailing):
+            if mayRespond(call, bytes: message.count) { transport.respond(call, message, trailing: trailing) }
+        case .sendInitialMetadata(let call): transport.sendInitialMetadata(call)
+        case .sendMessage(let call, let message): _ = transport.sendMessage(call, message)
+        case .sendMessages(let call, let batch): _ = transport.sendMessages(call, batch)
+        case .finish(let call, let status, let trailing):
+            confirming.remove(call)
+            transport.finish(call, status, trailing: trailing)
+        case .sendPlainHead(let call, let fields, let endStream):
+            transport.sendPlainHead(call, fields, endStream: endStream)
+        case .sendContent(let call, let bytes, let isLast):
+            if isLast { confirming.remove(call) }
+            _ = transport.sendContent(call, bytes, isLast: isLast)
+        case .reset(let call, let code):
+            confirming.remove(call)
+            transport.reset(call, code)
+        case .cutShort(let call, let status, let trailing):
+            confirming.remove(call)
+            transport.cutShort(call, status, trailing: trailing)
+        case .pause(let call): transport.pause(call)
+        case .resume(let call): transport.resume(call)
+        case .allow(let bytes): transport.allow(bytes: bytes)
+        case .shutDown: transport.shutDown()
+        case .confirm(let call):
+            if transport.awaitsWritable(call) { confirming.insert(call) } else { forward(.confirmed(call)) }
+        case .credit(let cost): forwarded -= cost
+        }
+    }
+
+    /// Only this side knows whether a response fits into the client's windows. Ends the call if too many wait.
+    private func mayRespond(_ call: CallID, bytes: Int) -> Bool {
+        if transport.mayRespond(call, bytes: bytes) { return true }
+        transport.finish(call, .lostResponse, trailing: Metadata(outcome: .unknown))
+        return false
+    }
+
+    // MARK: From the loop
+
+    func flush() {
+        isDirty = false
+        guard !hasEnded else { return }
+        if let bytes = transport.writeOutput(now: now) {
+            worker.channel.bytesSent.wrappingAdd(UInt64(bytes), ordering: .relaxed)
+        }
+        poll()
+        if transport.hasMoreOutput { markDirty() }
+        let load = load
+        if load.differsMuch(from: reported) { report(load) }
+        transport.isOwnerBehind = forwarded >= Self.creditBytes
+        if transport.endTurn() { end() }
+    }
+
+    func everySecond() {
+        transport.checkDeadlines(now: now)
+        poll()
+        if transport.needsFlush { markDirty() }
+        let load = load
+        if load != reported { report(load) }
+        let stalled = transport.stalledCalls()
+        if hasReportedStalls || !stalled.forOwn.isEmpty { forward(.stalled(stalled)) }
+        hasReportedStalls = !stalled.forOwn.isEmpty
+    }
+
+    private var load: ConnectionLoad {
+        ConnectionLoad(
+            received: responseBytes, queued: transport.queuedBytes,
+            queuedBesideLargest: transport.queuedBytesBesideLargest(), unsent: transport.unsentBytes,
+            held: transport.heldBytes)
+    }
+
+    private func report(_ load: ConnectionLoad) {
+        reported = load
+        forward(.load(load))
+    }
+
+    private func markDirty() {
+        guard !isDirty else { return }
+        isDirty = true
+        worker.hasWork(self)
+    }
+}
