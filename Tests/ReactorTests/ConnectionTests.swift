@@ -15,6 +15,21 @@ import TimeTestKit
         #expect(loop.statistics.bytesRead == loop.statistics.bytesWritten)
     }
 
+    @Test("a connection that moves to another loop keeps its unsent output and its unread input")
+    func detached() throws {
+        let (first, second) = (try EventLoop(), try EventLoop())
+        let pair = try Pair(on: first)
+        pair.server.write([1, 2])
+        let detached = try #require(pair.server.detach())
+        #expect(pair.server.detach() == nil && !pair.server.isOpen)
+        pair.client.write([3])
+        try first.turn(waitingAtMost: .zero)
+        let adopted = try second.adopt(detached)
+        adopted.handler = pair.serverSide
+        #expect(try second.turn { pair.serverSide.bytes == [3] })
+        #expect(try first.turn { pair.clientSide.bytes == [1, 2] })
+    }
+
     @Test("all that is written in one turn leaves in one write, after the end-of-turn hooks")
     func oneWritePerTurn() throws {
         let loop = try EventLoop()
@@ -165,6 +180,19 @@ import TimeTestKit
         #expect(try loop.turn { pair.serverSide.bytes.count == written })
         #expect(pair.clientSide.writables == 1)
         #expect(!pair.client.isCongested)
+    }
+
+    @Test("after a connection has become writable, the next turn does not wait for an event")
+    func turnAfterWritable() throws {
+        let loop = try EventLoop()
+        var limits = ConnectionLimits()
+        (limits.outputBytesHigh, limits.outputBytesLow) = (10, 5)
+        let pair = try Pair(on: loop, clientLimits: limits)
+        pair.server.pauseReading()
+        pair.client.write([UInt8](repeating: 3, count: 100))
+        try loop.turn(waitingAtMost: .zero)
+        #expect(pair.clientSide.writables == 1)
+        #expect(try ContinuousClock().measure { try loop.turn(waitingAtMost: .seconds(30)) } < .seconds(4))
     }
 
     @Test("a loop with a paused reader whose peer is gone does not spin, and reports it")

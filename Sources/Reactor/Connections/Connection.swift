@@ -152,6 +152,8 @@ extension Connection {
         if isCongested, phase == .open, pendingOutputBytes <= limits.outputBytesLow {
             isCongested = false
             handler?.writable(self)
+            // This turn's hooks have run. A handler that produces its output in one of them would wait for the next unrelated event.
+            loop.requestTurn()
         }
     }
 
