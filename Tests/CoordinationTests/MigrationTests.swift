@@ -96,6 +96,55 @@ import Testing
         #expect(take(.finish(at: Revision(4), leaseGrace: grace)) == .stalePlan && state.isMigrating)
     }
 
+    private func report(_ prefix: [UInt8] = []) -> MigrationStep {
+        .report(MirrorReport(prefix: prefix, sourceRevision: Revision(9), lagMilliseconds: 20))
+    }
+
+    @Test("a takeover needs a complete mirror of that source, and a mirror takes no steps of a migration")
+    mutating func takeoverRejected() {
+        let takeOver = Command.migration(.takeOver(source: 1))
+        claim()
+        #expect(rejection(of: takeOver) == .notFound)
+        #expect(take(.mirror([], completing: Revision(2))) == .stalePlan)
+        take(report())
+        #expect(rejection(of: takeOver) == .stalePlan)
+        #expect(take(report([1])) == .stalePlan && take(.add([], completing: Revision(2))) == .stalePlan)
+        take(.mirror([], completing: Revision(2)))
+        #expect(take(.finish(at: Revision(2), leaseGrace: TimeToLive(seconds: 0))) == .stalePlan)
+        #expect(rejection(of: .migration(.takeOver(source: 2))) == .notFound)
+        for _ in 0..<2 { #expect(rejection(of: takeOver) == nil && state.revision.number == 2 + 1 << 40) }
+        #expect(take(report()) == .staleToken)
+    }
+
+    @Test(
+        "a takeover keeps whole revisions and registries, and ends leases, also from a snapshot",
+        arguments: [false, true])
+    mutating func takeover(fromSnapshot: Bool) throws {
+        var (registry, changed, added) = (version(0, at: 4), version(2, at: 6), version(3, at: 6))
+        registry.keyValue.key = SystemKeyspace.prefix + [1]
+        (changed.keyValue.value, changed.keyValue.created, changed.keyValue.version, added.order) = (
+            [9], Revision(3), 2, 1
+        )
+        claim()
+        take(report())
+        take(.restart(compacted: Revision(5)))
+        take(.mirror([version(1, at: 2, lease: 5), version(2, at: 3), registry], completing: Revision(5)))
+        // The first part of revision 6.
+        take(.mirror([changed, added], completing: Revision(5)))
+        take(report())
+        if fromSnapshot {
+            var (encoder, decoder) = (StateSnapshotEncoder(state), StateSnapshotDecoder())
+            while let piece = encoder.next(bytesMax: 1 << 20) { _ = decoder.add(piece) }
+            state = try #require(decoder.state)
+        }
+        #expect(rejection(of: .migration(.takeOver(source: 1))) == nil)
+        #expect([[1], [2], [3], registry.keyValue.key].map { state.view.get($0)?.value } == [nil, [2], nil, [0]])
+        #expect(
+            state.view.compacted.number == 5 + 1 << 40 && state.operations.issued > 1 << 40
+                && state.leases.grants > 1 << 40)
+        #expect(rejection(of: put) == nil)
+    }
+
     @Test("versions that are invalid or out of order are no command")
     func malformed() {
         var reserved = version(1, at: 2)

@@ -2,7 +2,7 @@ internal import MVCC
 
 /// Applies the commands of a migration.
 ///
-///     none ── claim ──► copying ── finish ──► finished
+///     none ── claim ──► copying ── finish, takeover ──► finished
 ///       ▲                │   ▲ │
 ///       └──── abort ─────┘   └─┘ claim, other steps
 extension CoordinationState {
@@ -18,8 +18,10 @@ extension CoordinationState {
         do throws(RegistryError) {
             switch command {
             case .claim(let source): try claim(source, at: place)
+            case .takeOver(let source): try takeOver(from: source)
             case .step(let attempt, let number, let step):
                 if case .add(let versions, _) = step { budget -= versions.count }
+                if case .mirror(let versions, _) = step { budget -= versions.count }
                 try take(step, number, of: attempt, at: place)
             }
         } catch {
@@ -66,6 +68,13 @@ extension CoordinationState {
         case .add(let versions, let complete):
             for version in versions { _ = copy.keys.add(version) }
             copy.complete = complete
+        case .mirror(let versions, let complete):
+            for version in versions { _ = copy.keys.addToItsKeyspace(version) }
+            copy.complete = complete
+        case .report(let report):
+            copy.mirror = MirrorState(report, at: time(at: place))
+            // A takeover keeps no history.
+            if copy.complete > .zero { copy.keys.compact(to: copy.complete) }
         case .compact(let revision): copy.keys.compact(to: revision)
         case .tables(let piece): copy.tables += piece
         case .abort: return
@@ -111,12 +120,17 @@ extension MigrationCopy {
     fileprivate func allows(_ step: MigrationStep) -> Bool {
         switch step {
         case .restart, .abort: true
-        case .add(let versions, let next):
-            next >= complete && versions.first.map { $0.keyValue.modified > complete } ?? true
+        case .add(let versions, let next): mirror == nil && follows(versions, completing: next)
+        case .mirror(let versions, let next): mirror != nil && follows(versions, completing: next)
+        case .report(let report): mirror.map { $0.report.prefix == report.prefix } ?? (complete == .zero)
         case .compact(let revision): revision <= complete
         case .tables(let piece): tables.count + piece.count <= MigrationTables.bytesMax
-        case .finish(let revision, _): revision == complete
+        case .finish(let revision, _): mirror == nil && revision == complete
         }
+    }
+
+    private func follows(_ versions: [StoredVersion], completing next: Revision) -> Bool {
+        next >= complete && versions.first.map { $0.keyValue.modified > complete } ?? true
     }
 }
 

@@ -38,11 +38,15 @@ public struct MigrationCopy: Sendable {
     /// The bytes of the ``MigrationTables`` that this attempt has sent.
     var tables: [UInt8] = []
 
+    /// Nil for a migration from etcd.
+    public internal(set) var mirror: MirrorState?
+
     public var view: StoreView { keys.view }
 }
 
 /// The section of a snapshot: 1 · source · revision for a finished migration, otherwise
-/// 0 · source · attempt · steps · complete · revision and order of the last version · tables. The copied keys take the place of the store.
+/// 0 · source · attempt · steps · complete · revision and order of the last version · tables · for a mirror its state.
+/// The copied keys take the place of the store.
 extension Migration {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = []
@@ -57,6 +61,7 @@ extension Migration {
                 bytes.appendVarint(field)
             }
             bytes.appendLengthPrefixed(copy.tables)
+            copy.mirror?.encode(to: &bytes)
         }
         return bytes
     }
@@ -73,6 +78,7 @@ extension Migration {
         let last = (try reader.revision(atLeast: .zero).number, try reader.uint32())
         copy.keys = KeyspaceImport(resuming: StoreView(), after: last)
         copy.tables = try reader.bytes()
+        if !reader.cursor.isAtEnd { copy.mirror = try MirrorState(&reader) }
         self = .copying(copy)
     }
 }

@@ -1,12 +1,14 @@
 internal import Bytes
 public import MVCC
 
-/// A command of `holdfast migrate`, which copies a running etcd into a new cluster.
+/// A command of `holdfast migrate`, which copies a running etcd into a new cluster, or of `holdfast mirror`, which keeps such a copy up to date.
 public enum MigrationCommand: Hashable, Sendable {
     /// Begins a migration from the etcd cluster with this ID, or takes it over. Steps of earlier attempts are rejected from here on.
     case claim(source: UInt64)
     /// The steps of an attempt are numbered from 1. A step that was applied before changes nothing.
     case step(attempt: UInt64, number: UInt64, MigrationStep)
+    /// Makes the mirror of the cluster with this ID the store, as a restore would: with higher revisions, and without leases.
+    case takeOver(source: UInt64)
 }
 
 public enum MigrationStep: Hashable, Sendable {
@@ -22,19 +24,28 @@ public enum MigrationStep: Hashable, Sendable {
     case finish(at: Revision, leaseGrace: TimeToLive)
     /// Drops the copy. The cluster is empty and serves clients again.
     case abort
+    /// Marks the copy as a mirror, records how far behind it is, and compacts it.
+    case report(MirrorReport)
+    /// Like `add`, for a mirror. The versions may be those of registries too.
+    case mirror([StoredVersion], completing: Revision)
 
     /// The maximum number of versions in one step, which is applied at once.
     public static let versionsMax = 2_048
 }
 
-/// The format: action (1 byte) · source for a claim, otherwise attempt · number · the fields of the step, all as varints or length-prefixed bytes.
+/// The format: action (1 byte) · source for a claim or a takeover, otherwise attempt · number · the fields of the step, all as varints or length-prefixed bytes.
 extension MigrationCommand {
-    private enum Action: UInt8 { case claim = 1, restart, add, compact, tables, finish, abort }
+    private enum Action: UInt8 {
+        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver
+    }
 
     func encode(to bytes: inout [UInt8]) {
         switch self {
         case .claim(let source):
             bytes.append(Action.claim.rawValue)
+            bytes.appendVarint(source)
+        case .takeOver(let source):
+            bytes.append(Action.takeOver.rawValue)
             bytes.appendVarint(source)
         case .step(let attempt, let number, let step):
             func begin(_ action: Action, _ numbers: Int64...) {
@@ -52,6 +63,12 @@ extension MigrationCommand {
                 bytes.appendLengthPrefixed(piece)
             case .finish(let revision, let grace): begin(.finish, revision.number, Int64(grace.milliseconds))
             case .abort: begin(.abort)
+            case .report(let report):
+                begin(.report)
+                report.encode(to: &bytes)
+            case .mirror(let versions, let complete):
+                begin(.mirror, complete.number, Int64(versions.count))
+                for version in versions { version.encode(to: &bytes) }
             }
         }
     }
@@ -59,12 +76,19 @@ extension MigrationCommand {
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         guard let action = Action(rawValue: try reader.byte()) else { throw CommandReader.Malformed() }
         let first = try reader.varint()
-        let number = action == .claim ? 0 : try reader.varint()
+        let number = action == .claim || action == .takeOver ? 0 : try reader.varint()
         let step: MigrationStep
         switch action {
         case .claim:
             self = .claim(source: first)
             return
+        case .takeOver:
+            self = .takeOver(source: first)
+            return
+        case .report: step = .report(try MirrorReport(&reader))
+        case .mirror:
+            let complete = try reader.revision(atLeast: .zero)
+            step = .mirror(try reader.versions(ofRegistriesToo: true), completing: complete)
         case .restart: step = .restart(compacted: try reader.revision(atLeast: .nothingCompacted))
         case .add:
             let complete = try reader.revision(atLeast: .zero)
@@ -102,7 +126,7 @@ extension CommandReader {
         return Revision(number)
     }
 
-    fileprivate mutating func versions() throws(Malformed) -> [StoredVersion] {
+    fileprivate mutating func versions(ofRegistriesToo: Bool = false) throws(Malformed) -> [StoredVersion] {
         let count = try varint()
         guard count <= MigrationStep.versionsMax else { throw Malformed() }
         var versions: [StoredVersion] = []
@@ -116,7 +140,8 @@ extension CommandReader {
                 keyValue.value = try bytes()
             }
             let version = StoredVersion(keyValue, order: order)
-            guard version.isValid, last < (keyValue.modified, order) else { throw Malformed() }
+            guard ofRegistriesToo ? version.isValidInItsKeyspace : version.isValid, last < (keyValue.modified, order)
+            else { throw Malformed() }
             last = (keyValue.modified, order)
             versions.append(version)
         }

@@ -1,39 +1,45 @@
 /// Builds the users' keys of a store from their versions, in the order in which these were written.
 public struct KeyspaceImport: Sendable {
     private(set) var keyspace = Keyspace()
+    /// The registries' keys. Only a mirror has any, and only ``view`` contains them.
+    private var system = Keyspace()
     /// The revision and order of the last version.
     public private(set) var last: (revision: Int64, order: UInt32) = (0, .max)
 
     /// - Parameter compacted: versions that no read at this revision or later can see are dropped.
     public init(compacted: Revision) {
-        keyspace.floor = compacted
-        keyspace.intactFrom = compacted
+        (keyspace.floor, keyspace.intactFrom) = (compacted, compacted)
+        (system.floor, system.intactFrom) = (compacted, compacted)
     }
 
     /// Continues an import from its ``view``, and the position of its ``last`` version.
     public init(resuming view: StoreView, after last: (revision: Int64, order: UInt32)) {
-        keyspace = view.users
+        (keyspace, system) = (view.users, view.system)
         self.last = last
     }
 
     /// A store with the versions so far. Its last revision may be incomplete.
     public var view: StoreView {
-        StoreView(revision: max(.initial, keyspace.floor, Revision(last.revision)), users: keyspace, system: Keyspace())
+        StoreView(revision: max(.initial, keyspace.floor, Revision(last.revision)), users: keyspace, system: system)
     }
 
     /// Drops the versions that no read at this revision or later can see. ``sweep(budget:)`` frees their memory.
     public mutating func compact(to revision: Revision) {
         if revision > keyspace.floor { keyspace.compact(to: revision) }
+        if revision > system.floor { system.compact(to: revision) }
     }
 
     /// See ``VersionedStore/sweep(budget:)``.
     public mutating func sweep(budget: Int) -> Bool {
-        _ = keyspace.sweep(budget)
-        return keyspace.sweep == nil
+        _ = system.sweep(keyspace.sweep(budget))
+        return keyspace.sweep == nil && system.sweep == nil
     }
 
     /// Adds the next version. Returns false if it is out of order, or one that no store can have.
-    public mutating func add(_ version: StoredVersion) -> Bool {
+    public mutating func add(_ version: StoredVersion) -> Bool { version.isValid && addToItsKeyspace(version) }
+
+    /// The same, but it may also be a version of a registry's key.
+    public mutating func addToItsKeyspace(_ version: StoredVersion) -> Bool {
         let (key, new) = (version.keyValue.key, version.keyValue)
         let record =
             version.isDeletion
@@ -41,9 +47,13 @@ public struct KeyspaceImport: Sendable {
             : VersionRecord(
                 value: new.value, created: new.created.number, modified: new.modified.number, version: new.version,
                 lease: new.lease.rawValue, order: version.order)
-        guard version.isValid, last < (record.modified, record.order) else { return false }
+        guard version.isValidInItsKeyspace, last < (record.modified, record.order) else { return false }
         last = (record.modified, record.order)
-        key.withUnsafeBytes { keyspace.import(record, of: $0) }
+        if SystemKeyspace.contains(key) {
+            key.withUnsafeBytes { system.import(record, of: $0) }
+        } else {
+            key.withUnsafeBytes { keyspace.import(record, of: $0) }
+        }
         return true
     }
 

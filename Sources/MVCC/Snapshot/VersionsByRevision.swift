@@ -11,9 +11,12 @@ public struct StoredVersion: Hashable, Sendable {
     public var isDeletion: Bool { keyValue.version == 0 }
 
     /// Whether the users' keyspace of a store can have this version.
-    public var isValid: Bool {
+    public var isValid: Bool { isValidInItsKeyspace && !SystemKeyspace.contains(keyValue.key) }
+
+    /// The same, but it may also be a version of a registry's key.
+    public var isValidInItsKeyspace: Bool {
         let (key, modified) = (keyValue.key, keyValue.modified.number)
-        return (1...SnapshotFormat.numberMax).contains(modified) && !key.isEmpty && !SystemKeyspace.contains(key)
+        return (1...SnapshotFormat.numberMax).contains(modified) && !key.isEmpty
             && key.count + keyValue.value.count <= SnapshotFormat.lengthMax
             && (0...SnapshotFormat.numberMax).contains(keyValue.version)
             && (isDeletion || (1...modified).contains(keyValue.created.number))

@@ -6,7 +6,7 @@ internal import MVCC
 enum CommandSeeds {
     /// Short logs, each complete from its first entry.
     static let stories: [[Command]] = [
-        keys, leases, topics + fences, claims, partitions, users, members, migration, policies,
+        keys, leases, topics + fences, claims, partitions, users, members, migration, mirror, policies,
         operations, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
     ]
 
@@ -49,6 +49,26 @@ enum CommandSeeds {
         ]
         return [.migration(.claim(source: 9))]
             + zip(1..., steps).map { .migration(.step(attempt: 1, number: UInt64($0), $1)) }
+    }()
+
+    private static let mirror: [Command] = {
+        func version(_ key: [UInt8], at number: Int64, order: UInt32) -> StoredVersion {
+            let revision = Revision(number)
+            return StoredVersion(
+                KeyValue(key: key, value: key, created: revision, modified: revision, version: 1), order: order)
+        }
+        let report = MigrationStep.report(MirrorReport(prefix: [], sourceRevision: Revision(6), lagMilliseconds: 20))
+        let steps: [MigrationStep] = [
+            report, .restart(compacted: Revision(4)),
+            .mirror(
+                [version(key, at: 2, order: 0), version(SystemKeyspace.prefix + key, at: 2, order: 1)],
+                completing: Revision(4)),
+            report, .mirror([version(key, at: 5, order: 0)], completing: Revision(4)),
+        ]
+        return [.migration(.claim(source: 9))]
+            + zip(1..., steps).map { .migration(.step(attempt: 1, number: UInt64($0), $1)) } + [
+                .migration(.takeOver(source: 9))
+            ]
     }()
 
     private static let topics: [Command] = {
