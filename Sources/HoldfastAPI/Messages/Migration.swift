@@ -14,11 +14,15 @@ public struct MigrationStatusRequest: DescribedMessage {
 public struct MigrationApplyRequest: DescribedMessage {
     /// The command as the log stores it.
     public var command: [UInt8] = []
+    /// For a mirror: the cluster time of the source. The leader advances its own to it, so that reservations end on time after a takeover.
+    public var sourceMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.MigrationApplyRequest"
-    public static let fields: [MessageField<Self>] = [.bytes(1, "command", \.command)]
+    public static let fields: [MessageField<Self>] = [
+        .bytes(1, "command", \.command), .uint64(2, "source_milliseconds", \.sourceMilliseconds),
+    ]
 }
 
 public struct MigrationResponse: DescribedMessage {
@@ -40,6 +44,14 @@ public struct MigrationResponse: DescribedMessage {
     public var attempt: UInt64 = 0
     /// Every revision up to this one is copied; 0 until a whole snapshot is.
     public var revision: Int64 = 0
+    /// Whether the copy is a mirror. The following fields are set only then.
+    public var mirror = false
+    /// The prefix of the mirrored keys; empty for the whole cluster.
+    public var prefix: [UInt8] = []
+    /// The latest revision of the source that is known.
+    public var sourceRevision: Int64 = 0
+    /// The copy has every write that the source had acknowledged this long ago.
+    public var lagMilliseconds: UInt64 = 0
 
     public init() {}
 
@@ -47,6 +59,8 @@ public struct MigrationResponse: DescribedMessage {
     public static let fields: [MessageField<Self>] = [
         .header(\.header), .enumeration(2, "state", "holdfast.v1.MigrationResponse.State", \.state),
         .uint64(3, "source", \.source), .uint64(4, "attempt", \.attempt), .int64(5, "revision", \.revision),
+        .bool(6, "mirror", \.mirror), .bytes(7, "prefix", \.prefix), .int64(8, "source_revision", \.sourceRevision),
+        .uint64(9, "lag_milliseconds", \.lagMilliseconds),
     ]
 }
 

@@ -5,6 +5,7 @@ internal import LinuxSystem
 internal import MVCC
 internal import Observability
 internal import Raft
+internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
@@ -116,6 +117,15 @@ extension MemberServer {
             "etcd_server_quota_backend_bytes", .gauge,
             "Maximum store size in bytes (--quota-backend-bytes); 0 means no limit.",
             host.quota.bytesMax ?? 0)
+        text.single(
+            "holdfast_feed_lag_revisions", .gauge,
+            "Revisions that the slowest change feed is behind, of those whose history is kept.",
+            node.state.view.oldestFeedPosition.map { node.state.revision.number - $0.number } ?? 0)
+        if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
+            text.single(
+                "holdfast_mirror_lag_seconds", .gauge, "Age of the writes that this mirror may lack.",
+                mirror.lagMilliseconds(at: node.clusterTime(at: loop.now)) / 1_000)
+        }
         text.begin("holdfast_alarms", .gauge, "Active alarms, by member and type. Always 1.")
         for raised in node.state.alarms.raised {
             text.sample(

@@ -139,7 +139,13 @@ extension MemberServer {
             report.problems.append(
                 Finding(.warning, "a damaged file is being replaced. Keep the member running, and check its disk."))
         }
-        if node.state.isMigrating {
+        if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
+            let seconds = mirror.lagMilliseconds(at: node.clusterTime(at: loop.now)) / 1_000
+            if seconds >= 60 {
+                report.problems.append(
+                    Finding(.warning, "this mirror is \(seconds) s behind. Check that `holdfast mirror start` runs."))
+            }
+        } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
         report.problems += backups?.problems.map { Finding(.warning, $0) } ?? []

@@ -32,10 +32,11 @@ extension ServiceHost {
         }
     }
 
-    /// A learner serves only its status and serializable ranges, as in etcd. ``KVService`` rejects linearizable ones.
+    /// A learner serves its status and serializable ranges, as in etcd; ``KVService`` rejects linearizable ones. It also serves watches, and logins for both.
     /// ``InspectService`` reads only this member's state.
     private func checkLearnerServes(_ method: EtcdMethod) throws(RequestError) {
-        guard method == .status || method == .kvRange || InspectService.methods.contains(method) else {
+        guard [.status, .kvRange, .watch, .authenticate].contains(method) || InspectService.methods.contains(method)
+        else {
             throw RequestError(.notSupportedForLearner)
         }
     }
@@ -44,7 +45,7 @@ extension ServiceHost {
     public func open(_ methodIndex: Int, _ call: Call, mayWait: Bool = true) {
         let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
-            if isLearner { throw RequestError(.notSupportedForLearner) }
+            if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             if isAuthEnabled {
                 if mayWait, services.auth.waitsForToken(call, methodIndex) { return }

@@ -44,7 +44,9 @@ extension ServiceHost {
         }
         quotaLevel = level
         guard node.raft.isLeader, node.raft.mayServeReads else { return }
-        let wanted = max(target ?? .zero, relief(at: level, view))
+        // Change feeds delay the regular compaction, but not the one that keeps the store below its quota.
+        let regular = target.map { min($0, view.oldestFeedPosition ?? $0) } ?? .zero
+        let wanted = max(regular, relief(at: level, view))
         if wanted > view.compacted, wanted > .initial {
             log.info("automatic compaction: deleting old revisions", ["revision": .unsigned(UInt64(wanted.number))])
             propose(.compactByItself(Compaction(revision: wanted)))

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import ServerConfiguration
@@ -7,12 +8,29 @@ internal import ServerConfiguration
 /// Transactions of clients: of etcdserverpb.KV, and those that are executed atomically with a write to a registry.
 extension ServiceHost {
     /// Converts and validates a transaction, and checks that the store has room for it.
-    func accepted(_ request: TxnRequest) throws(RequestError) -> Transaction {
+    func accepted(_ request: TxnRequest, of call: Call? = nil) throws(RequestError) -> Transaction {
         let transaction = try Transaction(request)
-        try checked { () throws(StoreError) in try transaction.validate(storeLimits, by: .client) }
+        do throws(StoreError) {
+            try transaction.validate(storeLimits, by: .client)
+        } catch {
+            guard error == .tooManyOperations, call?.number(of: Self.readSetField) == 1 else {
+                throw RequestError(error)
+            }
+            try checked { () throws(StoreError) in try validateReadSet(of: transaction) }
+        }
         let bytes = StoreQuota.cost(of: transaction)
         if bytes > 0 { try checkRoom(for: bytes) }
         return transaction
+    }
+
+    private static let readSetField = Array(ReadSet.field.utf8)
+
+    /// Comparisons have a higher limit of their own here. Each takes one step of an entry's budget.
+    private func validateReadSet(of transaction: Transaction) throws(StoreError) {
+        var count = 0
+        try transaction.withoutComparisons(counting: &count).validate(storeLimits, by: .client)
+        guard count <= ReadSet.comparisonsMax else { throw .tooManyOperations }
+        try transaction.validate(.replicated, by: .client)
     }
 
     /// The transaction in the last field of a request; nil if there is none. The rules for separate transactions apply to it.
@@ -36,5 +54,19 @@ extension ServiceHost {
 
     func checked(_ body: () throws(StoreError) -> Void) throws(RequestError) {
         do throws(StoreError) { try body() } catch { throw RequestError(error) }
+    }
+}
+
+extension Transaction {
+    /// Also those of nested transactions, whose depth the decoder limits.
+    fileprivate func withoutComparisons(counting count: inout Int) -> Transaction {
+        count += comparisons.count
+        func stripped(_ operations: [Operation]) -> [Operation] {
+            operations.map { operation in
+                guard case .transaction(let nested) = operation else { return operation }
+                return .transaction(nested.withoutComparisons(counting: &count))
+            }
+        }
+        return Transaction(success: stripped(success), failure: stripped(failure))
     }
 }

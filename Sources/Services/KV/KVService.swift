@@ -64,7 +64,7 @@ final class KVService: Service {
     // MARK: Transactions
 
     private func transaction(_ request: TxnRequest, _ call: Call) throws(RequestError) {
-        let transaction = try member.accepted(request)
+        let transaction = try member.accepted(request, of: call)
         if !transaction.isReadOnly {
             try member.write(.transaction(transaction), call)
         } else if transaction.isSerializable {

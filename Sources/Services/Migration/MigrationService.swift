@@ -4,10 +4,12 @@ internal import GRPC
 internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
+internal import Raft
+internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 
-/// holdfast.v1.Migration: the target's side of `holdfast migrate`.
+/// holdfast.v1.Migration: the target's side of `holdfast migrate` and `holdfast mirror`.
 final class MigrationService: Service {
     static let methods: [EtcdMethod] = [.migrationStatus, .migrationApply, .migrationDigest]
 
@@ -41,17 +43,34 @@ final class MigrationService: Service {
         guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, .add) = command, let copy, !member.quota.hasRoom(for: request.command.count, in: copy) {
+        if command.addsVersions, let copy, !member.quota.hasRoom(for: request.command.count, in: copy) {
             throw RequestError(
                 .resourceExhausted,
                 "holdfast: the keys and their history exceed --quota-backend-bytes; raise it, or compact the source")
         }
         let encoded = try member.authorised(.migration(command), call).encode()
+        advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
         member.submit(
             .write(command: encoded), call,
             .write { [unowned self] outcome throws(RequestError) in
                 if case .migration(let status) = try outcome.success() { respond(status, call) }
             })
+    }
+
+    /// Reservations and quarantines of a mirrored cluster end at moments of its cluster time. A mirror has no leases that a jump could end.
+    private func advanceClusterTime(toMilliseconds source: UInt64) {
+        guard let node = member.node, node.raft.isLeader, mirror != nil, source <= Self.millisecondsMax else { return }
+        let own = node.clusterTime(at: member.loop.now) / 1_000_000
+        // One jump in a turn: the clock does not show an earlier one yet.
+        guard source > own + 1_000, member.collectedNotices.isEmpty else { return }
+        member.collectedNotices.append(.stoodStill(for: .milliseconds(source - own)))
+    }
+
+    /// A hundred years.
+    private static let millisecondsMax: UInt64 = 3_155_760_000_000
+
+    private var mirror: MirrorState? {
+        if case .copying(let copy) = member.node?.state.migration { copy.mirror } else { nil }
     }
 
     private func respond(_ status: MigrationStatus, _ call: Call) {
@@ -62,6 +81,10 @@ final class MigrationService: Service {
         case .copying(let source, let attempt, let complete):
             (response.state, response.source, response.revision) = (.copying, source, complete.number)
             response.attempt = attempt
+            guard let mirror, let time = member.node?.clusterTime(at: member.loop.now) else { break }
+            (response.mirror, response.prefix) = (true, mirror.report.prefix)
+            response.sourceRevision = mirror.report.sourceRevision.number
+            response.lagMilliseconds = mirror.lagMilliseconds(at: time)
         case .finished(let source, let revision):
             (response.state, response.source, response.revision) = (.finished, source, revision.number)
         }
@@ -78,10 +101,22 @@ final class MigrationService: Service {
     }
 }
 
+extension MigrationCommand {
+    fileprivate var addsVersions: Bool {
+        switch self {
+        case .step(_, _, .add), .step(_, _, .mirror): true
+        default: false
+        }
+    }
+}
+
 extension RequestError {
     /// Clients try another endpoint after this code.
     static var closedForMigration: RequestError {
-        RequestError(.unavailable, "holdfast: this cluster serves no clients until `holdfast migrate` has finished")
+        RequestError(
+            .unavailable,
+            "holdfast: this cluster serves no clients until `holdfast migrate` has finished, or until `holdfast mirror takeover`"
+        )
     }
 }
 

@@ -146,6 +146,11 @@ import TimeTestKit
                 try cluster.client(1).range(RangeRequest(key: key, serializable: true), timeout: Self.timeLimit).count
                     == 1
             }
+            var watcher = try Caller(cluster.client(1).address)
+            let watch = try watcher.open(.watch)
+            try watcher.emit(WatchRequest(request: .create(WatchCreateRequest(key: key, startRevision: 1))), on: watch)
+            let responses = try watcher.messages(of: watch, atLeast: 2).map { try WatchResponse(decoding: $0) }
+            #expect(responses.flatMap(\.events).map { $0.kv?.key } == [key], "a learner serves watches")
             try cluster.eventually("the learner does not get in sync") {
                 try cluster.rejection(of: .memberPromote, MemberPromoteRequest(id: id), at: 0) == nil
             }

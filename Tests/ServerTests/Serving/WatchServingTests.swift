@@ -25,9 +25,11 @@ import TimeTestKit
         try caller.messages(of: call, atLeast: count).map { try WatchResponse(decoding: $0) }
     }
 
-    @Test("a client that does not read falls behind, gets everything once it does, and others do not wait for it")
-    func slow() throws {
-        try ServedMember.with { member in
+    @Test(
+        "a client that does not read falls behind, gets everything once it does, and others do not wait for it",
+        arguments: [0, 2])
+    func slow(connectionThreads: Int) throws {
+        try ServedMember.with(adjusting: { $0.connectionThreads = connectionThreads }) { member in
             var writer = try Caller(member.address)
             var slow = try Caller(member.address)
             var quick = try Caller(member.address)

@@ -19,6 +19,14 @@ import Testing
         #expect(notes == ["information: --data-dir is not given; the data is kept in default.holdfast"])
     }
 
+    @Test("connection threads follow the cores unless their number is given")
+    func connectionThreads() throws {
+        let automatic = try accepted(["--connection-threads", "auto"]).0
+        #expect([1, 2, 3, 4, 8, 64].map(automatic.connectionThreadCount(cores:)) == [0, 0, 1, 2, 4, 4])
+        #expect(try accepted(["--connection-threads", "3"]).0.connectionThreadCount(cores: 1) == 3)
+        #expect(try accepted(["--connection-threads", "0"]).0.connectionThreadCount(cores: 64) == 0)
+    }
+
     @Test("a member of three takes all its settings from flags")
     func member() throws {
         let (settings, notes) = try accepted([
