@@ -135,6 +135,7 @@ let shells: [Target] = [
             "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
             "Bytes", "HoldfastAPI",
         ]),
+    module("HoldfastFoundation", ["Holdfast"]),
     module(
         "ClientCommands",
         [
@@ -263,7 +264,11 @@ let testTargets: [Target] = [
         ]),
     tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
     tests(
-        "HoldfastTests", ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TimeTestKit", "ServerConfiguration"]),
+        "HoldfastTests",
+        [
+            "Holdfast", "HoldfastFoundation", "HoldfastTestKit", "LinuxSystem", "Server", "TimeTestKit",
+            "ServerConfiguration",
+        ]),
     tests(
         "ClientCommandsTests",
         [
@@ -287,6 +292,7 @@ let package = Package(
     name: "holdfast",
     products: [
         .library(name: "Holdfast", targets: ["Holdfast"]),
+        .library(name: "HoldfastFoundation", targets: ["HoldfastFoundation"]),
         .library(name: "HoldfastTestKit", targets: ["HoldfastTestKit"]),
         .executable(name: "holdfast", targets: ["HoldfastCLI"]),
         .executable(name: "cluster", targets: ["cluster"]),

@@ -19,6 +19,7 @@ struct WorkloadContext: Sendable {
             for number in numbers {
                 group.addTask {
                     var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
+                    configuration.waitsForMembers = false
                     configuration.usesIdempotentWrites = options.injectedBug != .ids
                     try await HoldfastClient.connected(with: configuration) { try await body(number, $0) }
                 }

@@ -118,8 +118,8 @@ enum Snippets {
     static func once(_ client: HoldfastClient) async throws {
         do {
             try await client.put("orders/17", "paid")
-        } catch  where error.outcome == .unknown {
-            guard let request = error.request else { throw error }
+        } catch {
+            guard error.outcome == .unknown, let request = error.request else { throw error }
             switch try await client.outcome(of: request) {
             case .applied: print("it was paid after all")
             case .notApplied: print("it was not, and will not be")

@@ -151,6 +151,7 @@ struct ClientOptions: Hashable, Sendable {
         get throws(HoldfastError) {
             var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
             configuration.requestTimeout = timeout
+            configuration.waitsForMembers = false
             configuration.user = user
             configuration.tls = security
             configuration.connectTimeout = connectTimeout ?? configuration.connectTimeout

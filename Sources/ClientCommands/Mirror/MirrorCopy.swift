@@ -71,7 +71,7 @@ final class MirrorCopy: Sendable {
             }
             try await write(group)
             guard page.content.count == Self.pageKeys, let last = page.content.last else { return page.revision }
-            range = range.behind(last.key)
+            range = range.after(last.key)
         }
     }
 
@@ -106,15 +106,4 @@ final class MirrorCopy: Sendable {
     }
 
     private func renamed(_ key: Key) -> Key { Key(newPrefix.bytes + key.bytes.dropFirst(prefix.bytes.count)) }
-}
-
-extension KeyRange {
-    /// The part of this range after `key`.
-    fileprivate func behind(_ key: Key) -> KeyRange {
-        let next = Key(key.bytes + [0])
-        return switch form {
-        case .range(let range): .range(next..<max(next, range.upperBound))
-        case .key, .from: .from(next)
-        }
-    }
 }

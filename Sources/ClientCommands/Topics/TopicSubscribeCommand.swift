@@ -52,9 +52,9 @@ struct TopicSubscribeCommand: ClientCommand {
                 try await report(topic, until: end, context) { _ in }
                 return .done
             }
-            try await OffsetCommitter(topic: topic, consumer: name).keep { record in
+            try await topic.withCommits(of: name) { commits in
                 do {
-                    try await report(topic, until: end, context, record)
+                    try await report(topic, until: end, context) { try commits.processed($0) }
                 } catch is OutputClosed {
                     // Not an error here: the offsets of the printed messages must still be committed.
                 }
@@ -85,13 +85,13 @@ struct TopicSubscribeCommand: ClientCommand {
     }
 
     private func report(
-        _ topic: Topic, until end: End?, _ context: CommandContext, _ reported: (Message) -> Void
+        _ topic: Topic, until end: End?, _ context: CommandContext, _ reported: (Message) throws -> Void
     ) async throws {
         var left = min(limit, end?.messages ?? .max)
         try await topic.withMessages(from: start) { messages in
             for try await message in messages {
                 try show(message, context)
-                reported(message)
+                try reported(message)
                 left -= 1
                 if left == 0 || message.offset + 1 == end?.offset { return }
             }
@@ -121,28 +121,6 @@ extension FlagValueType where Value == Topic.Start {
         case "oldest": .oldest
         case "next": .next
         default: Int64(text).flatMap { $0 > 0 ? .offset($0) : nil }
-        }
-    }
-}
-
-/// Commits a consumer's offset while the consumer continues. One commit runs at a time and covers all messages processed until then.
-struct OffsetCommitter: Sendable {
-    let topic: Topic
-    let consumer: String
-
-    /// - Parameter body: reports each processed message by calling the closure that it receives. When `keep` returns, all offsets are committed.
-    func keep(_ body: @escaping @Sendable (@escaping @Sendable (Message) -> Void) async throws -> Void) async throws {
-        let (offsets, done) = AsyncStream.makeStream(of: Int64.self, bufferingPolicy: .bufferingNewest(1))
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask {
-                defer { done.finish() }
-                try await body { done.yield($0.offset + 1) }
-            }
-            group.addTask {
-                for await offset in offsets { try await topic.commit(offset, of: consumer) }
-            }
-            // The first error cancels both tasks.
-            for try await _ in group {}
         }
     }
 }

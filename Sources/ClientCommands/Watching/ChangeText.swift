@@ -30,12 +30,14 @@ struct ChangeText {
 
     /// The JSON for a response with only this event. `holdfast` adds the event's members next to etcdctl's list.
     func json(in context: CommandContext, _ response: WatchResponse) -> JSONValue {
+        context.json(response.json, adding: members)
+    }
+
+    var members: [(name: String, value: JSONValue)] {
         let keyValue =
             current.map { JSONValue($0) }
             ?? .members(["key": .bytes(change.key.bytes), "mod_revision": .number(change.revision.number)])
-        return context.json(
-            response.json,
-            adding: [("type", .text(name)), ("kv", keyValue)] + (previous.map { [("prev_kv", JSONValue($0))] } ?? []))
+        return [("type", .text(name)), ("kv", keyValue)] + (previous.map { [("prev_kv", JSONValue($0))] } ?? [])
     }
 
     var table: TextTable {
@@ -53,8 +55,8 @@ struct ChangeText {
     var event: Event {
         let deleted = EtcdAPI.KeyValue(key: change.key.bytes, modRevision: change.revision.number)
         return Event(
-            type: current == nil ? .delete : .put, kv: current.map(EtcdAPI.KeyValue.init) ?? deleted,
-            prevKV: previous.map(EtcdAPI.KeyValue.init))
+            type: current == nil ? .delete : .put, kv: current?.message ?? deleted,
+            prevKV: previous?.message)
     }
 
     /// The size limit for one variable. Linux rejects longer ones (`MAX_ARG_STRLEN` is 32 pages).
@@ -80,13 +82,5 @@ struct ChangeText {
         let written = notation.write(bytes)
         guard written.count <= Self.variableBytesMax, !written.contains(0) else { return nil }
         return String(validating: written, as: UTF8.self)
-    }
-}
-
-extension EtcdAPI.KeyValue {
-    fileprivate init(_ keyValue: Holdfast.KeyValue) {
-        self.init(
-            key: keyValue.key.bytes, createRevision: keyValue.created.number, modRevision: keyValue.modified.number,
-            version: keyValue.version, value: keyValue.value.bytes, lease: keyValue.lease?.number ?? 0)
     }
 }

@@ -28,6 +28,9 @@ extension HoldfastClient {
         public var user: User?
 
         public var tls = TLSSettings()
+        public var hooks = Hooks()
+        /// Whether watches and caches that begin while no member is reachable wait for one. Commands fail after the timeout instead.
+        package var waitsForMembers = true
 
         public struct User: Hashable, Sendable {
             public var name: String

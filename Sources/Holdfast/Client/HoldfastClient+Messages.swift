@@ -10,14 +10,14 @@ extension HoldfastClient {
 
     /// Sends a write request, with a request ID if the cluster supports one for this method.
     package func change<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage
+        _ method: EtcdMethod, _ message: some ProtobufMessage, id: RequestID? = nil
     ) async throws(HoldfastError) -> Response {
         let takesID =
             switch method {
             case .kvPut, .kvDeleteRange, .kvTxn, .kvCompact, .leaseGrant, .leaseRevoke: true
             default: false
             }
-        return try await write(method, message, takesID: takesID)
+        return try await write(method, message, id: id, takesID: takesID)
     }
 
     /// Sends a write request as a client of etcd does.

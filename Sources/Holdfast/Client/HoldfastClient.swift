@@ -26,6 +26,9 @@ public struct HoldfastClient: Sendable {
     /// When this function returns, ``run()`` ends. Nil if only the cancellation of its task ends it.
     private let end: (@Sendable () async throws -> Void)?
 
+    /// What this client puts before all keys: see ``withPrefix(_:)``.
+    public internal(set) var prefix = ""
+
     public init(_ configuration: Configuration) { (runtime, end) = (ClientRuntime(configuration), nil) }
 
     /// Creates a client whose ``run()`` also ends when a function returns.
@@ -102,31 +105,40 @@ extension HoldfastClient {
         attemptFor: Duration? = nil, within timeout: Duration? = nil
     ) async throws(HoldfastError) -> Response {
         var request = CallRequest(
-            method: method, message: message.encoded(), timeout: timeout ?? configuration.requestTimeout)
+            method: method, message: addingPrefix(to: message).encoded(),
+            timeout: timeout ?? configuration.requestTimeout)
         request.minRevision = minRevision
         request.attemptFor = attemptFor
-        return try decode(try await runtime.perform(request))
+        return removingPrefix(from: try decode(try await runtime.perform(request)))
     }
 
     /// Sends a write request.
     ///
-    /// - Parameter isFinal: whether the request continues when the task is cancelled.
+    /// - Parameters:
+    ///   - id: a request ID that the application has chosen.
+    ///   - isFinal: whether the request continues when the task is cancelled.
     func write<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage, within timeout: Duration? = nil,
+        _ method: EtcdMethod, _ message: some ProtobufMessage, id: RequestID? = nil, within timeout: Duration? = nil,
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
         isFinal: Bool = false
     ) async throws(HoldfastError) -> Response {
-        if !grants.conditions.isEmpty, let response: Response = try await compare(message, timeout, grants) {
-            return response
-        }
+        let message = addingPrefix(to: message)
+        // A guard differs with each holder, and the repeated write would count as another one. Its ID already keeps it from happening twice.
+        let guarded = id == nil ? grants.transaction(guarding: message) : nil
         var request = CallRequest(
-            method: method, message: message.encoded(), timeout: timeout ?? configuration.requestTimeout)
+            method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
+            timeout: timeout ?? configuration.requestTimeout)
         request.isWrite = true
         request.takesID = takesID
         request.isRepeatable = false
         request.fields = fields
         request.grants = grants
-        return try decode(try await runtime.perform(request, isFinal: isFinal))
+        let response =
+            if let id { try await perform(request, named: id) } else {
+                try await runtime.perform(request, isFinal: isFinal)
+            }
+        guard guarded != nil else { return removingPrefix(from: try decode(response)) }
+        return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())
     }
 
     private func decode<Response: ProtobufMessage>(_ response: CallResponse) throws(HoldfastError) -> Response {
@@ -135,6 +147,29 @@ extension HoldfastClient {
         } catch {
             // The member responded, so the write was applied.
             throw HoldfastError(.failed, .unknown, "invalid response from the member: \(error)")
+        }
+    }
+
+    /// Repeats a read while no member can serve it.
+    func whenAvailable<Success>(
+        _ read: () async throws(HoldfastError) -> Success
+    ) async throws(HoldfastError) -> Success {
+        while true {
+            do throws(HoldfastError) {
+                return try await read()
+            } catch {
+                guard configuration.waitsForMembers, error.kind == .unavailable else { throw error }
+            }
+            try await pause(for: .milliseconds(100))
+        }
+    }
+
+    /// Waits before a retry.
+    func pause(for time: Duration) async throws(HoldfastError) {
+        do {
+            try await Task.sleep(for: time)
+        } catch {
+            throw HoldfastError(.cancelled, .notApplied, "the task was cancelled")
         }
     }
 

@@ -1,5 +1,7 @@
+internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import LinuxSystem
 
 /// What happened to a write.
 public enum RequestOutcome: Hashable, Sendable {
@@ -16,10 +18,22 @@ extension HoldfastClient {
     ///
     /// A write that has not been applied before this call will never be applied.
     ///
-    /// - Parameter request: from ``HoldfastError/request``.
+    /// For an ID of the application the response is reliable for ``RequestID/lifetime``. After "not applied" the ID can no longer be used.
+    /// To make sure that the write happens, do not ask: send it again with the same ID.
+    ///
+    /// - Parameter request: from ``HoldfastError/request``, or the ID that the application gave the write, also in an earlier run.
     public func outcome(of request: RequestID) async throws(HoldfastError) -> RequestOutcome {
+        guard request.isNamed else { return try await outcome(ofText: request.text) }
+        guard !request.isTooOld else { return .forgotten }
+        return try await withEachExpiry(of: request, orElse: .forgotten) { text throws(HoldfastError) in
+            let outcome = try await outcome(ofText: text)
+            return outcome == .forgotten ? nil : outcome
+        }
+    }
+
+    private func outcome(ofText text: String) async throws(HoldfastError) -> RequestOutcome {
         var query = OutcomeRequest()
-        query.id = request.text
+        query.id = text
         let response: OutcomeResponse = try await read(.operationsOutcome, query)
         switch response.state {
         case .applied where response.status == 0: return .applied(Revision(response.revision))
@@ -27,5 +41,58 @@ extension HoldfastClient {
         case .applied, .notApplied: return .notApplied
         default: return .forgotten
         }
+    }
+
+    /// Sends a write with an ID of the application.
+    func perform(_ request: CallRequest, named id: RequestID) async throws(HoldfastError) -> CallResponse {
+        guard id.isNamed, (3...130).contains(id.text.utf8.count) else {
+            throw HoldfastError(
+                .invalidArgument, .notApplied, "a write needs a RequestID with a name of 1 to 128 bytes")
+        }
+        var failure = HoldfastError(
+            .requestForgotten, .unknown, "request ID \(id) is older than 12 hours: the cluster may have forgotten it")
+        if !id.isTooOld {
+            let response = try await withEachExpiry(of: id, orElse: nil) {
+                text throws(HoldfastError) -> CallResponse?? in
+                var request = request
+                request.namedID = text
+                do throws(HoldfastError) {
+                    return try await runtime.perform(request)
+                } catch {
+                    failure = error
+                    return error.code == .requestMismatch ? nil : .some(nil)
+                }
+            }
+            if let response { return response }
+        }
+        if failure.code == .requestMismatch {
+            failure.message = "request ID \(id) was used before, for a write with other contents"
+        }
+        failure.request = id
+        throw failure
+    }
+
+    /// Calls `attempt` with each text that the ID may have had, until it returns a result.
+    private func withEachExpiry<Success>(
+        of id: RequestID, orElse fallback: Success, _ attempt: (String) async throws(HoldfastError) -> Success?
+    ) async throws(HoldfastError) -> Success {
+        var tried: [UInt64] = []
+        while true {
+            // Read again each time: another process may have used the ID just after the next step began.
+            let time: TimeResponse = try await read(.operationsTime, TimeRequest())
+            let candidates = NamedRequestExpiry.candidates(atMilliseconds: time.milliseconds)
+            guard tried.count <= candidates.count, let expiry = candidates.first(where: { !tried.contains($0) }) else {
+                return fallback
+            }
+            tried.append(expiry)
+            if let result = try await attempt("\(id.text);expires=\(expiry)") { return result }
+        }
+    }
+}
+
+extension RequestID {
+    fileprivate var isTooOld: Bool {
+        guard let createdAt else { return false }
+        return createdAt < Int64(Clocks.realtime() / 1_000_000_000) - Self.lifetime.components.seconds
     }
 }

@@ -32,10 +32,14 @@ struct ElectionCandidate {
         }
     }
 
+    /// The fencing token of this candidate, if it has entered at this revision.
+    func token(_ entered: Revision) -> FencingToken {
+        FencingToken("lock", session.client.absolute(election).bytes, entered.number)
+    }
+
     /// Rejects a candidate inside the leadership that it would wait for.
     func checkWaiting(isBounded: Bool = false, _ name: String) throws(HoldfastError) {
-        let token = FencingToken("lock", election.bytes, 0)
-        try FencingContext.current.checkWaiting(for: token, isExclusive: true, isBounded: isBounded, name)
+        try FencingContext.current.checkWaiting(for: token(Revision(0)), isExclusive: true, isBounded: isBounded, name)
     }
 
     /// Waits until all earlier candidates have left.
@@ -75,7 +79,7 @@ struct ElectionCandidate {
 
     /// The condition that this candidate's key still exists.
     func condition(since entered: Revision) -> Transaction.Condition {
-        .comparison(Transaction.Comparison(key, .equal, .created(entered)))
+        .comparison(Transaction.Comparison(session.client.absolute(key), .equal, .created(entered)))
     }
 
     /// The latest candidate that entered before a revision; nil if there is none.
@@ -99,12 +103,14 @@ struct ElectionCandidate {
         return Read(last, at: before.revision)
     }
 
-    /// The key of the current leader.
-    static func leader(of election: Key, _ client: HoldfastClient) async throws(HoldfastError) -> KeyValue? {
+    /// The keys of the first candidates, beginning with the leader's.
+    static func queue(of election: Key, limit: Int64, _ client: HoldfastClient) async throws(HoldfastError)
+        -> [KeyValue]
+    {
         var request = range(of: election)
         request.sortOrder = .ascend
-        request.limit = 1
-        return try await read(request, client).content.first
+        request.limit = limit
+        return try await read(request, client).content
     }
 
     private static func range(of election: Key) -> RangeRequest {

@@ -1,7 +1,7 @@
 extension HoldfastClient {
     /// Returns the current leader of an election; nil if there is none.
     public func leader(of election: Key) async throws(HoldfastError) -> Leader? {
-        try await ElectionCandidate.leader(of: election, self).map {
+        try await ElectionCandidate.queue(of: election, limit: 1, self).first.map {
             Leader(value: $0.value, token: $0.created.number)
         }
     }
@@ -46,7 +46,10 @@ public struct Leaders: AsyncSequence, Sendable {
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> Leader?? {
             while true {
                 if reported != nil { while try await changes.reader.next().events.isEmpty {} }
-                let leader = try await client.leader(of: election)
+                let (client, election) = (client, election)
+                let leader = try await client.whenAvailable { () throws(HoldfastError) in
+                    try await client.leader(of: election)
+                }
                 guard reported != .some(leader) else { continue }
                 reported = .some(leader)
                 return .some(leader)

@@ -21,7 +21,7 @@ extension Session {
         do {
             let entered = try await candidate.enter(value)
             try await candidate.win(since: entered)
-            let token = FencingToken("lock", election.bytes, entered.number)
+            let token = candidate.token(entered)
             let leadership = Leadership(
                 election: election, token: token, key: candidate.key, client: client, lease: lease)
             // Servers that do not know fencing tokens check instead that the candidate's key exists.
@@ -38,14 +38,27 @@ extension Session {
 }
 
 extension HoldfastClient {
-    /// Leads an election while `body` runs, in a session of its own: combines ``withSession(timeToLive:_:)`` and
+    /// Leads an election while `body` runs, in a session of its own: combines ``withSession(timeToLive:isolation:_:)`` and
     /// ``Session/withLeadership(of:announcing:isolation:_:)``.
     @discardableResult
-    public func withLeadership<Success: Sendable>(
+    public func withLeadership<Success>(
         of election: Key, announcing value: Value, timeToLive: Duration = .seconds(10),
-        _ body: @escaping @Sendable (Leadership) async throws -> Success
+        isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
         try await withSession(timeToLive: timeToLive) { session in
+            try await session.withLeadership(of: election, announcing: value, body)
+        }
+    }
+
+    /// Runs `body` each time this process leads, and stands for election again after each loss, also through outages.
+    ///
+    /// It ends when `body` returns, or throws an error other than one about the loss or the outage.
+    @discardableResult
+    public func campaign<Success>(
+        in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10),
+        isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
+    ) async throws -> Success {
+        try await withRenewedSessions(timeToLive: timeToLive) { session in
             try await session.withLeadership(of: election, announcing: value, body)
         }
     }

@@ -216,7 +216,7 @@ final class Channel: ConnectionHandler {
         call.place = nil
         let trailers = grpc.received
         call.end = (status.recognized, trailers)
-        engine.feed(.ended(call.ticket, CallEnd(status, reach, trailers: trailers, hasID: call.id != nil)))
+        engine.feed(.ended(call.ticket, CallEnd(status, reach, trailers: trailers, hasID: call.hasID)))
     }
 }
 

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import ClientCore
+internal import EtcdAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Synchronization
@@ -86,6 +87,30 @@ final class ClientRuntime: Sendable {
     func perform(
         _ request: CallRequest, isFinal: Bool = false,
         first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
+    ) async throws(HoldfastError) -> CallResponse {
+        guard hasCallHooks else { return try await send(request, isFinal: isFinal, first: first) }
+        let (hooks, began) = (configuration.hooks, ContinuousClock.now)
+        let span = hooks.trace?(request.method.path)
+        var request = request
+        request.fields += span?.fields ?? []
+        var failure: HoldfastError?
+        defer {
+            let report = CallReport(method: request.method.path, duration: began.duration(to: .now), error: failure)
+            hooks.measure?(report)
+            span?.end(report)
+        }
+        do throws(HoldfastError) {
+            return try await send(request, isFinal: isFinal, first: first)
+        } catch {
+            failure = error
+            throw error
+        }
+    }
+
+    private var hasCallHooks: Bool { configuration.hooks.measure != nil || configuration.hooks.trace != nil }
+
+    private func send(
+        _ request: CallRequest, isFinal: Bool, first: @escaping @Sendable (CallResponse, Engine) -> Void
     ) async throws(HoldfastError) -> CallResponse {
         var request = request
         request.timeout = try await awaitRun(within: request.timeout)

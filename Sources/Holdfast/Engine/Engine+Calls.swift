@@ -24,7 +24,7 @@ extension Engine {
     /// Sends a call, with a request ID if it needs one.
     private func pass(_ call: PendingCall) {
         guard call.request.isWrite, call.request.takesID, configuration.usesIdempotentWrites, numbering.isSupported,
-            call.id == nil
+            !call.hasID
         else {
             return route(call)
         }
@@ -42,7 +42,7 @@ extension Engine {
     private func route(_ call: PendingCall) {
         let request = call.request
         let plan = CallPolicy(
-            aim: request.isWrite ? .leader : .anyone, isRepeatable: request.isRepeatable || call.id != nil,
+            aim: request.isWrite ? .leader : .anyone, isRepeatable: request.isRepeatable || call.hasID,
             isStream: call.inbox != nil, attemptFor: request.attemptFor, deadline: call.deadline)
         feed(.call(call.ticket, plan))
     }

@@ -8,6 +8,7 @@ internal import TLS
 /// Connects to members, and executes the effects of the router.
 extension Engine {
     func feed(_ input: CallRouter.Input) {
+        log(input)
         inputs.append(input)
         guard !isFeeding else { return }
         isFeeding = true
@@ -18,6 +19,21 @@ extension Engine {
         }
         inputs.removeAll(keepingCapacity: true)
         isFeeding = false
+    }
+
+    /// Attempts to connect that fail for the same reason as the one before are not logged.
+    private func log(_ input: CallRouter.Input) {
+        switch input {
+        case .connected(let endpoint):
+            loggedProblems[endpoint] = nil
+            configuration.log(.info, "connected to a member", ["endpoint": configuration.endpoints[endpoint.index]])
+        case .disconnected(let endpoint, let reason):
+            guard !isClosed, loggedProblems.updateValue(reason, forKey: endpoint) != reason else { return }
+            configuration.log(
+                .warning, "no connection to a member",
+                ["endpoint": configuration.endpoints[endpoint.index], "reason": reason])
+        default: return
+        }
     }
 
     private func carryOut(_ effect: CallRouter.Effect) {

@@ -24,6 +24,9 @@ final class Engine {
     var calls: [RoutedCallID: PendingCall] = [:]
     var inputs: [CallRouter.Input] = []
     var isFeeding = false
+    /// Why each endpoint has no connection, as last logged.
+    var loggedProblems: [EndpointID: String] = [:]
+    private(set) var isClosed = false
     private var toFlush: [Channel] = []
     private var timer: (id: TimerID, due: Instant)?
     var numbering = RequestIDAllocator()
@@ -111,6 +114,7 @@ final class Engine {
 
     /// Ends all calls and connections, because ``HoldfastClient/run()`` ends.
     func close() {
+        isClosed = true
         let stopped = HoldfastError(.notRunning, .notApplied, "the client was stopped")
         for keeper in Array(keepers.values) { keeper.end(stopped) }
         for call in calls.values.sorted(by: { $0.ticket < $1.ticket }) {

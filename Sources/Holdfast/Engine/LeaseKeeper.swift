@@ -60,6 +60,7 @@ final class LeaseKeeper {
 
     private func lose(_ reason: String) {
         engine.states.loseSession()
+        engine.configuration.log(.warning, "lost a session", ["lease": "\(session.lease)", "reason": reason])
         end(HoldfastError(.sessionExpired, .unknown, reason))
     }
 

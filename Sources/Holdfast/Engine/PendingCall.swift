@@ -37,10 +37,12 @@ final class PendingCall {
         self.deliver = deliver
     }
 
+    var hasID: Bool { id != nil || request.namedID != nil }
+
     var metadata: Metadata {
         var metadata = Metadata()
         if let token { metadata.append("token", token, isSensitive: true) }
-        if let id { metadata.append("holdfast-request-id", id.text) }
+        if let text = id?.text ?? request.namedID { metadata.append("holdfast-request-id", text) }
         if request.isWrite, request.takesID {
             for token in request.grants.tokens { metadata.append("holdfast-fence", "\(token)") }
         }

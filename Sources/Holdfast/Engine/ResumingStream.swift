@@ -25,9 +25,10 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         state = Mutex(State(course: course))
     }
 
-    /// Opens the stream. It ends with ``HoldfastError/Code/unavailable`` if no member accepts it within the request timeout.
+    /// Opens the stream. For commands it ends with ``HoldfastError/Code/unavailable`` if no member accepts it within the request timeout.
     func begin() async throws(HoldfastError) {
         let time = try await runtime.awaitRun(within: runtime.configuration.requestTimeout)
+        guard !runtime.configuration.waitsForMembers else { return open(within: .seconds(1 << 30)) }
         state.withLock { $0.mustBeginBy = .now + time }
         open(within: time)
     }

@@ -21,6 +21,9 @@ public struct HoldfastError: Error, Sendable {
     /// The number that the message mentions, such as the current token, a limit, or the revision since which a name is taken.
     public var current: Int64?
 
+    /// Set for ``Code/lockTimeout``: the clients that held the lock.
+    public var holders: [LockRequest] = []
+
     public init(_ code: Code, _ outcome: Outcome, _ message: String) {
         self.code = code
         self.outcome = outcome
@@ -70,6 +73,12 @@ extension HoldfastError {
         public static let unsupported = Code("unsupported")
         /// A member failed for an unknown reason, or its response is not valid.
         public static let failed = Code("failed")
+        /// Other clients kept changing what a transaction had read, or another reader has moved a change feed.
+        public static let conflict = Code("conflict")
+        /// Other clients held a lock for the whole timeout. ``HoldfastError/holders`` names them.
+        public static let lockTimeout = Code("lock timeout")
+        /// A change feed is new, or its next changes were compacted. Its reader must start from a snapshot.
+        public static let snapshotNeeded = Code("snapshot needed")
 
         /// The write depends on a fencing token that is no longer valid: another client may hold the lock, name or partition.
         public static let staleToken = Code("STALE_TOKEN")

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import LinuxSystem
 
 /// A file that a former holder of its lock cannot replace. The highest fencing token so far is stored beside it.
@@ -12,14 +11,12 @@ internal import LinuxSystem
 /// This does not stop programs that change the file in other ways. On a network file system it is only as reliable as that system's file locks.
 public struct FencedFile: Sendable {
     public let path: String
-    private let folder: String
-    private let name: String
+    private let file: ReplacedFile
+    private var name: String { file.name }
 
     public init(_ path: String) {
         self.path = path
-        let slash = path.lastIndex(of: "/")
-        folder = slash.map { String(path[...$0]) } ?? "."
-        name = slash.map { String(path[path.index(after: $0)...]) } ?? path
+        file = ReplacedFile(path)
     }
 
     /// Returns the contents, to compute new ones from them; nil if the file does not exist.
@@ -48,14 +45,14 @@ public struct FencedFile: Sendable {
         try await alone { folder in
             // Store the token first, so that after a crash there are never contents with a higher token than the stored one.
             try raise(to: token, in: folder)
-            try Self.put(contents.bytes, name, in: folder, like: Attributes(of: path))
+            try file.replace(with: contents.bytes, in: folder, .unchanged)
         }
     }
 
     /// Runs `body` while this process has the file's lock.
     private func alone<Output>(_ body: (borrowing Directory) throws -> Output) async throws(HoldfastError) -> Output {
         do {
-            let folder = try Directory.open(folder)
+            let folder = try Directory.open(file.folder)
             let lock = try await lock(folder)
             let output = try body(folder)
             _ = consume lock
@@ -84,7 +81,9 @@ public struct FencedFile: Sendable {
             error.current = highest
             throw error
         }
-        if token.number > highest { try Self.put(Array("\(token.number)".utf8), "\(name).fence", in: folder) }
+        if token.number > highest {
+            try ReplacedFile("\(path).fence").replace(with: Array("\(token.number)".utf8), in: folder, .usual)
+        }
     }
 
     /// 0 if there is no token file. An unreadable one is an error, because its token may be higher than any other.
@@ -105,37 +104,6 @@ public struct FencedFile: Sendable {
                 """)
         }
         return number
-    }
-
-    /// Permissions, owner and group of a file.
-    private struct Attributes {
-        private var status = stat()
-
-        /// Nil if the file does not exist.
-        init?(of path: String) { guard stat(path, &status) == 0 else { return nil } }
-
-        func apply(to file: borrowing File) {
-            file.withRaw { raw in
-                var mode = status.st_mode & 0o777
-                // If the file gets another group, that group must not get the old group's permissions.
-                if fchown(raw, uid_t.max, status.st_gid) != 0 { mode &= ~0o070 }
-                // Only root can change the owner of a file.
-                _ = fchown(raw, status.st_uid, gid_t.max)
-                _ = fchmod(raw, mode)
-            }
-        }
-    }
-
-    private static func put(
-        _ bytes: [UInt8], _ name: String, in folder: borrowing Directory, like attributes: Attributes? = nil
-    ) throws {
-        let file = try folder.open("\(name).new", .create)
-        try file.truncate(to: 0)
-        attributes?.apply(to: file)
-        try file.write(bytes, at: 0)
-        try file.flush()
-        try folder.rename("\(name).new", to: name)
-        try folder.flush()
     }
 
     private func lock(_ folder: borrowing Directory) async throws -> DirectoryLock {

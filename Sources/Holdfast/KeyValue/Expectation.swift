@@ -1,4 +1,4 @@
-/// What a key must be like for ``HoldfastClient/compareAndSet(_:expected:to:lease:)`` to change it.
+/// What a key must be like for ``HoldfastClient/compareAndSet(_:expected:to:lease:id:)`` to change it.
 public enum Expectation: Hashable, Sendable {
     /// The key does not exist.
     case missing
@@ -8,7 +8,7 @@ public enum Expectation: Hashable, Sendable {
     case value(Value)
 }
 
-/// The result of ``HoldfastClient/compareAndSet(_:expected:to:lease:)``.
+/// The result of ``HoldfastClient/compareAndSet(_:expected:to:lease:id:)``.
 public enum CompareAndSetOutcome: Hashable, Sendable {
     /// The key was changed, at this revision.
     case set(Revision)

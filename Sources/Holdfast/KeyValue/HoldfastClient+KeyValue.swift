@@ -44,12 +44,16 @@ extension HoldfastClient {
 
     /// Sets the value of a key.
     ///
-    /// - Parameter lease: attaches the key to a lease. The key is deleted when the lease ends.
+    /// - Parameters:
+    ///   - lease: attaches the key to a lease. The key is deleted when the lease ends.
+    ///   - id: a repeated write with this ID changes nothing, and has the result of the first one.
     /// - Returns: the revision of the store with the new value.
     @discardableResult
-    public func put(_ key: Key, _ value: Value, lease: LeaseID? = nil) async throws(HoldfastError) -> Revision {
+    public func put(_ key: Key, _ value: Value, lease: LeaseID? = nil, id: RequestID? = nil) async throws(HoldfastError)
+        -> Revision
+    {
         let request = PutRequest(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0)
-        let response: PutResponse = try await write(.kvPut, request)
+        let response: PutResponse = try await write(.kvPut, request, id: id)
         return revision(response.header)
     }
 
@@ -57,18 +61,18 @@ extension HoldfastClient {
     ///
     /// - Returns: the number of deleted keys.
     @discardableResult
-    public func delete(_ range: KeyRange) async throws(HoldfastError) -> Read<Int> {
+    public func delete(_ range: KeyRange, id: RequestID? = nil) async throws(HoldfastError) -> Read<Int> {
         let response: DeleteRangeResponse = try await write(
-            .kvDeleteRange, DeleteRangeRequest(key: range.start, rangeEnd: range.end))
+            .kvDeleteRange, DeleteRangeRequest(key: range.start, rangeEnd: range.end), id: id)
         return Read(Int(response.deleted), at: revision(response.header))
     }
 
     /// Sets the value of a key only if the key is as expected, in one atomic step.
     @discardableResult
     public func compareAndSet(
-        _ key: Key, expected: Expectation, to value: Value, lease: LeaseID? = nil
+        _ key: Key, expected: Expectation, to value: Value, lease: LeaseID? = nil, id: RequestID? = nil
     ) async throws(HoldfastError) -> CompareAndSetOutcome {
-        let outcome = try await transaction {
+        let outcome = try await transaction(id: id) {
             switch expected {
             case .missing: $0.when(.missing(key))
             case .revision(let revision): $0.when(.revision(key, equals: revision))

@@ -1,5 +1,5 @@
 extension HoldfastClient {
-    /// Holds a lock while `body` runs, in a session of its own: combines ``withSession(timeToLive:_:)`` and
+    /// Holds a lock while `body` runs, in a session of its own: combines ``withSession(timeToLive:isolation:_:)`` and
     /// ``Session/withLock(_:_:waitAtMost:label:isolation:_:)``.
     ///
     /// ```swift
@@ -11,12 +11,103 @@ extension HoldfastClient {
     /// `body` cannot wait for the same lock again. This fails immediately with ``HoldfastError/Code/failedPrecondition``,
     /// or with ``HoldfastError/Code/timedOut`` if the wait has a time limit.
     @discardableResult
-    public func withLock<Success: Sendable>(
+    public func withLock<Success>(
         _ name: String, _ mode: LockMode = .exclusive, waitAtMost time: Duration? = nil, label: String = "",
-        timeToLive: Duration = .seconds(10), _ body: @escaping @Sendable (HeldLock) async throws -> Success
+        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (HeldLock) async throws -> Success
     ) async throws -> Success {
         try await withSession(timeToLive: timeToLive) { session in
             try await session.withLock(name, mode, waitAtMost: time, label: label, body)
         }
+    }
+
+    /// The same with a timeout, after which it fails with ``HoldfastError/Code/lockTimeout`` and names the holders.
+    @discardableResult
+    public func withLock<Success>(
+        _ name: String, _ mode: LockMode = .exclusive, timeout: Duration, label: String = "",
+        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (HeldLock) async throws -> Success
+    ) async throws -> Success {
+        try await withSession(timeToLive: timeToLive) { session in
+            try await session.withLock(name, mode, timeout: timeout, label: label, body)
+        }
+    }
+
+    /// Holds several locks while `body` runs, in a session of its own. See ``Session/withLocks(_:_:timeout:label:isolation:_:)``.
+    @discardableResult
+    public func withLocks<Success>(
+        _ names: [String], _ mode: LockMode = .exclusive, timeout: Duration? = nil, label: String = "",
+        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping ([String: HeldLock]) async throws -> Success
+    ) async throws -> Success {
+        try await withSession(timeToLive: timeToLive) { session in
+            try await session.withLocks(names, mode, timeout: timeout, label: label, body)
+        }
+    }
+}
+
+extension Session {
+    /// Like ``withLock(_:_:waitAtMost:label:isolation:_:)``, but a wait that is too long has an error of its own.
+    ///
+    /// - Throws: ``HoldfastError/Code/lockTimeout`` with the ``HoldfastError/holders``, if other clients held the lock for the whole timeout.
+    ///   ``HoldfastError/Code/timedOut`` then means only that the cluster did not respond.
+    @discardableResult
+    public func withLock<Result>(
+        _ name: String, _ mode: LockMode = .exclusive, timeout: Duration, label: String = "",
+        isolation: isolated (any Actor)? = #isolation, _ body: (HeldLock) async throws -> Result
+    ) async throws -> Result {
+        var wasHeld = false
+        do {
+            return try await withLock(name, mode, waitAtMost: max(timeout, .milliseconds(1)), label: label) { lock in
+                wasHeld = true
+                return try await body(lock)
+            }
+        } catch let error as HoldfastError {
+            guard !wasHeld, error.kind == .unavailable, let status = try? await client.lockStatus(name) else {
+                throw error
+            }
+            let names = status.holders.map(\.description).joined(separator: ", ")
+            var timedOut = HoldfastError(
+                .lockTimeout, .notApplied,
+                "did not get lock \(name) in time: "
+                    + (names.isEmpty ? "its holder has just released it" : "it is held by \(names)"))
+            timedOut.holders = status.holders
+            throw timedOut
+        }
+    }
+
+    /// Holds up to 16 locks while `body` runs. Writes in `body` carry all their tokens.
+    ///
+    /// All clients take the locks in the order of their names, so these calls cannot deadlock with each other.
+    ///
+    /// - Parameter timeout: for all locks together; nil for no limit. Afterwards the locks that were acquired are released.
+    @discardableResult
+    public func withLocks<Result>(
+        _ names: [String], _ mode: LockMode = .exclusive, timeout: Duration? = nil, label: String = "",
+        isolation: isolated (any Actor)? = #isolation, _ body: ([String: HeldLock]) async throws -> Result
+    ) async throws -> Result {
+        // By bytes, as the cluster compares names.
+        let ordered = Set(names.map { Key($0) }).sorted().map(\.description)
+        guard ordered.count <= 16 else {
+            throw HoldfastError(
+                .invalidArgument, .notApplied, "at most 16 locks can be held together, not \(ordered.count)")
+        }
+        return try await withLocks(ordered[...], held: [:], mode, until: timeout.map { .now + $0 }, label, body)
+    }
+
+    private func withLocks<Result>(
+        _ names: ArraySlice<String>, held: [String: HeldLock], _ mode: LockMode,
+        until deadline: ContinuousClock.Instant?,
+        _ label: String, isolation: isolated (any Actor)? = #isolation,
+        _ body: ([String: HeldLock]) async throws -> Result
+    ) async throws -> Result {
+        guard let name = names.first else { return try await body(held) }
+        func next(_ lock: HeldLock) async throws -> Result {
+            try await withLocks(
+                names.dropFirst(), held: held.merging([name: lock]) { $1 }, mode, until: deadline, label,
+                isolation: isolation, body)
+        }
+        guard let deadline else { return try await withLock(name, mode, label: label) { try await next($0) } }
+        return try await withLock(name, mode, timeout: deadline - .now, label: label) { try await next($0) }
     }
 }

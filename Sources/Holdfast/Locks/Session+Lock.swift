@@ -1,5 +1,7 @@
 internal import EtcdAPI
+internal import Glibc
 internal import HoldfastAPI
+internal import LinuxSystem
 
 extension Session {
     /// Waits for a lock, holds it while `body` runs, and releases it.
@@ -15,7 +17,7 @@ extension Session {
     ///   - name: the name of the lock, the same for all clients that use it.
     ///   - mode: how many clients can hold the lock at the same time.
     ///   - time: how long to wait before failing with ``HoldfastError/Code/timedOut``; nil for no limit.
-    ///   - label: a description of this holder, for people who inspect the queue.
+    ///   - label: a description of this holder, for people who inspect the queue. If empty, the host name and the process ID.
     @discardableResult
     public func withLock<Result>(
         _ name: String, _ mode: LockMode = .exclusive, waitAtMost time: Duration? = nil, label: String = "",
@@ -62,16 +64,16 @@ extension Session {
     ) async throws(HoldfastError) -> any LockEntry {
         // With `tryOnly` there is no wait, and the cluster responds that the lock is taken.
         if !tryOnly {
-            let token = FencingToken("held", Array(name.utf8), 0)
+            let token = FencingToken("held", client.absolute(Key(name)).bytes, 0)
             try FencingContext.current.checkWaiting(
                 for: token, isExclusive: mode == .exclusive, isBounded: isBounded, "lock \(name)")
         }
         var request = AcquireRequest()
-        request.name = name
+        request.name = client.prefix + name
         request.lease = lease.number
         (request.mode, request.permits) = mode.message
         request.tryOnly = tryOnly
-        request.label = label
+        request.label = label.isEmpty ? Self.processLabel : label
         do throws(HoldfastError) {
             return try await FencedLockEntry.enter(request, self)
         } catch {
@@ -79,6 +81,13 @@ extension Session {
             return try await EtcdLockEntry.enter(name, tryOnly: tryOnly, isBounded: isBounded, self)
         }
     }
+
+    private static let processLabel = {
+        var name = [CChar](repeating: 0, count: 256)
+        _ = gethostname(&name, 255)
+        let host = String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+        return "\(host) pid \(ThisProcess.id)"
+    }()
 
     private func hold<Result>(
         _ place: any LockEntry, _ mode: LockMode, waitAtMost time: Duration? = nil,
@@ -118,7 +127,7 @@ struct EtcdLockEntry: LockEntry {
             if tryOnly, try await candidate.last(before: since) != nil {
                 throw HoldfastError(.taken, .notApplied, "lock \(name) is held")
             }
-            let token = FencingToken("lock", candidate.election.bytes, since.number)
+            let token = candidate.token(since)
             return Self(candidate: candidate, since: since, lock: HeldLock(name: name, token: token))
         } catch {
             await candidate.leave()
@@ -159,7 +168,8 @@ struct FencedLockEntry: LockEntry {
         let response: AcquireResponse = try await session.client.write(
             .locksAcquire, request, within: isFinal ? session.remaining : nil, grants: grants, isFinal: isFinal)
         let token = FencingToken("held", Array(request.name.utf8), response.token)
-        return Self(session: session, lock: HeldLock(name: request.name, token: token), isHeld: response.held)
+        let name = String(decoding: request.name.utf8.dropFirst(session.client.prefix.utf8.count), as: UTF8.self)
+        return Self(session: session, lock: HeldLock(name: name, token: token), isHeld: response.held)
     }
 
     func wait(within time: Duration?) async throws {
@@ -172,7 +182,7 @@ struct FencedLockEntry: LockEntry {
 
     private var message: PlaceRequest {
         var request = PlaceRequest()
-        request.name = lock.name
+        request.name = session.client.prefix + lock.name
         request.token = lock.token.number
         return request
     }

@@ -22,17 +22,19 @@ public struct UniqueNames: Sendable {
     /// - Parameters:
     ///   - owner: any name that your program gives its owners, such as an account ID.
     ///   - lease: the claim ends with this lease. Without a lease it stays until it is released.
+    ///   - id: a repeated claim with this ID changes nothing, and has the result of the first one.
     ///   - time: the claim ends after this time unless it is claimed again or confirmed.
     /// - Throws: ``HoldfastError/Code/policyRejected`` if the namespace does not allow the value.
     public func claim(
-        _ value: String, for owner: String, lease: LeaseID? = nil, lasting time: Duration? = nil, metadata: Value = ""
+        _ value: String, for owner: String, lease: LeaseID? = nil, lasting time: Duration? = nil, metadata: Value = "",
+        id: RequestID? = nil
     ) async throws(HoldfastError) -> ClaimOutcome {
         var change = change(.claim, value, owner)
         change.lease = lease?.number ?? 0
         change.milliseconds = (time ?? .zero).nanoseconds / 1_000_000
         change.metadata = metadata.bytes
         do throws(HoldfastError) {
-            guard let claim = try await make(change) else {
+            guard let claim = try await make(change, id: id) else {
                 throw HoldfastError(.failed, .unknown, "invalid response from the member: the claim is missing in it")
             }
             return .granted(claim)
@@ -43,7 +45,7 @@ public struct UniqueNames: Sendable {
     }
 
     /// Gives an existing claim a new lease and duration, or makes it permanent if there are none.
-    /// Unlike ``claim(_:for:lease:lasting:metadata:)`` it never claims a free value.
+    /// Unlike ``claim(_:for:lease:lasting:metadata:id:)`` it never claims a free value.
     ///
     /// - Throws: ``HoldfastError/Code/expired`` or ``HoldfastError/Code/notFound`` if the claim has ended,
     ///   ``HoldfastError/Code/notOwner`` if the value belongs to another owner by now.
@@ -100,10 +102,10 @@ public struct UniqueNames: Sendable {
         return change
     }
 
-    private func make(_ change: ClaimChange) async throws(HoldfastError) -> Claim? {
+    private func make(_ change: ClaimChange, id: RequestID? = nil) async throws(HoldfastError) -> Claim? {
         var request = ChangeClaimsRequest()
         request.changes = [change]
-        let response: ClaimsResponse = try await client.write(.uniqueChange, request)
+        let response: ClaimsResponse = try await client.write(.uniqueChange, request, id: id)
         return response.claims.first.map(Claim.init)
     }
 }

@@ -26,7 +26,7 @@ public struct PartitionGroup: Sendable {
     public func withTables<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (PartitionTables) async throws -> Result
     ) async throws -> Result {
-        let table = try await table()
+        let table = try await client.whenAvailable { () throws(HoldfastError) in try await self.table() }
         return try await client.withWatch(of: .prefix(Key(table.routes.prefix)), after: table.revision) { changes in
             try await body(PartitionTables(first: table, changes: changes))
         }
@@ -34,7 +34,7 @@ public struct PartitionGroup: Sendable {
 }
 
 extension HoldfastClient {
-    public func partitions(of group: String) -> PartitionGroup { PartitionGroup(name: group, client: self) }
+    public func partitions(of group: String) -> PartitionGroup { PartitionGroup(name: group, client: withoutPrefix) }
 }
 
 /// The table of a group, and a new one after each change. For one reader.

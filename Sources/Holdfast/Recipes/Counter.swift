@@ -9,9 +9,20 @@ public struct Counter: Sendable {
     /// Adds an amount exactly once, and returns the new value.
     @discardableResult
     public func add(_ amount: Int = 1) async throws(HoldfastError) -> Int {
+        guard let sum = try await add(amount, within: .min ... .max) else {
+            throw HoldfastError(.limit, .notApplied, "counter \(key) cannot hold the sum")
+        }
+        return sum
+    }
+
+    /// Adds an amount exactly once, unless the sum would leave the limits, as for stock or a quota. Returns the new value; nil if nothing was added.
+    ///
+    /// A counter that is outside the limits may still move toward them.
+    public func add(_ amount: Int, within limits: ClosedRange<Int>) async throws(HoldfastError) -> Int? {
         var known = try await client.get(key).content
         while true {
-            let sum = try Self.number(known) + amount
+            let (sum, overflow) = try Self.number(known).addingReportingOverflow(amount)
+            guard !overflow, amount < 0 ? sum >= limits.lowerBound : sum <= limits.upperBound else { return nil }
             let expected = known.map { Expectation.revision($0.modified) } ?? .missing
             switch try await client.compareAndSet(key, expected: expected, to: Value("\(sum)")) {
             case .set: return sum

@@ -13,19 +13,12 @@ extension HoldfastClient {
         try await withThrowingTaskGroup(of: Success?.self) { group in
             group.addTask { try await body() }
             group.addTask {
-                while !Task.isCancelled {
-                    do {
-                        try await withSession(timeToLive: timeToLive) { session in
-                            while true {
-                                try await put(key, value, lease: session.lease)
-                                try await waitForEnd(of: key)
-                            }
-                        }
-                    } catch let error as HoldfastError where error.code.isPassing {
-                        try await Task.sleep(for: .milliseconds(100))
+                try await withRenewedSessions(timeToLive: timeToLive) { session in
+                    while true {
+                        try await put(key, value, lease: session.lease)
+                        try await waitForEnd(of: key)
                     }
                 }
-                return nil
             }
             defer { group.cancelAll() }
             while let ended = try await group.next() {
@@ -34,9 +27,4 @@ extension HoldfastClient {
             throw CancellationError()
         }
     }
-}
-
-extension HoldfastError.Code {
-    /// Whether a retry may succeed a little later, with a new session if the old lease is gone.
-    fileprivate var isPassing: Bool { [.unavailable, .timedOut, .sessionExpired, .notFound].contains(self) }
 }

@@ -21,6 +21,13 @@ struct FencingContext: Sendable {
         return grants
     }
 
+    /// - Parameter condition: with the keys as they are in the store, including a client's prefix.
+    func adding(_ condition: Transaction.Condition) -> FencingContext {
+        var grants = self
+        grants.conditions.append(condition)
+        return grants
+    }
+
     /// - Parameter isExclusive: whether all others have to wait for the resource.
     func adding(
         _ token: FencingToken, while condition: Transaction.Condition? = nil, isExclusive: Bool = false

@@ -4,7 +4,7 @@ internal import Protobuf
 extension HoldfastClient {
     /// Creates a session, keeps it alive while `body` runs, and ends it.
     ///
-    /// `body` runs in a task of its own, which is cancelled when the session may have expired. Cancellation is cooperative:
+    /// `body` runs in the caller's isolation, so an actor can use its state there. It runs in a task of its own, which is cancelled when the session may have expired. Cancellation is cooperative:
     /// if `body` ignores it, `body` continues, and this function returns only after it. Its writes through this client fail nevertheless.
     /// For effects outside the cluster, use a fencing token.
     ///
@@ -13,42 +13,69 @@ extension HoldfastClient {
     /// - Throws: ``HoldfastError/Code/sessionExpired`` if the session was lost before `body` ended, whatever `body` returned or
     ///   threw; otherwise the error of `body`.
     @discardableResult
-    public func withSession<Success: Sendable>(
-        timeToLive: Duration = .seconds(10), _ body: @escaping @Sendable (Session) async throws -> Success
+    public func withSession<Success>(
+        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (Session) async throws -> Success
     ) async throws -> Success {
         let lease = SessionLease(client: self, timeToLive: timeToLive)
         let session = try await lease.begin()
-        let result = await withTaskGroup(of: SessionEvent<Success>.self) { group -> Result<Success, any Error> in
+        let work = CallerWork { try await body(session) }
+        let actor = isolation
+        let loss = await withTaskGroup(of: HoldfastError?.self) { group in
             group.addTask {
                 await FencingContext.$current.withValue(FencingContext.current.adding(session.clock)) {
-                    do {
-                        return .ended(.success(try await body(session)))
-                    } catch {
-                        return .ended(.failure(error))
-                    }
+                    await work.run(on: actor)
                 }
+                return nil
             }
-            group.addTask { .lost(await session.clock.waitForLoss()) }
-            var result: Result<Success, any Error> = .failure(CancellationError())
-            var loss: HoldfastError?
-            for await event in group {
-                switch event {
-                case .ended(let ended): result = loss.map { .failure($0) } ?? ended
-                case .lost(let error): loss = error
-                }
-                group.cancelAll()
-            }
-            return result
+            group.addTask { await session.clock.waitForLoss() }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
         }
         await lease.end(session)
-        return try result.get()
+        if let loss { throw loss }
+        return try work.result.get()
+    }
+
+    /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
+    package func withRenewedSessions<Success>(
+        timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (Session) async throws -> Success
+    ) async throws -> Success {
+        while true {
+            do {
+                return try await withSession(timeToLive: timeToLive, body)
+            } catch let error as HoldfastError {
+                // What an enclosing scope has lost does not come back with a new session.
+                let isOwnLoss =
+                    error.kind == .lost && FencingContext.current.isAlive
+                    && (error.code == .sessionExpired || FencingContext.current.tokens.isEmpty)
+                guard isOwnLoss || error.kind == .unavailable || error.message == EtcdError.leaseNotFound.message else {
+                    throw error
+                }
+                configuration.log(.warning, "starting again with a new session", ["reason": error.message])
+            }
+            try await pause(for: .milliseconds(100))
+        }
     }
 }
 
-/// The two ways in which a session ends: its body returns, or its lease is lost.
-private enum SessionEvent<Success: Sendable>: Sendable {
-    case ended(Result<Success, any Error>)
-    case lost(HoldfastError?)
+/// A closure of the caller that runs in a child task, and its result.
+///
+/// Unchecked: the closure runs once, on the caller's actor, while the caller waits for the task. The result is read after that.
+private final class CallerWork<Success>: @unchecked Sendable {
+    private let body: () async throws -> Success
+    private(set) var result: Result<Success, any Error> = .failure(CancellationError())
+
+    init(_ body: @escaping () async throws -> Success) { self.body = body }
+
+    func run(on actor: isolated (any Actor)?) async {
+        do {
+            result = .success(try await body())
+        } catch {
+            result = .failure(error)
+        }
+    }
 }
 
 /// Grants and revokes the lease of a session.

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// A lease that this client renews, and everything that depends on it: locks, leaderships and attached keys.
 ///
-/// Get one with ``HoldfastClient/withSession(timeToLive:_:)``. The task of its body is cancelled before the lease can have expired on any member:
+/// Get one with ``HoldfastClient/withSession(timeToLive:isolation:_:)``. The task of its body is cancelled before the lease can have expired on any member:
 /// the time counts from when the last successful renewal was *sent*. From then on, every request of that task, and of tasks that it started,
 /// fails with ``HoldfastError/Code/sessionExpired`` before anything is sent, even if the whole process was paused in the meantime.
 public struct Session: Sendable {

@@ -33,14 +33,16 @@ public struct Topic: Sendable {
     ///
     /// - Returns: the offset of the first message.
     @discardableResult
-    public func publish(_ messages: Value...) async throws(HoldfastError) -> Int64 { try await publish(messages) }
+    public func publish(_ messages: Value..., id: RequestID? = nil) async throws(HoldfastError) -> Int64 {
+        try await publish(messages, id: id)
+    }
 
     @discardableResult
-    public func publish(_ messages: [Value]) async throws(HoldfastError) -> Int64 {
+    public func publish(_ messages: [Value], id: RequestID? = nil) async throws(HoldfastError) -> Int64 {
         var request = PublishRequest()
         request.topic = name
         request.payloads = messages.map(\.bytes)
-        let response: PublishResponse = try await client.write(.topicsPublish, request)
+        let response: PublishResponse = try await client.write(.topicsPublish, request, id: id)
         return response.offset
     }
 
@@ -51,12 +53,17 @@ public struct Topic: Sendable {
     ///
     /// - Parameter offset: the first message that the consumer has not processed.
     public func commit(_ offset: Int64, of consumer: String) async throws(HoldfastError) {
+        try await commit(offset, of: consumer, isFinal: false)
+    }
+
+    /// - Parameter isFinal: whether the request continues when the task is cancelled.
+    func commit(_ offset: Int64, of consumer: String, isFinal: Bool) async throws(HoldfastError) {
         var request = CommitRequest()
         request.topic = name
         request.consumer = consumer
         request.offset = offset
         request.token = FencingContext.current.tokens.map(\.number).max() ?? 0
-        let _: CommitResponse = try await client.write(.topicsCommit, request)
+        let _: CommitResponse = try await client.write(.topicsCommit, request, isFinal: isFinal)
     }
 
     /// Deletes the topic with its messages and consumers.

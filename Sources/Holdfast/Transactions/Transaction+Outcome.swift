@@ -34,12 +34,14 @@ extension Transaction.Response {
 
 extension HoldfastClient {
     /// Executes a transaction that the closure describes.
+    ///
+    /// - Parameter id: a repeated transaction with this ID changes nothing, and has the result of the first one.
     public func transaction(
-        _ build: (inout Transaction) -> Void
+        id: RequestID? = nil, _ build: (inout Transaction) -> Void
     ) async throws(HoldfastError) -> Transaction.Outcome {
         var transaction = Transaction()
         build(&transaction)
-        let response: TxnResponse = try await write(.kvTxn, transaction.request)
+        let response: TxnResponse = try await write(.kvTxn, transaction.request, id: id)
         let (revision, responses) = (revision(response.header), response.responses.map(Transaction.Response.init))
         return response.succeeded ? .succeeded(revision, responses) : .otherwise(revision, responses)
     }

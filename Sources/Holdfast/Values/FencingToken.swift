@@ -24,7 +24,7 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Writes `%`, spaces and all bytes that are not printable ASCII as `%` and two hexadecimal digits.
-    private static func escaped(_ name: [UInt8]) -> String {
+    static func escaped(_ name: [UInt8]) -> String {
         var text = ""
         for byte in name {
             if byte > 0x20, byte < 0x7F, byte != UInt8(ascii: "%") {

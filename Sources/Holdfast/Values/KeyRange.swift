@@ -31,6 +31,26 @@ public struct KeyRange: Hashable, Sendable {
     public static let all = Self(start: [0], end: [0])
 }
 
+extension KeyRange {
+    public func contains(_ key: Key) -> Bool {
+        switch form {
+        case .key(let only): key == only
+        case .range(let keys): keys.contains(key)
+        case .from(let first): key >= first
+        }
+    }
+
+    /// The part of this range after `key`, which is in it, for reading the next page.
+    public func after(_ key: Key) -> KeyRange {
+        let next = Key(key.bytes + [0])
+        return switch form {
+        case .key: .range(next..<next)
+        case .range(let keys): .range(next..<max(next, keys.upperBound))
+        case .from: .from(next)
+        }
+    }
+}
+
 /// A string literal means a single key.
 extension KeyRange: ExpressibleByStringLiteral, ExpressibleByStringInterpolation {
     public init(stringLiteral text: String) { self = .key(Key(text)) }

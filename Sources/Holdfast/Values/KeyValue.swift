@@ -1,4 +1,4 @@
-internal import EtcdAPI
+package import EtcdAPI
 
 /// A key and its value at some revision.
 public struct KeyValue: Hashable, Sendable {
@@ -20,5 +20,14 @@ public struct KeyValue: Hashable, Sendable {
         modified = Revision(message.modRevision)
         version = message.version
         lease = message.lease == 0 ? nil : LeaseID(message.lease)
+    }
+}
+
+extension KeyValue {
+    package var message: EtcdAPI.KeyValue {
+        EtcdAPI.KeyValue(
+            key: key.bytes, createRevision: created.number, modRevision: modified.number, version: version,
+            value: value.bytes,
+            lease: lease?.number ?? 0)
     }
 }

@@ -1,6 +1,37 @@
 /// Identifies a write, so that the cluster executes it only once.
+///
+/// The library gives every write one. Choose your own, such as the number of an order, to repeat a write safely after your program has restarted.
 public struct RequestID: Hashable, Sendable, CustomStringConvertible {
+    /// The cluster remembers an ID of the application at least this long after its first use, and at most half as long again.
+    public static let lifetime: Duration = .seconds(12 * 3_600)
+
+    /// As in the metadata `holdfast-request-id`, but without an expiry.
     let text: String
+    /// When the ID was first used, in seconds since 1970.
+    var createdAt: Int64?
+
+    init(text: String) { self.text = text }
+
+    /// An ID of the application. Use it for one write only, with the same contents each time.
+    ///
+    /// - Parameters:
+    ///   - name: 1 to 128 bytes. Bytes that are not printable ASCII count three times.
+    ///   - unixSeconds: a time before the ID was first sent, such as that of the order. With it, an ID that is older than ``lifetime`` is rejected.
+    ///     Without it, such an ID counts as new.
+    public init(_ name: String, createdAt unixSeconds: Int64? = nil) {
+        text = "u/" + FencingToken.escaped(Array(name.utf8))
+        createdAt = unixSeconds
+    }
+
+    /// Reads the text that ``description`` returns, such as that of ``HoldfastError/request`` in an earlier run of the program.
+    public init?(description: String) {
+        guard description.hasPrefix("c/") || description.hasPrefix("u/"),
+            description.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
+        else { return nil }
+        text = description
+    }
 
     public var description: String { text }
+
+    var isNamed: Bool { text.hasPrefix("u/") }
 }

@@ -1,7 +1,7 @@
 internal import ClientCore
 
 extension HoldfastClient {
-    /// Delivers changes of keys while `body` runs.
+    /// Delivers changes of keys while `body` runs. If no member is reachable, it waits for one before `body` begins.
     ///
     /// - Parameters:
     ///   - revision: the watch starts after this revision, such as that of a ``Read``. If nil, it starts now, before `body` runs.
@@ -11,6 +11,7 @@ extension HoldfastClient {
         of range: KeyRange, after revision: Revision? = nil, withPrevious: Bool = false,
         isolation: isolated (any Actor)? = #isolation, _ body: (WatchEvents) async throws -> Result
     ) async throws -> Result {
+        let range = absolute(range)
         let course = WatchProgress(
             key: range.start, rangeEnd: range.end, from: revision.map { $0.number + 1 } ?? 0, withPrevious: withPrevious
         )
@@ -26,7 +27,7 @@ extension HoldfastClient {
         of range: KeyRange, isolation: isolated (any Actor)? = #isolation,
         _ body: (Read<[KeyValue]>, WatchEvents) async throws -> Result
     ) async throws -> Result {
-        let snapshot = try await list(range)
+        let snapshot = try await whenAvailable { () throws(HoldfastError) in try await list(range) }
         return try await withWatch(of: range, after: snapshot.revision) { changes in
             try await body(snapshot, changes)
         }

@@ -7,12 +7,14 @@ final class WatchReader: Sendable {
     private let stream: ResumingStream<WatchProgress>
     private let awaitsProgress = Atomic(false)
     private let hasUser: Bool
+    private let prefix: KeyPrefix?
     /// How often in a row the watch was rejected because of its token.
     private let staleTokens = Atomic(0)
 
     init(_ client: HoldfastClient, _ course: WatchProgress) {
         stream = ResumingStream(.watch, course, of: client.runtime)
         hasUser = client.configuration.user != nil
+        prefix = client.prefix.isEmpty ? nil : KeyPrefix(client.prefix)
     }
 
     /// Starts the watch, and waits until a member has accepted it.
@@ -24,7 +26,13 @@ final class WatchReader: Sendable {
     func next() async throws(HoldfastError) -> WatchEventBatch {
         while true {
             switch try await step() {
-            case .changes(let events, let revision):
+            case .changes(var events, let revision):
+                if let prefix {
+                    for index in events.indices {
+                        prefix.remove(from: &events[index].kv)
+                        prefix.remove(from: &events[index].prevKV)
+                    }
+                }
                 if events.isEmpty { awaitsProgress.store(false, ordering: .relaxed) }
                 return WatchEventBatch(events: events.compactMap(WatchEvent.init), revision: Revision(revision))
             // Return this only after a request: otherwise the batch would contain nothing new.

@@ -12,6 +12,13 @@ struct EtcdTests {
         let all = Mutex<[Int64]>([])
     }
 
+    @Test func `transactions find every conflict, and a timeout names the holder of a lock`() async throws {
+        try await EtcdServer.run { client in
+            try await TransactionScopeTests.checkConflicts(client, keys: 100)
+            try await LockFeatureTests.checkTimeout(client.withPrefix("app/"), holderLabel: "")
+        }
+    }
+
     @Test func `one at a time holds a lock, each with a higher token`() async throws {
         try await EtcdServer.run { client in
             let inside = Tally()

@@ -5,7 +5,7 @@ import Testing
 enum Scenario: CaseIterable {
     case lock, permit, leadership
     case barrier, rendezvous, counter, cache, registration, taking, putting
-    case partitions
+    case partitions, working, following, transaction
 
     func run(_ fixture: Fixture) async throws {
         switch self {
@@ -20,6 +20,9 @@ enum Scenario: CaseIterable {
         case .taking: try await taking(fixture)
         case .putting: try await putting(fixture)
         case .partitions: try await partitions(fixture)
+        case .working: try await working(fixture)
+        case .following: try await following(fixture)
+        case .transaction: try await transaction(fixture)
         }
     }
 
@@ -126,6 +129,50 @@ enum Scenario: CaseIterable {
         #expect(failure == nil, "\(fixture.name)")
         let count = try await fixture.observer.count(.prefix(queue)).content
         #expect(count == 1)
+    }
+
+    private func transaction(_ fixture: Fixture) async throws {
+        let failure = await fixture.attempt {
+            try await fixture.client.transaction { t in t.put(fixture.work, try await t.get(fixture.work) ?? "first") }
+        }
+        #expect(failure == nil, "\(fixture.name)")
+        try await fixture.expectOnce(failure)
+    }
+
+    /// The item is completed once: by this worker, or by the next.
+    private func working(_ fixture: Fixture) async throws {
+        let name = Key(fixture.name)
+        @Sendable func work(_ client: HoldfastClient, timeToLive: Duration) async throws {
+            try await client.withSession(timeToLive: timeToLive) { session in
+                try await client.queue(name).workOnce(in: session) {
+                    try await $0.complete { $0.put(fixture.work, "") }
+                }
+            }
+        }
+        try await fixture.observer.queue(name).put("item")
+        _ = await fixture.attempt { try await work(fixture.client, timeToLive: fixture.timeToLive) }
+        if try await fixture.observer.get(fixture.work).content == nil {
+            try await work(fixture.observer, timeToLive: .seconds(10))
+        }
+        try await fixture.expectOnce(nil)
+    }
+
+    /// A change takes effect once in what is derived from it.
+    private func following(_ fixture: Fixture) async throws {
+        let source = Key("source-\(fixture.name)")
+        let feed = fixture.observer.changeFeed(fixture.name, of: .key(source))
+        try await feed.commit(try await feed.snapshot())
+        try await fixture.observer.put(source, "")
+        try await during({
+            try await fixture.client.changeFeed(fixture.name, of: .key(source)).follow { _ in
+                Issue.record("\(fixture.name) needs no snapshot")
+            } apply: { _, operations in
+                operations.put(fixture.work, "")
+            }
+        }) {
+            try await eventually { try await fixture.observer.get(fixture.work).content != nil }
+        }
+        try await fixture.expectOnce(nil)
     }
 
     private func partitions(_ fixture: Fixture) async throws {

@@ -3,7 +3,7 @@ enum SnippetCheck {
     private static let fence = "```"
 
     static func violations(in repository: Repository) -> [String] {
-        let compiled = repository.files.filter { $0.path.hasSuffix("/Snippets.swift") }.map { dense($0.text) }
+        let compiled = repository.files.filter { $0.path.hasSuffix("Snippets.swift") }.map { dense($0.text) }
         let pages = repository.pages.merging(repository.articles) { page, _ in page }
         return pages.sorted { $0.key < $1.key }.flatMap { name, text in
             snippets(in: text).filter { snippet in !compiled.contains { $0.holds(dense(snippet)) } }

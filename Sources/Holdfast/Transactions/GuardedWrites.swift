@@ -1,25 +1,28 @@
 internal import EtcdAPI
 internal import Protobuf
 
-/// Writes under a lock, for servers that do not know fencing tokens. A transaction executes each write only if the holder's key still exists.
-extension HoldfastClient {
-    /// Makes a write with the conditions of its locks. Returns nil if a transaction cannot contain the request, such as a change of leases.
-    func compare<Response: ProtobufMessage>(
-        _ message: some ProtobufMessage, _ timeout: Duration?, _ grants: FencingContext
-    ) async throws(HoldfastError) -> Response? {
-        guard let operation = RequestOp(message) else { return nil }
+/// Writes that depend on a key instead of a fencing token: under a lock on etcd, and for an item of a queue.
+/// A transaction executes each write only if that key still exists.
+extension FencingContext {
+    /// The write with the conditions. Nil if there are none, or if a transaction cannot contain the request, such as a change of leases.
+    func transaction(guarding message: some ProtobufMessage) -> TxnRequest? {
+        guard !conditions.isEmpty, let operation = RequestOp(message) else { return nil }
         var request = TxnRequest()
-        request.compares = grants.conditions.flatMap(\.compares)
+        request.compares = conditions.flatMap(\.compares)
         request.success = [operation]
-        var unconditional = grants
-        unconditional.conditions = []
-        let response: TxnResponse = try await write(.kvTxn, request, within: timeout, grants: unconditional)
-        guard response.succeeded else {
+        return request
+    }
+}
+
+extension TxnResponse {
+    /// The response of the write that this transaction guarded.
+    func guardedResponse<Response: ProtobufMessage>() throws(HoldfastError) -> Response {
+        guard succeeded else {
             throw HoldfastError(
                 .staleToken, .notApplied,
-                "the lock or leadership that this write depends on is lost: another client may have it")
+                "the lock, leadership or queue item that this write depends on is lost: another client may have it")
         }
-        guard let response = response.responses.first?.respond(response.header) as? Response else {
+        guard let response = responses.first?.respond(header) as? Response else {
             throw HoldfastError(.failed, .unknown, "invalid response from the member")
         }
         return response

@@ -1,0 +1,89 @@
+internal import EtcdAPI
+
+extension HoldfastClient {
+    /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
+    ///
+    /// If changes are compacted before the cache has read them, it reads all keys again. The listener then does not get the changes in between.
+    ///
+    /// - Parameters:
+    ///   - path: a file in which the cache is saved, at most once a second. If the cluster does not respond within a second, `body` begins with
+    ///     the keys of this file: see ``KeyCache/age``. When the cluster is back they are read again, and the listener gets the differences.
+    ///   - listener: called for each change, when the cache already contains it.
+    @discardableResult
+    public func withCache<Success: Sendable>(
+        of range: KeyRange, savedIn path: String? = nil,
+        onChange listener: @escaping @Sendable (WatchEvent) async -> Void = { _ in },
+        _ body: @escaping @Sendable (KeyCache) async throws -> Success
+    ) async throws -> Success {
+        let file = path.map { CacheFile($0, of: absolute(range), configuration) }
+        let cache = try await openCache(of: range, file)
+        defer { file?.saveOrLog(cache.current) }
+        return try await withThrowingTaskGroup(of: Success?.self) { group in
+            group.addTask { try await body(cache) }
+            group.addTask {
+                async let _ = file?.keepSaving(cache)
+                try await update(cache, range, listener)
+                return nil
+            }
+            defer { group.cancelAll() }
+            guard case let result?? = try await group.next() else { throw CancellationError() }
+            return result
+        }
+    }
+
+    private func openCache(of range: KeyRange, _ file: CacheFile?) async throws(HoldfastError) -> KeyCache {
+        let (cache, saved) = (KeyCache(), file?.load())
+        if let saved {
+            do throws(HoldfastError) {
+                let _: RangeResponse = try await read(.kvRange, RangeRequest(key: range.start), within: .seconds(1))
+                _ = try await fill(cache, range)
+            } catch {
+                guard error.kind == .unavailable else { throw error }
+                return KeyCache(saved)
+            }
+        } else {
+            _ = try await whenAvailable { () throws(HoldfastError) in try await fill(cache, range) }
+        }
+        // A file that cannot be written should be noticed now, not in the next outage.
+        try file?.save(cache.current)
+        return cache
+    }
+
+    private func fill(_ cache: KeyCache, _ range: KeyRange) async throws(HoldfastError) -> [WatchEvent] {
+        let time = KeyCache.now
+        return cache.replace(with: try await list(range), readAt: time)
+    }
+
+    private func update(_ cache: KeyCache, _ range: KeyRange, _ listener: (WatchEvent) async -> Void) async throws {
+        var isBehind = cache.isFromFile
+        while true {
+            do {
+                if isBehind { for change in try await fill(cache, range) { await listener(change) } }
+                isBehind = false
+                try await withWatch(of: range, after: cache.revision) { changes in
+                    async let _ = checkAge(of: cache, range, changes)
+                    for try await batch in changes {
+                        cache.take(batch)
+                        for change in batch.events { await listener(change) }
+                    }
+                }
+            } catch let error as HoldfastError {
+                guard error.code == .compacted || error.kind == .unavailable else { throw error }
+                isBehind = isBehind || error.code == .compacted
+                // The cache keeps its contents until a member is reachable again.
+                if error.kind == .unavailable { try await pause(for: .milliseconds(100)) }
+            }
+        }
+    }
+
+    /// A silent watch proves nothing: its member may be cut off from the others. A linearizable read does.
+    private func checkAge(of cache: KeyCache, _ range: KeyRange, _ changes: WatchEvents) async throws {
+        while true {
+            try await Task.sleep(for: .seconds(5))
+            let time = KeyCache.now
+            guard let revision = try? await currentRevision(readableIn: range) else { continue }
+            cache.expect(revision, readAt: time)
+            if cache.revision < revision { changes.requestProgress() }
+        }
+    }
+}

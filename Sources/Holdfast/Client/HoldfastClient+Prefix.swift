@@ -1,0 +1,133 @@
+internal import EtcdAPI
+internal import Protobuf
+
+extension HoldfastClient {
+    /// A client that sees only the keys below a prefix, and sees them without it. It shares the connections of this client.
+    ///
+    /// The prefix also applies to locks, elections, queues, counters, barriers and change feeds. Topics, unique names, partitions and fences have
+    /// names of their own, which it does not change. It separates programs that cooperate; only permissions keep a program out of other keys.
+    public func withPrefix(_ prefix: String) -> HoldfastClient {
+        var client = self
+        client.prefix += prefix
+        return client
+    }
+
+    var withoutPrefix: HoldfastClient {
+        var client = self
+        client.prefix = ""
+        return client
+    }
+
+    /// The key as it is in the store.
+    func absolute(_ key: Key) -> Key { Key(Array(prefix.utf8) + key.bytes) }
+
+    func absolute(_ range: KeyRange) -> KeyRange {
+        var (start, end) = (range.start, range.end)
+        if !prefix.isEmpty { KeyPrefix(prefix).add(to: &start, &end) }
+        return KeyRange(start: start, end: end)
+    }
+
+    func addingPrefix<Request: ProtobufMessage>(to request: Request) -> Request {
+        guard !prefix.isEmpty, var changed = request as? any KeyRequest else { return request }
+        changed.add(KeyPrefix(prefix))
+        return changed as? Request ?? request
+    }
+
+    func removingPrefix<Response: ProtobufMessage>(from response: Response) -> Response {
+        guard !prefix.isEmpty, var changed = response as? any KeyResponse else { return response }
+        changed.remove(KeyPrefix(prefix))
+        return changed as? Response ?? response
+    }
+}
+
+/// The prefix of a client; not empty.
+struct KeyPrefix {
+    private let bytes: [UInt8]
+
+    init(_ text: String) { bytes = Array(text.utf8) }
+
+    func add(to key: inout [UInt8]) { key = bytes + key }
+
+    func add(to start: inout [UInt8], _ end: inout [UInt8]) {
+        let isOpen = end == [0]
+        start = isOpen && start == [0] ? bytes : bytes + start
+        if !end.isEmpty { end = isOpen ? KeyRange.prefix(Key(bytes)).end : bytes + end }
+    }
+
+    func remove(from key: inout [UInt8]) { if key.starts(with: bytes) { key.removeFirst(bytes.count) } }
+
+    func remove(from keyValue: inout EtcdAPI.KeyValue?) {
+        guard var changed = keyValue else { return }
+        remove(from: &changed.key)
+        keyValue = changed
+    }
+
+    func remove(from keyValues: inout [EtcdAPI.KeyValue]) {
+        for index in keyValues.indices { remove(from: &keyValues[index].key) }
+    }
+
+    fileprivate func contains(_ key: [UInt8]) -> Bool { key.starts(with: bytes) }
+}
+
+private protocol KeyRequest { mutating func add(_ prefix: KeyPrefix) }
+
+extension PutRequest: KeyRequest {
+    fileprivate mutating func add(_ prefix: KeyPrefix) { prefix.add(to: &key) }
+}
+
+extension RangeRequest: KeyRequest {
+    fileprivate mutating func add(_ prefix: KeyPrefix) { prefix.add(to: &key, &rangeEnd) }
+}
+
+extension DeleteRangeRequest: KeyRequest {
+    fileprivate mutating func add(_ prefix: KeyPrefix) { prefix.add(to: &key, &rangeEnd) }
+}
+
+extension TxnRequest: KeyRequest {
+    fileprivate mutating func add(_ prefix: KeyPrefix) {
+        func adding<Request: KeyRequest>(_ request: Request) -> Request {
+            var request = request
+            request.add(prefix)
+            return request
+        }
+        func adding(_ operation: RequestOp) -> RequestOp {
+            switch operation.request {
+            case .range(let range): RequestOp(request: .range(adding(range)))
+            case .put(let put): RequestOp(request: .put(adding(put)))
+            case .deleteRange(let deletion): RequestOp(request: .deleteRange(adding(deletion)))
+            case .txn(let nested): RequestOp(request: .txn(adding(nested)))
+            case nil: operation
+            }
+        }
+        compares = compares.map { compare in
+            var compare = compare
+            prefix.add(to: &compare.key, &compare.rangeEnd)
+            return compare
+        }
+        (success, failure) = (success.map(adding), failure.map(adding))
+    }
+}
+
+/// The responses with keys that the library asks for. It never asks for the previous keys of a write.
+private protocol KeyResponse { mutating func remove(_ prefix: KeyPrefix) }
+
+extension RangeResponse: KeyResponse {
+    fileprivate mutating func remove(_ prefix: KeyPrefix) { prefix.remove(from: &kvs) }
+}
+
+extension TxnResponse: KeyResponse {
+    fileprivate mutating func remove(_ prefix: KeyPrefix) {
+        for index in responses.indices {
+            guard case .range(var found) = responses[index].response else { continue }
+            found.remove(prefix)
+            responses[index].response = .range(found)
+        }
+    }
+}
+
+extension LeaseTimeToLiveResponse: KeyResponse {
+    fileprivate mutating func remove(_ prefix: KeyPrefix) {
+        keys = keys.filter(prefix.contains)
+        for index in keys.indices { prefix.remove(from: &keys[index]) }
+    }
+}

@@ -1,0 +1,40 @@
+extension HoldfastError {
+    /// What a program can do about an error. Each code belongs to exactly one kind, and later releases add no kinds.
+    public enum Kind: Hashable, Sendable, CaseIterable {
+        /// The cluster cannot serve the request now: retry later.
+        case unavailable
+        /// The task or the client was stopped.
+        case cancelled
+        /// A session, lock, leadership or partition is lost: stop the work that relies on it.
+        case lost
+        /// The current data does not allow the request: read again, and decide.
+        case conflict
+        /// The history that the request needs is gone: start from the current data.
+        case historyGone
+        case notFound
+        /// A quota or another limit is reached.
+        case limit
+        /// The request can never succeed as it is, or not with this server.
+        case invalid
+        case permissionDenied
+        /// A fault of a member, or a code that this release does not know.
+        case other
+    }
+
+    public var kind: Kind {
+        switch code {
+        case .unavailable, .timedOut, .busy: .unavailable
+        case .cancelled, .notRunning: .cancelled
+        case .sessionExpired, .staleToken: .lost
+        case .conflict, .lockTimeout, .failedPrecondition, .taken, .notOwner, .exists, .quarantined, .stalePlan,
+            .stalePolicy:
+            .conflict
+        case .compacted, .snapshotNeeded, .offsetGone, .requestForgotten: .historyGone
+        case .notFound, .expired: .notFound
+        case .resourceExhausted, .limit: .limit
+        case .invalidArgument, .unsupported, .policyRejected, .requestMismatch, .requestAbandoned: .invalid
+        case .permissionDenied: .permissionDenied
+        default: .other
+        }
+    }
+}

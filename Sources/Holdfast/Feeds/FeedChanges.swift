@@ -1,0 +1,78 @@
+internal import Synchronization
+
+/// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. For one reader. The sequence ends only with an error.
+///
+/// A batch has at most 100 events, unless one revision has more. A batch without events says that only other keys have changed: commit it too.
+public final class FeedChanges: AsyncSequence, Sendable {
+    public typealias Element = WatchEventBatch
+    public typealias Failure = HoldfastError
+
+    /// So that a commit can have one write for each event.
+    private static let eventsMax = 100
+    /// Progress without events is delivered after this many revisions. Each commit is a revision itself.
+    private static let idleRevisionsMin: Int64 = 1_000
+
+    private let feed: ChangeFeed
+    private let events: WatchEvents
+    private let stored: Mutex<ChangeFeed.Stored>
+
+    init(_ feed: ChangeFeed, _ events: WatchEvents, at stored: ChangeFeed.Stored) {
+        self.feed = feed
+        self.events = events
+        self.stored = Mutex(stored)
+    }
+
+    /// Moves the position behind this batch, and makes the operations in the same transaction. Of several writes to one key the last one counts.
+    ///
+    /// - Throws: ``HoldfastError/Code/conflict`` if the batch is committed already, or another reader has moved the feed. Nothing is written then.
+    public func commit(
+        _ batch: WatchEventBatch, with build: (inout Transaction.Operations) -> Void = { _ in }
+    ) async throws(HoldfastError) {
+        let before = stored.withLock { $0 }
+        guard batch.revision > before.position else {
+            throw HoldfastError(
+                .conflict, .notApplied, "feed \(feed.name) has already committed revision \(batch.revision)")
+        }
+        let after = try await feed.move(to: batch.revision, ifWritten: before.written, build)
+        stored.withLock { $0 = after }
+    }
+
+    public func makeAsyncIterator() -> Iterator { Iterator(changes: self, delivered: stored.withLock { $0.position }) }
+
+    public struct Iterator: AsyncIteratorProtocol {
+        let changes: FeedChanges
+        var delivered: Revision
+        var waiting: ArraySlice<WatchEvent> = []
+
+        public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> WatchEventBatch? {
+            while waiting.isEmpty {
+                var batch: WatchEventBatch
+                do throws(HoldfastError) {
+                    batch = try await changes.events.reader.next()
+                } catch {
+                    throw error.code == .compacted ? changes.feed.behind(error) : error
+                }
+                if let hidden = changes.feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
+                waiting = batch.events[...]
+                guard waiting.isEmpty, batch.revision.number - delivered.number >= FeedChanges.idleRevisionsMin else {
+                    continue
+                }
+                delivered = batch.revision
+                return batch
+            }
+            let taken = waiting.wholeRevisions(atMost: FeedChanges.eventsMax)
+            waiting = waiting.dropFirst(taken.count)
+            delivered = taken.last?.revision ?? delivered
+            return WatchEventBatch(events: Array(taken), revision: delivered)
+        }
+    }
+}
+
+extension ArraySlice<WatchEvent> {
+    /// The first revisions that together have at most this many events; the first revision in any case.
+    fileprivate func wholeRevisions(atMost count: Int) -> Self {
+        guard let beyond = dropFirst(count).first?.revision else { return self }
+        let before = prefix { $0.revision < beyond }
+        return before.isEmpty ? prefix { $0.revision == beyond } : before
+    }
+}

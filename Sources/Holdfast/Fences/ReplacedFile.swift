@@ -1,0 +1,46 @@
+internal import Glibc
+internal import LinuxSystem
+
+/// A file that is replaced as a whole: after a crash it has the old contents or the new ones.
+struct ReplacedFile: Sendable {
+    enum Permissions {
+        case usual
+        case ownerOnly
+        /// The permissions, owner and group of the file that is replaced, as far as this process may set them.
+        case unchanged
+    }
+
+    let path: String
+    let folder: String
+    let name: String
+
+    init(_ path: String) {
+        self.path = path
+        let slash = path.lastIndex(of: "/")
+        folder = slash.map { String(path[...$0]) } ?? "."
+        name = slash.map { String(path[path.index(after: $0)...]) } ?? path
+    }
+
+    /// - Parameter folder: the open ``folder``.
+    func replace(with bytes: [UInt8], in folder: borrowing Directory, _ permissions: Permissions) throws(SystemError) {
+        let file = try folder.open("\(name).new", .create)
+        try file.truncate(to: 0)
+        file.withRaw { set(permissions, of: $0) }
+        try file.write(bytes, at: 0)
+        try file.flush()
+        try folder.rename("\(name).new", to: name)
+        try folder.flush()
+    }
+
+    private func set(_ permissions: Permissions, of raw: Int32) {
+        var status = stat()
+        if permissions == .ownerOnly { _ = fchmod(raw, 0o600) }
+        guard permissions == .unchanged, stat(path, &status) == 0 else { return }
+        var mode = status.st_mode & 0o777
+        // If the file gets another group, that group must not get the old group's permissions.
+        if fchown(raw, uid_t.max, status.st_gid) != 0 { mode &= ~0o070 }
+        // Only root can change the owner of a file.
+        _ = fchown(raw, status.st_uid, gid_t.max)
+        _ = fchmod(raw, mode)
+    }
+}

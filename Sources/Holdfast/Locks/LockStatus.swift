@@ -1,0 +1,49 @@
+internal import EtcdAPI
+internal import HoldfastAPI
+
+/// Who holds a lock, and who waits for it.
+public struct LockStatus: Hashable, Sendable {
+    public var holders: [LockRequest]
+    /// In the order in which they will get the lock. Holders and waiters together are the first 1,000 of the queue.
+    public var waiters: [LockRequest]
+}
+
+/// A client that holds a lock or waits for it.
+public struct LockRequest: Hashable, Sendable, CustomStringConvertible {
+    /// What the client said about itself. The library sends the host name and the process ID unless it is given a label.
+    public var label: String
+    public var lease: LeaseID
+    /// The number of its fencing token.
+    public var token: Int64
+
+    public var description: String { label.isEmpty ? "lease \(lease)" : "\(label) (lease \(lease))" }
+}
+
+extension HoldfastClient {
+    /// Returns the holders and waiters of a lock, as one member knows them: for people and logs, not for decisions.
+    public func lockStatus(_ name: String) async throws(HoldfastError) -> LockStatus {
+        var request = InspectRequest()
+        (request.name, request.exact) = (absolute(Key(name)).bytes, true)
+        let listing: LockListing
+        do throws(HoldfastError) {
+            listing = try await read(.inspectLocks, request)
+        } catch {
+            guard error.code == .unsupported else { throw error }
+            return try await statusOfKeyLock(name)
+        }
+        let entries = listing.locks.filter { !$0.etcd }.flatMap(\.entries)
+        func requests(held: Bool) -> [LockRequest] {
+            entries.filter { $0.held == held }.map {
+                LockRequest(label: String(decoding: $0.label, as: UTF8.self), lease: LeaseID($0.lease), token: $0.token)
+            }
+        }
+        return LockStatus(holders: requests(held: true), waiters: requests(held: false))
+    }
+
+    private func statusOfKeyLock(_ name: String) async throws(HoldfastError) -> LockStatus {
+        let queue = try await ElectionCandidate.queue(of: Key(name), limit: 1_000, self).compactMap { entry in
+            entry.lease.map { LockRequest(label: entry.value.description, lease: $0, token: entry.created.number) }
+        }
+        return LockStatus(holders: Array(queue.prefix(1)), waiters: Array(queue.dropFirst()))
+    }
+}

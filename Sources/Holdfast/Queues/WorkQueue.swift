@@ -1,0 +1,156 @@
+internal import EtcdAPI
+internal import LinuxSystem
+
+/// A queue of items, each of which one worker processes. Get it with ``HoldfastClient/queue(_:)``.
+///
+/// With ``work(_:timeToLive:isolation:_:)`` an item stays in the queue until its worker has completed it. See <doc:Queues>.
+///
+///     NAME/ID            the item
+///     NAME.taken/ID      exists while a worker has it, or until it may be retried
+///     NAME.attempts/ID   its version counts the attempts
+///     NAME.failed/ID     the item after its last attempt
+public struct WorkQueue: Sendable {
+    let name: Key
+    let client: HoldfastClient
+
+    var items: Key { Key(name.bytes + "/".utf8) }
+    var taken: Key { Key(name.bytes + ".taken/".utf8) }
+    var attempts: Key { Key(name.bytes + ".attempts/".utf8) }
+    var failed: Key { Key(name.bytes + ".failed/".utf8) }
+
+    public func put(_ value: Value) async throws(HoldfastError) {
+        try await client.put(newKey(), value)
+    }
+
+    fileprivate func newKey() -> Key { Key(items.bytes + Self.newID()) }
+
+    /// Begins with the time, so that workers find the oldest item without sorting. Earlier releases used hexadecimal digits, which come before the "t".
+    static func newID() -> [UInt8] {
+        func digits(_ number: UInt64) -> String {
+            let text = String(number, radix: 16)
+            return String(repeating: "0", count: 16 - text.count) + text
+        }
+        return Array("t\(digits(Clocks.realtime()))\(digits(.random(in: .min ... .max)))".utf8)
+    }
+
+    /// Counts the items.
+    public func status() async throws(HoldfastError) -> QueueStatus {
+        let all = try await client.count(.prefix(items))
+        let busy = try await client.count(.prefix(taken), at: all.revision).content
+        return QueueStatus(
+            waiting: max(0, all.content - busy), taken: busy,
+            failed: try await client.count(.prefix(failed), at: all.revision).content)
+    }
+
+    /// Returns the oldest of the items that have used all their attempts.
+    public func failedItems(limit: Int = 100) async throws(HoldfastError) -> [FailedItem] {
+        let found = try await client.list(.prefix(failed), limit: max(1, limit))
+        var result: [FailedItem] = []
+        for item in found.content {
+            let id = item.key.bytes.dropFirst(failed.bytes.count)
+            let reason = try await client.get(Key(attempts.bytes + id), at: found.revision).content?.value
+            result.append(
+                FailedItem(
+                    id: String(decoding: id, as: UTF8.self), value: item.value, reason: reason?.description ?? ""))
+        }
+        return result
+    }
+
+    /// Puts a failed item back, with all its attempts. Returns false if it is not among the failed items.
+    @discardableResult
+    public func retry(_ item: FailedItem) async throws(HoldfastError) -> Bool {
+        try await remove(item, puttingBack: true)
+    }
+
+    /// Deletes a failed item. Returns false if it is not among the failed items.
+    @discardableResult
+    public func discard(_ item: FailedItem) async throws(HoldfastError) -> Bool {
+        try await remove(item, puttingBack: false)
+    }
+
+    private func remove(_ item: FailedItem, puttingBack: Bool) async throws(HoldfastError) -> Bool {
+        let keys = ItemKeys(Array(item.id.utf8), in: self)
+        return try await client.transaction {
+            $0.when(.exists(keys.failed))
+            $0.then {
+                $0.delete(.key(keys.failed))
+                $0.delete(.key(keys.attempts))
+                if puttingBack { $0.put(keys.item, item.value) }
+            }
+        }.isSuccess
+    }
+
+    /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it.
+    ///
+    /// Do not use this for a queue that has workers: it also takes the items that they are working on.
+    public func take() async throws -> Value {
+        while true {
+            let oldest = try await oldest()
+            guard let item = oldest.content else {
+                try await client.withWatch(of: .prefix(items), after: oldest.revision) { changes in
+                    for try await batch in changes where !batch.events.isEmpty { return }
+                }
+                continue
+            }
+            let outcome = try await client.transaction {
+                $0.when(.revision(item.key, equals: item.modified))
+                $0.then { $0.delete(.key(item.key)) }
+            }
+            if outcome.isSuccess { return item.value }
+        }
+    }
+
+    private func oldest() async throws(HoldfastError) -> Read<KeyValue?> {
+        let range = KeyRange.prefix(items)
+        var request = RangeRequest(key: range.start, rangeEnd: range.end)
+        (request.sortTarget, request.sortOrder, request.limit) = (.create, .ascend, 1)
+        let response: RangeResponse = try await client.read(.kvRange, request)
+        return Read(response.kvs.first.map(KeyValue.init), at: client.revision(response.header))
+    }
+}
+
+extension HoldfastClient {
+    /// The queue whose items are the keys below this name.
+    public func queue(_ name: Key) -> WorkQueue { WorkQueue(name: name, client: self) }
+}
+
+extension Transaction.Operations {
+    /// Adds an item to a queue of the same client, together with the other operations.
+    public mutating func put(_ value: some ValueConvertible, into queue: WorkQueue) {
+        put(queue.newKey(), value.asValue)
+    }
+}
+
+extension TransactionScope {
+    /// Adds an item to a queue of the same client, together with the other writes.
+    public func put(_ value: some ValueConvertible, into queue: WorkQueue) { put(queue.newKey(), value) }
+}
+
+/// The number of items of a queue in each state.
+public struct QueueStatus: Hashable, Sendable {
+    public var waiting: Int
+    /// A worker has them, or they wait for their next attempt.
+    public var taken: Int
+    public var failed: Int
+}
+
+/// An item that has used all its attempts.
+public struct FailedItem: Hashable, Sendable {
+    public let id: String
+    public let value: Value
+    /// Why the last attempt failed.
+    public let reason: String
+}
+
+/// The keys of one item.
+struct ItemKeys {
+    let item: Key
+    let taken: Key
+    let attempts: Key
+    let failed: Key
+
+    init(_ id: [UInt8], in queue: WorkQueue) {
+        (item, taken) = (Key(queue.items.bytes + id), Key(queue.taken.bytes + id))
+        (attempts, failed) = (Key(queue.attempts.bytes + id), Key(queue.failed.bytes + id))
+    }
+}

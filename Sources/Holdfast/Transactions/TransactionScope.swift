@@ -1,0 +1,142 @@
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Synchronization
+
+extension HoldfastClient {
+    /// Runs `body` as a serializable transaction: its writes take effect in one step, and only if nothing that it has read has changed.
+    ///
+    /// All reads see one revision, and the transaction's own writes. If another client has changed a key that was read, or has added a key to a
+    /// range that was read or deleted one from it, `body` runs again. So `body` should have no other effects. If it throws, nothing is written.
+    ///
+    /// A transaction can read 16,384 keys, and write as many as `--max-txn-ops` allows: 128 by default. On etcd that limit applies to reads too.
+    ///
+    /// - Parameter attempts: how often `body` runs at most. Then the call fails with ``HoldfastError/Code/conflict``, and nothing is written.
+    @discardableResult @_disfavoredOverload
+    public func transaction<Result>(
+        attempts: Int = 50, isolation: isolated (any Actor)? = #isolation,
+        _ body: (TransactionScope) async throws -> Result
+    ) async throws -> Result {
+        for attempt in 0..<max(1, attempts) {
+            // Random pauses let one of many competing clients finish.
+            if attempt > 1 { try await pause(for: .milliseconds(1 << min(attempt, 8)) * Double.random(in: 0...1)) }
+            let scope = TransactionScope(self)
+            do {
+                let result = try await body(scope)
+                if try await scope.commit() { return result }
+            } catch {
+                guard scope.wasCompacted else { throw error }
+            }
+        }
+        throw HoldfastError(
+            .conflict, .notApplied,
+            "other clients changed what the transaction had read, in each of \(max(1, attempts)) attempts")
+    }
+}
+
+/// One attempt of ``HoldfastClient/transaction(attempts:isolation:_:)``. Its writes wait here until the closure returns.
+public final class TransactionScope: Sendable {
+    private enum Write {
+        case put(Value, LeaseID?)
+        case delete
+    }
+
+    private struct State {
+        /// Set by the first read.
+        var revision: Revision?
+        /// The last change of each key that was read; 0 for a missing key.
+        var keys: [Key: Revision] = [:]
+        var ranges: [KeyRange] = []
+        var writes: [Key: Write] = [:]
+        var wasCompacted = false
+    }
+
+    private let client: HoldfastClient
+    private let state = Mutex(State())
+
+    fileprivate init(_ client: HoldfastClient) { self.client = client }
+
+    /// Reads a value; nil if the key does not exist.
+    public func get(_ key: some KeyConvertible) async throws(HoldfastError) -> Value? {
+        try await range(.key(key.asKey)).first?.value
+    }
+
+    /// Reads keys in ascending order. A key that this transaction has put has the revisions 0.
+    public func range(_ range: KeyRange) async throws(HoldfastError) -> [KeyValue] {
+        let stored = try await read(range)
+        return state.withLock { state in
+            if case .key(let key) = range.form { state.keys[key] = Revision(0) } else { state.ranges.append(range) }
+            for keyValue in stored { state.keys[keyValue.key] = keyValue.modified }
+            let own = state.writes.filter { range.contains($0.key) }
+            guard !own.isEmpty else { return stored }
+            let added = own.compactMap { key, write -> KeyValue? in
+                guard case .put(let value, let lease) = write else { return nil }
+                return KeyValue(EtcdAPI.KeyValue(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0))
+            }
+            return (stored.filter { own[$0.key] == nil } + added).sorted { $0.key < $1.key }
+        }
+    }
+
+    private func read(_ range: KeyRange) async throws(HoldfastError) -> [KeyValue] {
+        let known = state.withLock { $0.revision }
+        let found: Read<[KeyValue]>
+        do throws(HoldfastError) {
+            found = try await client.list(range, limit: ReadSet.comparisonsMax + 1, at: known)
+        } catch {
+            if error.code == .compacted { state.withLock { $0.wasCompacted = true } }
+            throw error
+        }
+        guard found.content.count <= ReadSet.comparisonsMax else { throw Self.tooManyReads }
+        let revision = state.withLock { state in
+            if state.revision == nil { state.revision = found.revision }
+            return state.revision
+        }
+        // Another first read, in a child task, has chosen the revision meanwhile.
+        return revision == found.revision ? found.content : try await read(range)
+    }
+
+    private static let tooManyReads = HoldfastError(
+        .limit, .notApplied,
+        "a transaction can read at most \(ReadSet.comparisonsMax) keys and ranges: read a smaller range")
+
+    public func put(_ key: some KeyConvertible, _ value: some ValueConvertible, lease: LeaseID? = nil) {
+        let (key, value) = (key.asKey, value.asValue)
+        state.withLock { $0.writes[key] = .put(value, lease) }
+    }
+
+    public func delete(_ key: some KeyConvertible) {
+        let key = key.asKey
+        state.withLock { $0.writes[key] = .delete }
+    }
+
+    /// Whether a read has failed because the revision of the transaction is gone.
+    fileprivate var wasCompacted: Bool { state.withLock { $0.wasCompacted } }
+
+    /// Returns false after a conflict.
+    fileprivate func commit() async throws(HoldfastError) -> Bool {
+        let state = state.withLock { $0 }
+        guard !state.wasCompacted else { return false }
+        // Reads at one revision are serializable by themselves.
+        guard !state.writes.isEmpty else { return true }
+        var transaction = Transaction()
+        // A comparison of a range finds added and changed keys. It visits only keys that exist, so each key that was read is compared too.
+        for (key, modified) in state.keys { transaction.when(.revision(key, equals: modified)) }
+        for range in Set(state.ranges) {
+            var compare = Compare(
+                result: .less, target: .mod, key: range.start, operand: .modRevision(state.revision?.next.number ?? 0))
+            compare.rangeEnd = range.end
+            transaction.request.compares.append(compare)
+        }
+        guard transaction.request.compares.count <= ReadSet.comparisonsMax else { throw Self.tooManyReads }
+        transaction.then { operations in
+            for (key, write) in state.writes.sorted(by: { $0.key < $1.key }) {
+                switch write {
+                case .put(let value, let lease): operations.put(key, value, lease: lease)
+                case .delete: operations.delete(.key(key))
+                }
+            }
+        }
+        let response: TxnResponse = try await client.write(.kvTxn, transaction.request, fields: [(ReadSet.field, "1")])
+        _ = client.revision(response.header)
+        return response.succeeded
+    }
+}

@@ -1,0 +1,70 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+@Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct LockFeatureTests {
+    static func checkTimeout(_ client: HoldfastClient, holderLabel: String) async throws {
+        try await client.withLock("b", label: "the holder") { lock in
+            let error = try await Task.detachedOnOwnThread {
+                try await failure { try await client.withLocks(["b", "a"], timeout: .milliseconds(500)) { _ in } }
+            }.value
+            #expect(error?.code == .lockTimeout && error?.holders.map(\.token) == [lock.token.number])
+            #expect(
+                error?.holders.map(\.label) == [holderLabel]
+                    && error?.message.contains("held by \(holderLabel)") == true)
+            #expect(try await client.lockStatus("a").holders == [])
+            #expect(try await client.lockStatus("b").waiters == [])
+        }
+    }
+
+    @Test func `a timeout names the holder, and releases the locks that were acquired`() async throws {
+        try await withTestServer { try await Self.checkTimeout($0.withPrefix("app/"), holderLabel: "the holder") }
+    }
+
+    @Test func `clients that name the same locks in any order do not deadlock, and an actor keeps its state`()
+        async throws
+    {
+        actor Bank {
+            var inside = 0
+            var transfers = 0
+
+            func transfer(_ names: [String], _ client: HoldfastClient) async throws {
+                try await client.withLocks(names) { locks in
+                    self.inside += 1
+                    let status = try await client.lockStatus("b")
+                    #expect(
+                        self.inside == 1 && locks.count == 3 && status.holders.first?.label.contains(" pid ") == true)
+                    self.inside -= 1
+                    self.transfers += 1
+                }
+            }
+        }
+        try await withTestServer { client in
+            let bank = Bank()
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                for names in [["a", "b", "c"], ["c", "b", "a"], ["b", "c", "a", "b"], ["c", "a", "b"]] {
+                    group.addTask { for _ in 0..<3 { try await bank.transfer(names, client) } }
+                }
+                try await group.waitForAll()
+            }
+            #expect(await bank.transfers == 12)
+        }
+    }
+
+    @Test func `a candidate stands again after it has lost the leadership`() async throws {
+        try await TestServer.run { server in
+            try await HoldfastClient.connected(to: [server.endpoint]) { root in
+                let client = root.withPrefix("app/")
+                var tokens: [Int64] = []
+                try await client.campaign(in: "election", announcing: "me", timeToLive: .seconds(600)) { leadership in
+                    tokens.append(leadership.token.number)
+                    if tokens.count < 3 { await server.expireAllSessions() }
+                    try await client.put("led", "\(tokens.count)")
+                }
+                #expect(tokens.count == 3 && tokens == tokens.sorted())
+                #expect(try await root.get("app/led").content?.version == 1)
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+@Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct QueueTests {
+    private struct Broken: Error {}
+
+    @Test func `items come in order, and one that keeps failing is set aside with its error`() async throws {
+        try await withTestServer { client in
+            let queue = client.withPrefix("app/").queue("mail")
+            for item in ["1", "bad", "2"] { try await queue.put(item) }
+            var seen: [String] = []
+            try await client.withSession { session in
+                for _ in 0..<4 {
+                    try await queue.workOnce(in: session, .init(attempts: 2)) { item in
+                        seen.append("\(item.value)/\(item.attempt)")
+                        #expect(try await queue.status().taken == 1)
+                        if item.value == "bad" { throw Broken() }
+                    }
+                }
+                #expect(seen == ["1/1", "bad/1", "bad/2", "2/1"])
+                let failed = try #require(try await queue.failedItems().first)
+                #expect(failed.value == "bad" && failed.reason == "Broken()")
+                #expect(try await queue.retry(failed))
+                #expect(try await !queue.retry(failed))
+                try await queue.workOnce(in: session) { #expect($0.attempt == 1 && $0.id == failed.id) }
+            }
+            #expect(try await client.pairs(.all) == [])
+        }
+    }
+
+    @Test func `the item of a lost worker comes back, and that worker can no longer write`() async throws {
+        try await TestServer.run { server in
+            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                let queue = client.queue("jobs")
+                try await queue.put("job")
+                for attempt in 1...2 {
+                    _ = try await failure {
+                        _ = try await client.withSession(timeToLive: .seconds(600)) { session in
+                            try await queue.workOnce(in: session, .init(attempts: 2)) { item in
+                                #expect(item.attempt == attempt)
+                                try await client.put("once", "", id: RequestID(item.id))
+                                await server.expireSession(session.lease)
+                                let late = try await failure { try await client.put("late", "") }
+                                #expect(late?.code == .staleToken)
+                            }
+                        }
+                    }
+                }
+                try await queue.put("next")
+                try await client.withSession {
+                    try await queue.workOnce(in: $0, .init(attempts: 2)) { #expect($0.value == "next") }
+                }
+                #expect(try await queue.failedItems().map(\.reason) == ["its worker was stopped or lost in attempt 2"])
+                #expect(try await client.get("late").content == nil)
+                #expect(try await client.get("once").content?.version == 1)
+            }
+        }
+    }
+
+    @Test func `a failed item waits for its delay`() async throws {
+        try await TestServer.run { server in
+            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                let queue = client.queue("jobs")
+                try await queue.put("job")
+                try await client.withSession {
+                    try await queue.workOnce(in: $0, .init(delay: .seconds(600))) { _ in throw Broken() }
+                }
+                #expect(try await queue.status().taken == 1)
+                await server.advance(by: .seconds(601))
+                #expect(try await queue.status().waiting == 1)
+            }
+        }
+    }
+
+    @Test func `several workers complete each item exactly once`() async throws {
+        try await withTestServer { client in
+            let queue = client.queue("jobs")
+            try await during({
+                try await withThrowingTaskGroup(of: Void.self) { workers in
+                    for _ in 0..<4 {
+                        workers.addTask {
+                            try await queue.work { item in try await item.complete { $0.put("done/\(item.value)", "") }
+                            }
+                        }
+                    }
+                    try await workers.waitForAll()
+                }
+            }) {
+                for number in 0..<30 { try await queue.put("\(number)") }
+                try await eventually { try await client.count(.prefix("done/")).content == 30 }
+            }
+            #expect(try await client.list(.all).content.map(\.version) == Array(repeating: 1, count: 30))
+        }
+    }
+
+    @Test func `a consumer commits by itself, and a group keeps the order of each key`() async throws {
+        try await withTestServer { client in
+            let topic = client.topic("events")
+            try await topic.configure()
+            try await topic.publish((0..<40).map { Value("\($0 % 5)") })
+            let alone = Record<Int64>()
+            for total in [40, 41] {
+                try await during({ try await topic.consume(as: "one") { alone.add($0.offset) } }) {
+                    try await eventually { try await topic.status().consumers["one"] == Int64(total + 1) }
+                }
+                try await topic.publish("0")
+            }
+            #expect(alone.all == Array(1...41))
+            let shared = Record<Message>()
+            @Sendable func member() async throws {
+                try await topic.consume(inGroup: "group", partitions: 4, key: { $0.value }) { shared.add($0) }
+            }
+            try await during(member) {
+                try await during(member) {
+                    try await eventually { try await topic.status().consumers.values.count { $0 == 43 } == 4 }
+                }
+            }
+            #expect(shared.all.map(\.offset).sorted() == Array(1...42))
+            for messages in Dictionary(grouping: shared.all, by: \.value).values {
+                #expect(messages.map(\.offset) == messages.map(\.offset).sorted())
+            }
+            #expect(
+                try await failure { try await topic.consume(inGroup: "group", partitions: 5) { _ in } }?.code
+                    == .failedPrecondition)
+        }
+    }
+}

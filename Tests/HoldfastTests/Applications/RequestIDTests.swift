@@ -1,0 +1,62 @@
+import Holdfast
+import HoldfastTestKit
+import LinuxSystem
+import Testing
+import TimeTestKit
+
+@Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct RequestIDTests {
+    @Test func `writes with an ID of the application happen once, also from another client hours later`() async throws {
+        try await TestServer.run { server in
+            func writeAll() async throws -> [Int64] {
+                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                    try await client.topic("events").configure()
+                    try await client.uniqueNames(in: "users").define()
+                    let put = try await client.put("order", "paid", id: RequestID("order 17 ü"))
+                    let added = try await client.transaction(id: RequestID("form")) {
+                        $0.when(.missing("form"))
+                        $0.then { $0.put("form", "sent") }
+                    }
+                    #expect(added.isSuccess)
+                    let offset = try await client.topic("events").publish("paid", id: RequestID("event"))
+                    guard
+                        case .granted(let claim) = try await client.uniqueNames(in: "users").claim(
+                            "ann", for: "7", id: RequestID("claim"))
+                    else { return [] }
+                    #expect(try await client.outcome(of: RequestID("order 17 ü")) == .applied(put))
+                    #expect(try await client.get("order").content?.version == 1)
+                    #expect(try await client.topic("events").status().messages == 1)
+                    return [put.number, offset, claim.token.number]
+                }
+            }
+            let first = try await writeAll()
+            #expect(first.count == 3)
+            // The second time, the expiry of a new ID is one step later, and then two.
+            for hours in [0, 7, 6] {
+                await server.advance(by: .seconds(hours * 3_600))
+                #expect(try await writeAll() == first)
+            }
+        }
+    }
+
+    @Test func `an ID is rejected for other contents, after its outcome was asked for, and when it is too old`()
+        async throws
+    {
+        try await withTestServer { client in
+            try await client.put("a", "1", id: RequestID("one"))
+            let other = try await failure { try await client.put("a", "2", id: RequestID("one")) }
+            #expect(other?.code == .requestMismatch && other?.request == RequestID("one"))
+            #expect(try await client.outcome(of: RequestID("late")) == .notApplied)
+            #expect(
+                try await failure { try await client.put("a", "3", id: RequestID("late")) }?.code == .requestAbandoned)
+            let old = RequestID("old", createdAt: Int64(Clocks.realtime() / 1_000_000_000) - 13 * 3_600)
+            #expect(try await failure { try await client.put("a", "4", id: old) }?.code == .requestForgotten)
+            #expect(try await client.outcome(of: old) == .forgotten)
+            for name in ["", String(repeating: "x", count: 129)] {
+                #expect(
+                    try await failure { try await client.put("a", "5", id: RequestID(name)) }?.code == .invalidArgument)
+            }
+            #expect(try await client.pairs(.all) == ["a=1"])
+            #expect(RequestID(description: RequestID("a b").description) == RequestID("a b"))
+        }
+    }
+}
