@@ -14,8 +14,10 @@ final class RunningChild: Sendable {
     ///   - command: the program, found as in a shell, and its arguments.
     ///   - additions: environment variables in addition to those of this process.
     ///   - ownGroup: whether signals should also reach the processes that the program starts. It then cannot read from a terminal.
+    ///   - input: its standard input, instead of that of this process.
     init(
-        _ command: [String], adding additions: [String: String], ownGroup: Bool = false, in context: CommandContext
+        _ command: [String], adding additions: [String: String], ownGroup: Bool = false, input: [UInt8]? = nil,
+        in context: CommandContext
     ) throws(CommandError) {
         let name = command.first ?? ""
         guard let path = ProgramPath.find(name, in: context.environment) else {
@@ -26,14 +28,34 @@ final class RunningChild: Sendable {
         environment.merge(context.options.variables(beside: context.environment)) { $1 }
         environment.merge(additions) { _, new in new }
         let variables = environment.map { "\($0.key)=\($0.value)" }.sorted()
+        let file = try input.map(Self.file(with:))
+        defer { if let file { fclose(file) } }
+        let streams = ChildProcess.Streams(input: file.map { fileno($0) } ?? 0)
         do throws(SystemError) {
-            let process = try ChildProcess(path: path, arguments: command, environment: variables, ownGroup: ownGroup)
+            let process = try ChildProcess(
+                path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
             pid = process.pid
             hasGroup = ownGroup
             self.process = Mutex(process)
         } catch {
             throw CommandError("cannot start \(name): \(error)")
         }
+    }
+
+    /// A temporary file without a name. Unlike a pipe it has all the input even if this process is killed, and the program need not read it.
+    private static func file(with bytes: [UInt8]) throws(CommandError) -> UnsafeMutablePointer<FILE> {
+        guard let file = tmpfile() else {
+            throw CommandError("cannot create a temporary file for the input of the program")
+        }
+        // Other programs that start at the same time must not inherit it.
+        _ = fcntl(fileno(file), F_SETFD, FD_CLOEXEC)
+        guard fwrite(bytes, 1, bytes.count, file) == bytes.count, fflush(file) == 0,
+            lseek(fileno(file), 0, SEEK_SET) == 0
+        else {
+            fclose(file)
+            throw CommandError("cannot write the input of the program to a temporary file")
+        }
+        return file
     }
 
     /// Has no effect after the process has ended.

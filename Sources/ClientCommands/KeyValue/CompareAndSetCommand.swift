@@ -14,7 +14,7 @@ struct CompareAndSetCommand: ClientCommand {
             Comparing and setting are one atomic step. Use one of --expect, --missing and --rev.
             If the key is different, nothing is changed, its current value is printed, and the exit code is 1.
             """,
-        flags: [expected, missing, revision, PutCommand.lease],
+        flags: [expected, missing, revision, PutCommand.lease, OutcomeCommand.flag],
         examples: [
             .init("cas leader worker-7 --missing", "create the key if it does not exist"),
             .init("cas config/region us --expect eu", "change config/region to us, but only if it is still eu"),
@@ -25,10 +25,12 @@ struct CompareAndSetCommand: ClientCommand {
     let new: Value
     let expectation: Expectation
     let lease: LeaseID?
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
+        requestID = try line.value(of: OutcomeCommand.flag)
         try line.reject([Self.expected, Self.missing, Self.revision])
         (key, new) = (Key(try line.bytes(0)), Value(try line.bytes(1)))
         lease = try line.value(of: PutCommand.lease) ?? nil
@@ -48,7 +50,7 @@ struct CompareAndSetCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let outcome = try await context.withClient { client in
-            try await client.compareAndSet(key, expected: expectation, to: new, lease: lease)
+            try await client.compareAndSet(key, expected: expectation, to: new, lease: lease, id: requestID)
         }
         let notation = context.notation
         switch outcome {

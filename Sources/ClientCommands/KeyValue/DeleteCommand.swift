@@ -10,7 +10,7 @@ struct DeleteCommand: ResponseCommand {
         "del", KeySelection.words, "delete keys",
         details:
             "With END, deletes all keys from KEY up to, but not including, END. Prints the number of deleted keys.",
-        flags: [KeySelection.prefix, KeySelection.fromKey, PutCommand.previous, isRange],
+        flags: [KeySelection.prefix, KeySelection.fromKey, PutCommand.previous, isRange, OutcomeCommand.flag],
         examples: [
             .init("del config/region", "one key"),
             .init("del workers/ --prefix --prev-kv", "all keys that begin with workers/, and print them"),
@@ -18,17 +18,19 @@ struct DeleteCommand: ResponseCommand {
     ) { line throws(UsageError) in try DeleteCommand(line) }
 
     let request: DeleteRangeRequest
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
+        requestID = try line.value(of: OutcomeCommand.flag)
         let (key, end) = try KeySelection(line).bounds
         request = DeleteRangeRequest(key: key, rangeEnd: end, prevKV: try line.has(PutCommand.previous))
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let response: DeleteRangeResponse = try await context.withClient {
-            try await $0.change(.kvDeleteRange, request)
+            try await $0.change(.kvDeleteRange, request, id: requestID)
         }
         let notation = context.notation
         try context.show(

@@ -17,7 +17,7 @@ struct PutCommand: ResponseCommand {
             Without VALUE, or with -, reads the value from standard input, unchanged even with --hex or --base64. Empty input is an error: to store an empty value, write "".
             Put -- before a value that begins with -.
             """,
-        flags: [lease, previous, ignoresValue, ignoresLease],
+        flags: [lease, previous, ignoresValue, ignoresLease, OutcomeCommand.flag],
         examples: [
             .init("put config/region eu", "store a text"),
             .init("put config/certificate < server.pem", "store the contents of a file"),
@@ -30,10 +30,12 @@ struct PutCommand: ResponseCommand {
     /// The request. Has no value yet if the value comes from standard input.
     private(set) var request: PutRequest
     let readsInput: Bool
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
+        requestID = try line.value(of: OutcomeCommand.flag)
         request = PutRequest(key: try line.bytes(0))
         guard !request.key.isEmpty else { throw line.problem("KEY is empty") }
         request.lease = try line.value(of: Self.lease)??.number ?? 0
@@ -61,7 +63,7 @@ struct PutCommand: ResponseCommand {
             }
         }
         let sent = request
-        let response: PutResponse = try await context.withClient { try await $0.change(.kvPut, sent) }
+        let response: PutResponse = try await context.withClient { try await $0.change(.kvPut, sent, id: requestID) }
         let notation = context.notation
         try context.show(
             response, Self.lines(response, notation),

@@ -23,7 +23,7 @@ struct TransactionCommand: ResponseCommand {
             Operations are get, put and del, with their flags. Lines that begin with # are comments. With -i an empty line ends each part, and the third one
             runs the transaction.
             """,
-        flags: [isInteractive],
+        flags: [isInteractive, OutcomeCommand.flag],
         examples: [
             .init("txn move.txt", "run the transaction in a file"),
             .init("txn <<< $'version(\"lock\") = 0\\n\\nput lock me\\n'", "put a key if it does not exist"),
@@ -38,10 +38,12 @@ struct TransactionCommand: ResponseCommand {
     /// The script file; nil for standard input.
     let path: String?
     let isInteractive: Bool
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
+        requestID = try line.value(of: OutcomeCommand.flag)
         path = line.word(0) == "-" ? nil : line.word(0)
         isInteractive = try line.has(Self.isInteractive)
         guard !isInteractive || path == nil else { throw line.problem("FILE cannot be used with --interactive") }
@@ -54,7 +56,9 @@ struct TransactionCommand: ResponseCommand {
         } catch let mistake as TransactionScript.Failure {
             throw UsageError("txn", "line \(mistake.line): \(mistake.problem)\nNothing was changed.")
         }
-        let result: TxnResponse = try await context.withClient { try await $0.change(.kvTxn, script.request) }
+        let result: TxnResponse = try await context.withClient {
+            try await $0.change(.kvTxn, script.request, id: requestID)
+        }
         let (notation, title) = (context.notation, result.succeeded ? "SUCCESS" : "FAILURE")
         var lines = Lines(title)
         for response in result.responses {

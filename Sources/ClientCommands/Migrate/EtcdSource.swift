@@ -211,7 +211,7 @@ struct EtcdSource: MigrationSource {
 }
 
 extension MVCC.KeyValue {
-    fileprivate init(_ event: WatchEvent) {
+    init(_ event: WatchEvent) {
         self.init(key: event.key.bytes, modified: MVCC.Revision(event.revision.number))
         guard case .put(let pair, _) = event else { return }
         (value, created, version) = (pair.value.bytes, MVCC.Revision(pair.created.number), pair.version)

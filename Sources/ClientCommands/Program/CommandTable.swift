@@ -10,12 +10,15 @@ struct CommandTable: Sendable {
                 "Keys",
                 [
                     GetCommand.entry, PutCommand.entry, DeleteCommand.entry, CompareAndSetCommand.entry,
-                    TransactionCommand.entry, CompactCommand.entry,
+                    TransactionCommand.entry, OutcomeCommand.entry, CompactCommand.entry,
                 ]
             ),
             (
                 "Watches and coordination",
-                [WatchCommand.entry, LockCommand.entry, ElectCommand.entry, LeaseCommands.entry]
+                [
+                    WatchCommand.entry, LockCommand.entry, ElectCommand.entry, LeaseCommands.entry, FeedCommands.group,
+                    QueueCommands.group, ServiceCommands.group,
+                ]
             ),
             ("Topics, unique names, partitions", [TopicCommands.group, UniqueCommands.group, PartitionCommands.group]),
             (
@@ -24,7 +27,7 @@ struct CommandTable: Sendable {
                     CheckCommand.entry, TopCommand.entry, EndpointHealthCommand.group, MemberListCommand.group,
                     AlarmCommand.group,
                     MoveLeaderCommand.entry, DefragmentCommand.entry, UpgradeCommand.group, MigrateCommand.entry,
-                    MirrorCommand.entry, BenchCommand.group,
+                    StandbyCommand.group, MirrorCommand.entry, BenchCommand.group,
                 ]
             ),
             (

@@ -11,7 +11,7 @@ struct TopicPublishCommand: ClientCommand {
             Without MESSAGE, or with -, publishes the contents of standard input as one message. Prints the offset of the message, or of the first one with --lines.
             Each message is published once, even if a member fails meanwhile. Create the topic first, with `holdfast topic configure`.
             """,
-        flags: [lines],
+        flags: [lines, OutcomeCommand.flag],
         examples: [
             .init("topic publish events 'it rains'", "one message"),
             .init("topic publish events --lines < events.txt", "one message for each line"),
@@ -25,10 +25,12 @@ struct TopicPublishCommand: ClientCommand {
     /// The message; nil to read messages from standard input.
     let message: Value?
     let isLines: Bool
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
+        requestID = try line.value(of: OutcomeCommand.flag)
         topic = line.words[0]
         message = line.word(1) == nil || line.word(1) == "-" ? nil : Value(try line.bytes(1))
         isLines = try line.has(Self.lines)
@@ -49,9 +51,15 @@ struct TopicPublishCommand: ClientCommand {
     /// Returns the offset of the first message.
     private func publish(_ messages: [Value], _ client: HoldfastClient) async throws -> Int64? {
         var (first, count): (Int64?, Int) = (nil, 0)
-        for batch in Self.batches(messages) {
+        let batches = Self.batches(messages)
+        guard requestID == nil || batches.count <= 1 else {
+            throw CommandError(
+                "--request-id is for one request: at most \(Self.messagesMax) messages with \(Self.bytesMax) bytes\nNothing was changed."
+            )
+        }
+        for batch in batches {
             do {
-                let offset = try await client.topic(topic).publish(batch)
+                let offset = try await client.topic(topic).publish(batch, id: requestID)
                 first = first ?? offset
                 count += batch.count
             } catch {

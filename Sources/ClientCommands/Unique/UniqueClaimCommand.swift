@@ -13,7 +13,7 @@ struct UniqueClaimCommand: ClientCommand {
             OWNER is any text, such as the ID of an account. The first claim gets the name. Prints its fencing token: if HOLDFAST_FENCE has this token, the cluster
             rejects writes of `holdfast` commands once the name has another owner. If another owner has the name already, the exit code is 1.
             """,
-        flags: [time, mustConfirm, PutCommand.lease, metadata],
+        flags: [time, mustConfirm, PutCommand.lease, metadata, OutcomeCommand.flag],
         examples: [
             .init("unique claim users ann account-7", "keep the name until it is released"),
             .init("unique claim users ann account-7 --for 15m", "reserve it while a user fills in a form"),
@@ -28,11 +28,14 @@ struct UniqueClaimCommand: ClientCommand {
     let lease: LeaseID?
     let mustConfirm: Bool
     let metadata: Value
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
+        requestID = try line.value(of: OutcomeCommand.flag)
         try line.reject([Self.mustConfirm, Self.metadata])
+        try line.reject([Self.mustConfirm, OutcomeCommand.flag])
         (namespace, value, owner) = (line.words[0], line.words[1], line.words[2])
         time = try line.value(of: Self.time)
         lease = try line.value(of: PutCommand.lease) ?? nil
@@ -54,7 +57,8 @@ struct UniqueClaimCommand: ClientCommand {
             }
             return claim
         }
-        switch try await names.claim(value, for: owner, lease: lease, lasting: time, metadata: metadata) {
+        switch try await names.claim(value, for: owner, lease: lease, lasting: time, metadata: metadata, id: requestID)
+        {
         case .granted(let claim): return claim
         case .taken(let since):
             throw CommandError("\(value) belongs to another owner (since revision \(since))\nNothing was changed.")

@@ -1,0 +1,102 @@
+internal import Holdfast
+internal import JSON
+
+/// `feed`: named readers of a key range, whose positions the cluster stores.
+enum FeedCommands {
+    static let group = CommandEntry(
+        group: "feed", "process every change of some keys, and continue where the last run ended",
+        [
+            FeedFollowCommand.entry,
+            CommandEntry(
+                "list", [], "list the feeds, and how far behind they are", examples: [.init("feed list", "all feeds")]
+            ) {
+                _ throws(UsageError) in FeedListCommand()
+            },
+            CommandEntry(
+                "delete", ["NAME"], "delete a feed, so that no more history is kept for it",
+                examples: [.init("feed delete search", "its next run starts with a snapshot")]
+            ) { line throws(UsageError) in
+                let name = line.words[0]
+                return ChangeCommand("Feed \(name) is deleted") { try await $0.changeFeed(name, of: .all).delete() }
+            },
+        ])
+}
+
+private struct FeedListCommand: ClientCommand {
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let feeds = try await context.withClient { try await $0.changeFeeds() }
+        let table = TextTable(
+            ["name", "from", "position", "behind"],
+            feeds.map { [$0.name, context.notation.text(key: $0.range.bounds.key), "\($0.position)", "\($0.lag)"] })
+        let objects: [JSONValue] = feeds.map {
+            .members([
+                "name": .text($0.name), "key": .bytes($0.range.bounds.key), "range_end": .bytes($0.range.bounds.end),
+                "position": .number($0.position.number), "behind": .number($0.lag),
+            ])
+        }
+        try context.show(table.lines, json: .members(["feeds": .array(objects)]), table: table)
+        return .done
+    }
+}
+
+/// `feed follow`: gives each batch of changes to a program, and commits it when the program has succeeded.
+private struct FeedFollowCommand: ClientCommand {
+    static let entry = CommandEntry(
+        "follow", ["NAME"] + KeySelection.words, child: .perhaps, "run a program for each batch of changes",
+        details: """
+            The program gets the changes on standard input, one JSON object in each line, with "type" (PUT or DELETE) and "kv" as `holdfast watch -w json` has them.
+            When it exits with 0 the position moves; any other code ends this command, with that code. After a failure the last batch comes again. Its environment has
+              HOLDFAST_FEED_STEP   changes; or, for a new feed and one that is too far behind: reset (drop what is derived from the keys), snapshot (a page of them)
+              HOLDFAST_REVISION    the revision of the batch or the snapshot
+              HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once another process follows the feed
+            Of several processes with the same NAME one runs the program, and the others wait to take over. The command waits through outages.
+            """,
+        flags: [
+            KeySelection.prefix, KeySelection.fromKey, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+        ],
+        examples: [.init("feed follow search documents/ --prefix -- ./index.py", "keep a search index up to date")]
+    ) { line throws(UsageError) in try FeedFollowCommand(line) }
+
+    private let name: String
+    private let range: KeyRange
+    private let program: SupervisedProgram
+
+    var formats: [OutputFormat] { [.simple] }
+
+    init(_ line: ParsedArguments) throws(UsageError) {
+        (name, range, program) = (line.words[0], try KeySelection(line, at: 1).range, try SupervisedProgram(line))
+        guard !name.isEmpty else { throw line.problem("NAME is empty") }
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        try await program.serve(in: context) { client in
+            try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
+                try await session.withLock("holdfast/feeds/\(name)") { lock in
+                    try await follow(client.changeFeed(name, of: range), lock, session, context)
+                }
+            }
+        }
+    }
+
+    private func follow(_ feed: ChangeFeed, _ lock: HeldLock, _ session: Session, _ context: CommandContext)
+        async throws
+    {
+        func run(_ step: String, at revision: Revision, _ events: [WatchEvent]) async throws {
+            var lines = Lines()
+            for event in events { lines.add(JSONValue.object(ChangeText(event, .text).members).encoded) }
+            let variables = [
+                "HOLDFAST_FEED_STEP": step, "HOLDFAST_REVISION": "\(revision)",
+                CommandContext.fenceVariable: context.fenceText(adding: lock.token),
+            ]
+            try await program.run(in: session, context, variables: variables, input: lines.bytes)
+        }
+        try await feed.follow { keys in
+            try await run("reset", at: keys.revision, [])
+            for try await page in keys {
+                try await run("snapshot", at: keys.revision, page.map { .put($0, previous: nil) })
+            }
+        } apply: { batch, _ in
+            try await run("changes", at: batch.revision, batch.events)
+        }
+    }
+}

@@ -1,0 +1,148 @@
+internal import Holdfast
+internal import JSON
+
+/// `queue`: items that workers process, none of which is lost.
+enum QueueCommands {
+    static let group = CommandEntry(
+        group: "queue", "share items among workers; the item of a worker that fails comes back",
+        [
+            CommandEntry(
+                "put", ["QUEUE", "[ITEM]"], "add an item",
+                details: "Without ITEM, or with -, reads the item from standard input.",
+                examples: [.init("queue put mail 'welcome ann'", "a queue exists as soon as it has an item")]
+            ) { line throws(UsageError) in
+                QueuePutCommand(
+                    queue: try name(line), item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)))
+            },
+            QueueWorkCommand.entry,
+            CommandEntry(
+                "status", ["QUEUE"], "count the items, and list the failed ones",
+                examples: [.init("queue status mail", "with the first 100 failed items")]
+            ) {
+                line throws(UsageError) in QueueStatusCommand(queue: try name(line))
+            },
+            CommandEntry(
+                "retry", ["QUEUE"], "put the failed items back",
+                examples: [.init("queue retry mail", "after the cause is fixed")]
+            ) {
+                line throws(UsageError) in
+                let queue = try name(line)
+                return ChangeCommand("The failed items of \(queue) are back in the queue") {
+                    try await removeFailed($0.queue(queue), retrying: true)
+                }
+            },
+            CommandEntry(
+                "discard", ["QUEUE"], "delete the failed items",
+                examples: [.init("queue discard mail", "the other items stay")]
+            ) {
+                line throws(UsageError) in
+                let queue = try name(line)
+                return ChangeCommand("The failed items of \(queue) are deleted") {
+                    try await removeFailed($0.queue(queue), retrying: false)
+                }
+            },
+        ])
+
+    fileprivate static func name(_ line: ParsedArguments) throws(UsageError) -> Key {
+        guard !line.words[0].isEmpty else { throw line.problem("QUEUE is empty") }
+        return Key(line.words[0])
+    }
+
+    /// Only as many as there were at first: retried items may fail again meanwhile.
+    private static func removeFailed(_ queue: WorkQueue, retrying: Bool) async throws {
+        var left = try await queue.status().failed
+        while left > 0, case let items = try await queue.failedItems(limit: min(left, 100)), !items.isEmpty {
+            for item in items { _ = retrying ? try await queue.retry(item) : try await queue.discard(item) }
+            left -= items.count
+        }
+    }
+}
+
+private struct QueuePutCommand: ClientCommand {
+    let queue: Key
+    /// Nil to read it from standard input.
+    let item: Value?
+
+    var changesData: Bool { true }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let value = try item ?? Value(context.console.readInput())
+        guard item != nil || !value.bytes.isEmpty else {
+            throw CommandError("standard input is empty\nNothing was changed.", code: .usage)
+        }
+        return try await ChangeCommand("OK") { try await $0.queue(queue).put(value) }.run(in: context)
+    }
+}
+
+private struct QueueStatusCommand: ClientCommand {
+    let queue: Key
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let (status, failed) = try await context.withClient {
+            (try await $0.queue(queue).status(), try await $0.queue(queue).failedItems())
+        }
+        var lines = Lines("\(status.waiting) waiting, \(status.taken) taken, \(status.failed) failed")
+        let rows = failed.map { [$0.id, context.notation.text(Array($0.value.bytes.prefix(80))), $0.reason] }
+        if !rows.isEmpty { lines.add(TextTable(["failed item", "value", "reason"], rows).lines) }
+        let items: [JSONValue] = failed.map {
+            .members(["id": .text($0.id), "value": .bytes($0.value.bytes), "reason": .text($0.reason)])
+        }
+        try context.show(
+            lines,
+            json: .members([
+                "waiting": .number(status.waiting), "taken": .number(status.taken), "failed": .number(status.failed),
+                "failed_items": .array(items),
+            ]),
+            table: TextTable(
+                ["waiting", "taken", "failed"], [["\(status.waiting)", "\(status.taken)", "\(status.failed)"]]))
+        return .done
+    }
+}
+
+private struct QueueWorkCommand: ClientCommand {
+    private static let attempts = Flag(
+        "attempts", .number(in: 1...1_000_000), "attempts before an item counts as failed (default: 5)")
+    private static let delay = Flag(
+        "retry-delay", .timeLimit, "time after a failed attempt until the next one (default: 0s)")
+    private static let limit = Flag("limit", .number(in: 1...Int.max), "exit after N attempts (default: no limit)")
+
+    static let entry = CommandEntry(
+        "work", ["QUEUE"], child: .perhaps, "run a program for each item, oldest first",
+        details: """
+            The program gets the item on standard input. If it exits with 0 the item is complete. If it fails, or this process does, the item is tried again,
+            by any worker. Its environment has HOLDFAST_ITEM, an ID that is the same in all attempts, and HOLDFAST_ATTEMPT, which counts them from 1.
+            If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before another worker can get the item.
+            """,
+        flags: [attempts, delay, limit, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
+        examples: [.init("queue work mail --retry-delay 30s -- ./send.sh", "start as many workers as you need")]
+    ) { line throws(UsageError) in try QueueWorkCommand(line) }
+
+    private let queue: Key
+    private let retries: WorkQueue.Retries
+    private let limit: Int
+    private let program: SupervisedProgram
+
+    var formats: [OutputFormat] { [.simple] }
+
+    init(_ line: ParsedArguments) throws(UsageError) {
+        (queue, program) = (try QueueCommands.name(line), try SupervisedProgram(line))
+        retries = WorkQueue.Retries(
+            attempts: try line.value(of: Self.attempts) ?? 5, delay: try line.value(of: Self.delay) ?? .zero)
+        limit = try line.value(of: Self.limit) ?? .max
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        try await program.serve(in: context) { client in
+            var left = limit
+            try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
+                while left > 0 {
+                    try await client.queue(queue).workOnce(in: session, retries) { item in
+                        left -= 1
+                        let variables = ["HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)"]
+                        try await program.run(in: session, context, variables: variables, input: item.value.bytes)
+                    }
+                }
+            }
+        }
+    }
+}

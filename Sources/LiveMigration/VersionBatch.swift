@@ -1,0 +1,24 @@
+internal import Coordination
+package import MVCC
+
+/// Collects the versions of one step.
+package struct VersionBatch {
+    /// An upper bound for the encoded size of a version without its key and value.
+    private static let overheadBytes = 56
+
+    package private(set) var versions: [StoredVersion] = []
+    private var bytes = 0
+
+    package init() {}
+
+    /// Returns the earlier versions if this one does not fit into the same step.
+    package mutating func add(_ version: StoredVersion) -> [StoredVersion]? {
+        let size = Self.overheadBytes + version.keyValue.key.count + version.keyValue.value.count
+        let isFull = versions.count == MigrationStep.versionsMax || bytes + size > Attempt.stepBytes
+        let full = isFull && !versions.isEmpty ? versions : nil
+        if full != nil { self = VersionBatch() }
+        versions.append(version)
+        bytes += size
+        return full
+    }
+}

@@ -1,0 +1,130 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+extension ServedCommands {
+    /// `.ci/applications` runs the commands that do not end, while processes are killed.
+    @Suite struct ApplicationCommandTests {
+        @Test func `a write with a request ID happens once, and its outcome can be asked for`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("topic", "configure", "events")
+                for _ in 0..<2 {
+                    #expect(await shell.run("cas", "a", "1", "--missing", "--request-id", "create").output == "OK\n")
+                    #expect(await shell.run("put", "a", "2", "--request-id", "order 17").output == "OK\n")
+                    #expect(await shell.run("del", "a", "--request-id", "remove").output == "1\n")
+                    #expect(
+                        await shell.run("topic", "publish", "events", "paid", "--request-id", "event").output == "1\n")
+                }
+                #expect(await shell.run("outcome", "order 17") == .init(code: 0, output: "applied at revision 4\n"))
+                #expect(await shell.run("outcome", "never") == .init(code: 1, output: "not applied\n"))
+                #expect(
+                    await shell.run("put", "a", "3", "--request-id", "order 17").errors.contains("with other contents"))
+            }
+        }
+
+        @Test func `a worker gives each item to its program, and keeps what fails`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                for item in ["good", "bad"] { _ = await shell.run("queue", "put", "jobs", item) }
+                #expect(
+                    await shell.run("queue", "work", "jobs", "--", "no-such-program").errors.contains(
+                        "program not found"))
+                let work = await shell.run(
+                    "queue", "work", "jobs", "--attempts", "2", "--limit", "3", "--", "grep", "-q", "good")
+                #expect(work.code == 0 && work.errors.contains("grep exited with code 1"))
+                let status = await shell.run("queue", "status", "jobs").output
+                #expect(status.hasPrefix("0 waiting, 0 taken, 1 failed\n") && status.contains("| bad "))
+                _ = await shell.run("queue", "retry", "jobs")
+                #expect(
+                    await shell.run("queue", "status", "jobs", "-w", "json").output.contains(
+                        #""waiting":1,"taken":0,"failed":0"#))
+            }
+        }
+
+        @Test func `a program that fails ends a feed or a member with its code, and the feed keeps its position`()
+            async throws
+        {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                func follow(failingAt step: String) async -> Int32 {
+                    await shell.run(
+                        "feed", "follow", "f", "a", "--", "sh", "-c", "[ $HOLDFAST_FEED_STEP != \(step) ] || exit 7"
+                    ).code
+                }
+                #expect(await follow(failingAt: "reset") == 7)
+                #expect(await shell.run("feed", "list", "-w", "json").output == "{\"feeds\":[]}\n")
+                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                    let feed = client.changeFeed("f", of: "a")
+                    try await feed.commit(try await feed.snapshot())
+                    try await client.put("a", "")
+                }
+                for _ in 0..<2 { #expect(await follow(failingAt: "changes") == 7) }
+                _ = await shell.run("partition", "configure", "group", "--partitions", "1")
+                let member = await shell.run(
+                    "partition", "join", "group", "one", "--", "sh", "-c", "exit $((HOLDFAST_PARTITION + 5))")
+                #expect(member.code == 5)
+                #expect(await shell.run("partition", "remove", "group").code == 0, "the member has left")
+            }
+        }
+
+        @Test func `a second site takes over with keys, topics and names, but without leases`() async throws {
+            try await TestServer.run { first in
+                try await TestServer.run { second in
+                    let (here, there) = (TestShell(endpoint: first.endpoint), TestShell(endpoint: second.endpoint))
+                    let sites = ["--from", first.endpoint, "--to", second.endpoint]
+                    let itself = await here.run("mirror", "start", "--from", first.endpoint, "--to", first.endpoint)
+                    #expect(itself.errors.contains("the same cluster"))
+                    // Reservations end at a moment of the first site's cluster time.
+                    await first.advance(by: .seconds(86_400))
+                    _ = await here.run("put", "before", "1")
+                    _ = await here.run("unique", "configure", "users")
+                    _ = await here.run("unique", "claim", "users", "bob", "8", "--for", "1h")
+                    _ = await here.run("topic", "configure", "events")
+                    let running = Task.onOwnThread { await TestShell().run(["mirror", "start"] + sites) }
+                    func waitUntilLevel() async throws {
+                        let revision = try await HoldfastClient.connected(to: [first.endpoint]) {
+                            try await $0.count(.all).revision
+                        }
+                        while await !there.run("mirror", "status", "--to", second.endpoint).output.hasPrefix(
+                            "At revision \(revision) ")
+                        {
+                            try await Task.sleep(for: .milliseconds(50))
+                        }
+                    }
+                    try await waitUntilLevel()
+                    _ = await here.run("unique", "claim", "users", "ann", "7")
+                    _ = await here.run("topic", "publish", "events", "hello")
+                    try await HoldfastClient.connected(to: [first.endpoint]) { client in
+                        try await client.put(
+                            "leased", "", lease: try await client.grantLease(timeToLive: .seconds(600)).id)
+                    }
+                    _ = await here.run("put", "after", "2")
+                    try await waitUntilLevel()
+                    #expect(
+                        await there.run("get", "before", "--timeout", "300ms").code == 1, "a mirror serves no clients")
+                    #expect(
+                        await there.run(["mirror", "start", "--prefix", "a"] + sites).errors.contains(
+                            "a copy of other keys"))
+                    #expect(await there.run(["mirror", "takeover"] + sites).errors.contains("the first site responds"))
+                    #expect(
+                        await there.run(["mirror", "takeover", "--force"] + sites).output.contains(
+                            "last seen 0 revisions ahead"))
+                    #expect(await running.value.errors.contains("has taken over"))
+                    #expect(await there.run("get", "", "--prefix").output == "after\n2\nbefore\n1\n")
+                    #expect(
+                        await there.run("topic", "subscribe", "events", "--from", "oldest", "--no-follow").output
+                            == "hello\n")
+                    #expect(
+                        Int64(await there.run("topic", "publish", "events", "next").output.dropLast()) ?? 0 >= 1 << 50)
+                    for name in ["ann", "bob"] {
+                        #expect(await there.run("unique", "claim", "users", name, "9").code == 1)
+                    }
+                    await second.advance(by: .seconds(3_700))
+                    #expect(await there.run("unique", "claim", "users", "bob", "9").code == 0)
+                }
+            }
+        }
+    }
+}
