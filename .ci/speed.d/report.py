@@ -4,6 +4,8 @@ import collections
 import contextlib
 import json
 import os
+import re
+import resource
 import statistics
 import subprocess
 import sys
@@ -12,7 +14,7 @@ import time
 import curves
 import kubernetes_calls
 from measure import Bench, heading, leader_of, resident_mebibytes, row
-from servers import Lab
+from servers import Lab, run
 
 # Name, method, connections, calls at a time on each.
 WORK = [("put", "put", 64, 4), ("put, one at a time", "put", 1, 1), ("linearizable range", "range", 64, 4),
@@ -56,6 +58,38 @@ def threads(bench):
         for role in ["leader", "follower"]:
             times = [collections.Counter(result[role]) for result in found]
             row(count, median(found, "rate"), role, *(median(times, name) for name in ["loop", "connections-1", "log"]))
+
+
+def client(bench):
+    """What a put costs the client: the Swift library in `holdfast bench`, and clientv3. Differences of two runs leave out the start."""
+    def processor_time(command):
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        run(*command)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return 1e6 * (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+
+    def allocations(command):
+        report = subprocess.run(["valgrind", "--undef-value-errors=no", *command], capture_output=True, text=True, check=True).stderr
+        return int(re.search(r"total heap usage: ([\d,]+) allocs", report)[1].replace(",", ""))
+
+    # valgrind cannot read the debug information.
+    run("strip", "--strip-debug", "-o", "stripped", bench.lab.holdfast)
+    heading("Puts at a time", "Client", "µs of processor time", "Allocations")
+    with bench.cluster(size=1) as cluster:
+        endpoint = cluster.members[0].endpoint
+        for tasks, puts in [(1, 3_200), (64, 32_000)]:
+            def ours(total):
+                return ["./stripped", "bench", "put", "--endpoints", endpoint, f"--clients={tasks}", f"--total={total}", "--key-size=16", "--value-size=64"]
+
+            def theirs(total):
+                return [f"{bench.load_program}-clientv3", endpoint, str(tasks), str(total)]
+
+            times = {ours: [], theirs: []}
+            for _ in range(bench.rounds):
+                for command, found in times.items():
+                    found.append((processor_time(command(puts + 640)) - processor_time(command(640))) / puts)
+            row(tasks, "Swift library", statistics.median(times[ours]), (allocations(ours(1_920)) - allocations(ours(640))) / 1_280)
+            row(tasks, "clientv3", statistics.median(times[theirs]), float(run(*theirs(puts))))
 
 
 def single(bench):
@@ -112,7 +146,7 @@ def nodes(bench):
 
 def main():
     holdfast, etcd_folder, port, root, *wanted = sys.argv[1:]
-    parts = {part.__name__: [part] for part in [table, threads, single, restart, nodes]}
+    parts = {part.__name__: [part] for part in [table, threads, client, single, restart, nodes]}
     parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
     parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program, f"{root}/.build/kubernetes/bin")]
     if unknown := [name for name in wanted if name not in parts]:

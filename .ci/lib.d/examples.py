@@ -1,0 +1,10 @@
+"""The examples of the manual, for scripts that run them."""
+
+import re
+
+
+def example(page, language, containing):
+    """The code block of this language that contains the text."""
+    with open(page, encoding="utf-8") as file:
+        blocks = re.findall(rf"^```{language}\n(.*?)^```$", file.read(), re.DOTALL | re.MULTILINE)
+    return next(block for block in blocks if containing in block)
