@@ -65,7 +65,10 @@ final class ThreadedConnection: ConnectionHandler {
                 let head = InboundBatch.Head(call: call, method: 0, begunAt: now, fields: transport.fields(of: call))
                 forward(.plainRequest(head, endStream: endStream))
             case .content(let call, let bytes, let isLast): forward(.content(call, batch.keep(bytes), isLast: isLast))
-            case .cancelled(let call): forward(.cancelled(call))
+            case .cancelled(let call):
+                // Frees its place at once: a client at its limit of streams may begin the next call in the same bytes.
+                transport.finish(call, Status(.cancelled), trailing: Metadata())
+                forward(.cancelled(call))
             case .writable(let call): if confirming.remove(call) != nil { forward(.confirmed(call)) }
             case .closed: break
             }
