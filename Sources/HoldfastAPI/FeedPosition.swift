@@ -23,11 +23,16 @@ public struct FeedPosition: Hashable, Sendable {
     /// Nil if the value is not a position.
     public init?(decoding value: [UInt8]) {
         let parts = value.split(separator: UInt8(ascii: " "), maxSplits: 2, omittingEmptySubsequences: false)
-        guard parts.count == 3, let revision = Int64(String(decoding: parts[0], as: UTF8.self)),
-            (1..<Int64.max).contains(revision),
+        guard parts.count == 3, let revision = Self.revision(in: value),
             let start = Self.bytes(parts[1]), let end = Self.bytes(parts[2])
         else { return nil }
         self.init(revision, start: start, end: end)
+    }
+
+    /// Reads only the start of the value, so that a long one costs the leader no time.
+    public static func revision(in value: [UInt8]) -> Int64? {
+        let digits = value.prefix(20).prefix { $0 != UInt8(ascii: " ") }
+        return Int64(String(decoding: digits, as: UTF8.self)).flatMap { (1..<Int64.max).contains($0) ? $0 : nil }
     }
 
     public func encoded() -> [UInt8] {

@@ -7,8 +7,8 @@ extension StoreView {
         let floor = max(compacted.number, revision.number - FeedPosition.revisionsKeptMax)
         var (oldest, count) = (Revision?.none, 0)
         scan(.prefix(FeedPosition.prefix)) { _, value in
-            if let position = FeedPosition(decoding: value), (floor...revision.number).contains(position.revision) {
-                oldest = min(oldest ?? revision, Revision(position.revision))
+            if let position = FeedPosition.revision(in: value), (floor...revision.number).contains(position) {
+                oldest = min(oldest ?? revision, Revision(position))
             }
             count += 1
             return count < FeedPosition.feedsMax
