@@ -1,5 +1,3 @@
-internal import EtcdAPI
-
 extension HoldfastClient {
     /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
     ///
@@ -35,7 +33,7 @@ extension HoldfastClient {
         let (cache, saved) = (KeyCache(), file?.load())
         if let saved {
             do throws(HoldfastError) {
-                let _: RangeResponse = try await read(.kvRange, RangeRequest(key: range.start), within: .seconds(1))
+                guard await responds(within: .seconds(1), range) else { return KeyCache(saved) }
                 _ = try await fill(cache, range)
             } catch {
                 guard error.kind == .unavailable else { throw error }
@@ -47,6 +45,23 @@ extension HoldfastClient {
         // A file that cannot be written should be noticed now, not in the next outage.
         try file?.save(cache.current)
         return cache
+    }
+
+    /// Not a timeout of the request: that would not include the login before it. An error is a response too.
+    private func responds(within time: Duration, _ range: KeyRange) async -> Bool {
+        await withTaskGroup(of: Bool.self) { race in
+            race.addTask {
+                do throws(HoldfastError) {
+                    _ = try await currentRevision(readableIn: range)
+                    return true
+                } catch {
+                    return error.kind != .unavailable
+                }
+            }
+            race.addTask { (try? await Task.sleep(for: time)) == nil }
+            defer { race.cancelAll() }
+            return await race.next() ?? false
+        }
     }
 
     private func fill(_ cache: KeyCache, _ range: KeyRange) async throws(HoldfastError) -> [WatchEvent] {

@@ -44,18 +44,34 @@ extension HoldfastClient {
     ) async throws -> Success {
         while true {
             do {
-                return try await withSession(timeToLive: timeToLive, body)
+                return try await withSession(timeToLive: timeToLive) { session in
+                    do {
+                        return try await body(session)
+                    } catch let error as HoldfastError {
+                        throw error.kind == .notFound ? await session.loss() ?? error : error
+                    }
+                }
             } catch let error as HoldfastError {
                 // What an enclosing scope has lost does not come back with a new session.
+                let outer = FencingContext.current
                 let isOwnLoss =
-                    error.kind == .lost && FencingContext.current.isAlive
-                    && (error.code == .sessionExpired || FencingContext.current.tokens.isEmpty)
-                guard isOwnLoss || error.kind == .unavailable || error.message == EtcdError.leaseNotFound.message else {
-                    throw error
-                }
+                    error.code == .sessionExpired ? outer.isAlive : outer.tokens.isEmpty && outer.conditions.isEmpty
+                guard error.kind == .lost && isOwnLoss || error.kind == .unavailable else { throw error }
                 configuration.log(.warning, "starting again with a new session", ["reason": error.message])
             }
             try await pause(for: .milliseconds(100))
+        }
+    }
+}
+
+extension Session {
+    /// An error if the cluster no longer has the lease. A request that needs it can notice that before the next renewal does.
+    fileprivate func loss() async -> HoldfastError? {
+        do throws(HoldfastError) {
+            try await client.renew(lease)
+            return nil
+        } catch {
+            return error.code == .notFound ? HoldfastError(.sessionExpired, .notApplied, error.message) : error
         }
     }
 }

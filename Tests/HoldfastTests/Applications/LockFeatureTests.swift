@@ -52,6 +52,28 @@ import TimeTestKit
         }
     }
 
+    @Test func `a consumer that waits for its turn starts again when its lease is revoked`() async throws {
+        try await TestServer.run { server in
+            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                let (topic, seen, name) = (client.topic("events"), Record<Int64>(), "holdfast/consumers/events/one")
+                try await topic.configure()
+                try await topic.publish("first")
+                let (released, release) = AsyncStream.makeStream(of: Never.self)
+                try await during({ try await client.withLock(name) { _ in for await _ in released {} } }) {
+                    try await eventually { try await !client.lockStatus(name).holders.isEmpty }
+                    try await during({
+                        try await topic.consume(as: "one", timeToLive: .seconds(600)) { seen.add($0.offset) }
+                    }) {
+                        try await eventually { try await !client.lockStatus(name).waiters.isEmpty }
+                        await server.expireSession(try await client.lockStatus(name).waiters[0].lease)
+                        release.finish()
+                        try await eventually { seen.all == [1] }
+                    }
+                }
+            }
+        }
+    }
+
     @Test func `a candidate stands again after it has lost the leadership`() async throws {
         try await TestServer.run { server in
             try await HoldfastClient.connected(to: [server.endpoint]) { root in
