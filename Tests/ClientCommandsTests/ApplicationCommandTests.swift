@@ -65,6 +65,24 @@ extension ServedCommands {
                 let member = await shell.run(
                     "partition", "join", "group", "one", "--", "sh", "-c", "exit $((HOLDFAST_PARTITION + 5))")
                 #expect(member.code == 5)
+                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                    let (owned, owns) = AsyncStream.makeStream(of: Never.self)
+                    let namesake = Task.onOwnThread {
+                        try await client.withSession {
+                            try await $0.withPartitions(of: client.partitions(of: "group"), as: PartitionMember("one"))
+                            { _ in owns.finish() }
+                        }
+                    }
+                    for await _ in owned {}
+                    let waiting = Task.onOwnThread {
+                        await shell.run("partition", "join", "group", "one", "--ttl", "1s", "--", "false")
+                    }
+                    try await Task.sleep(for: .milliseconds(1_500))
+                    namesake.cancel()
+                    #expect(
+                        await waiting.value.errors.contains("false exited with code 1"),
+                        "it waits for longer than its TTL")
+                }
                 #expect(await shell.run("partition", "remove", "group").code == 0, "the member has left")
             }
         }

@@ -46,9 +46,11 @@ private struct FeedFollowCommand: ClientCommand {
         details: """
             The program gets the changes on standard input, one JSON object in each line, with "type" (PUT or DELETE) and "kv" as `holdfast watch -w json` has them.
             When it exits with 0 the position moves; any other code ends this command, with that code. After a failure the last batch comes again. Its environment has
-              HOLDFAST_FEED_STEP   changes; or, for a new feed and one that is too far behind: reset (drop what is derived from the keys), snapshot (a page of them)
+              HOLDFAST_FEED_STEP   changes; or, if the feed is new or too far behind, first reset
+                                   (drop what is derived), then snapshot for each page of keys
               HOLDFAST_REVISION    the revision of the batch or the snapshot
-              HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once another process follows the feed
+              HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once
+                                   another process follows the feed
             Of several processes with the same NAME one runs the program, and the others wait to take over. The command waits through outages.
             """,
         flags: [
