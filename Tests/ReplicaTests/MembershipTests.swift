@@ -158,9 +158,12 @@ import Testing
         #expect(cluster[one]?.state.members.removed == [2, 3, 4, 5])
     }
 
-    @Test("the removal of the leader gets a response, and another one leads at once")
-    func removeLeader() throws {
+    @Test(
+        "the removal of the leader gets a response, also if its disk is the slowest, and another one leads at once",
+        arguments: [nil, 20_000_000] as [UInt64?])
+    func removeLeader(diskNanoseconds: UInt64?) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
+        cluster.machine(leader).diskNanoseconds = diskNanoseconds
         #expect(cluster.change([.remove(leader)], at: leader)?.voters == followers)
         #expect(cluster.run(milliseconds: 500) { $0.leader.map { followers.contains($0) } ?? false })
         cluster.write(3, at: followers[0])

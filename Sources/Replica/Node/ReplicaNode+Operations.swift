@@ -76,7 +76,10 @@ extension ReplicaNode {
             carryOut(wanted, &effects)
             return MembershipError(rejection).map { .rejected($0) } ?? .notNow
         }
-        if let waiter { waiters.insert(waiter, sequence: header.sequence) }
+        if let waiter {
+            waiters.insert(waiter, sequence: header.sequence)
+            begunChange = (header.sequence, raft.term, raft.configurationIndex)
+        }
         carryOut(wanted, &effects)
         return .begun
     }
@@ -128,6 +131,7 @@ extension ReplicaNode {
     mutating func respond(_ entry: ConfigurationEntry, _ effects: inout Effects) {
         if let header = ProposalHeader(frontOf: entry.tag), header.origin == id, header.incarnationID == incarnationID {
             jointChange = header.sequence
+            begunChange = nil
         }
         guard !entry.configuration.isJoint, let sequence = jointChange else { return }
         jointChange = nil

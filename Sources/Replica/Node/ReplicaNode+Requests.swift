@@ -158,6 +158,8 @@ extension ReplicaNode {
     mutating func failLostWaiters(_ effects: inout Effects) {
         guard !waiters.isEmpty else { return }
         let (term, id, isLeader) = (raft.term, id, raft.facts.isLeader)
+        // With a slow disk, a leader that removes itself commits the whole change and steps down before it has applied any of it.
+        if let begun = begunChange, begun.term == term, begun.index <= raft.commitIndex { jointChange = begun.sequence }
         // A change whose joint configuration is committed will complete under any leader.
         let certain = jointChange
         let lost = waiters.removeAll { sequence, waiter in

@@ -38,6 +38,8 @@ public struct ReplicaNode: Sendable {
     var transfers = Transfers()
     /// The sequence number of this member's own membership change, from when its joint configuration is committed until the change is complete.
     var jointChange: UInt64?
+    /// The first entry of this member's own membership change, from when it appends that entry as the leader until it has applied it.
+    var begunChange: (sequence: UInt64, term: Term, index: LogIndex)?
     var nextSequence: UInt64 = 1
     /// Starts at a random number, so that late responses to an earlier incarnation's requests match none of this one.
     var nextReadNumber: UInt64
