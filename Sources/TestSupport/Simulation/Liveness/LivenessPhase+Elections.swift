@@ -73,8 +73,11 @@ extension LivenessPhase {
             timer > ahead.options.electionTicks, timer + 2 <= next
         else { return }
         world.log("m\(ahead.index + 1) is a term ahead, and is the first to campaign")
+        let began = now
         world.run(until: now + UInt64(timer + 2) * ahead.options.tickNanoseconds)
-        if world.violations.isEmpty, !ahead.facts.isLeader {
+        // A replayed message of an earlier incarnation makes its receiver close the connection, and the request can be lost with it.
+        let wasCutOff = followers.dropFirst().contains { world.hasDisconnected(ahead.index, $0.index, since: began) }
+        if world.violations.isEmpty, !wasCutOff, !ahead.facts.isLeader {
             violate(
                 .v1,
                 "m\(ahead.index + 1) campaigns alone, with everything that is committed, and does not lead:\n\(world.memberSummary)"

@@ -11,6 +11,10 @@ extension World {
 
     func isLinked(_ from: Int, _ to: Int) -> Bool { links[from * members.count + to] }
 
+    func hasDisconnected(_ from: Int, _ to: Int, since time: UInt64) -> Bool {
+        disconnectedAt[from * members.count + to].map { $0 >= time } ?? false
+    }
+
     private func setLink(_ from: Int, _ to: Int, _ isUp: Bool) { links[from * members.count + to] = isUp }
 
     // MARK: Connections
@@ -45,6 +49,7 @@ extension World {
     func disconnect(_ from: SimulatedMember, _ to: SimulatedMember, isRefused: Bool) {
         guard isLinked(from.index, to.index) else { return }
         setLink(from.index, to.index, false)
+        disconnectedAt[from.index * members.count + to.index] = now
         network.reset(from: node(from.index), to: node(to.index))
         step(from, isRefused && !to.isUp ? .connectionRefused(to.id) : .disconnected(to.id))
         events.insert(

@@ -38,6 +38,8 @@ final class World {
     @exclusivity(unchecked) var network: SimulatedNetwork
     /// Whether the connection that one member opened to another is up: a row for each member that opens connections.
     @exclusivity(unchecked) var links: [Bool] = []
+    /// When each link was last disconnected.
+    var disconnectedAt: [Int: UInt64] = [:]
     @exclusivity(unchecked) var underway = SlotTable<MessageInFlight>()
     /// Every incarnation of each member, in order, for repeated messages.
     var incarnations: [Int: [(began: UInt64, sender: Sender)]] = [:]
