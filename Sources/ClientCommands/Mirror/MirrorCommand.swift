@@ -1,77 +1,201 @@
+internal import Coordination
+internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
+internal import JSON
 
-/// `make-mirror`: copies keys to another cluster, and then all further changes.
+/// `mirror`: keeps a second site up to date, and makes it take over.
 struct MirrorCommand: ClientCommand {
-    private static let prefix = Flag("prefix", .text("PREFIX"), "copy only keys with this prefix (default: all keys)")
-    private static let revision = Flag(
-        "rev", .number(in: 0...Int.max),
-        "copy only the changes since this revision (default: all keys, then their changes)")
-    private static let operationsMax = Flag(
-        "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
-    private static let newPrefix = Flag(
-        "dest-prefix", .text("PREFIX"), "prefix in the destination instead of --prefix")
-    private static let hasNoPrefix = Flag("no-dest-prefix", "remove --prefix from the keys in the destination")
+    private static let from = Flag("from", .endpoints, "client addresses of the first site")
+    private static let to = Flag("to", .endpoints, "client addresses of the second site")
+    private static let prefix = Flag(
+        "prefix", .text("PREFIX"),
+        "mirror only the keys with this prefix (default: all keys, and topics, unique names and partitions)")
+    private static let isForced = Flag("force", "take over although the first site responds, or without asking it")
 
-    static let entry = CommandEntry(
-        "make-mirror", ["DESTINATION"], "copy keys to another cluster, and follow their changes",
+    static let group = CommandEntry(
+        group: "mirror", "keep a second site up to date, and take over there",
         details: """
-            DESTINATION is the endpoint of the other cluster, or several, separated by commas. Keys that exist only in the destination are kept. Leases are not copied: a key that
-            expires is deleted in both. It prints the number of copied changes every 30 seconds, and runs until Ctrl-C or an error; the message then names the revision from which to continue.
+            The second site is a new cluster, which serves no clients until the takeover. The flags for TLS and users apply to the first site; those that begin with
+            --dest- apply to the second. Users, roles, quotas and the audit log are not mirrored. To copy keys into a cluster that is in use, see `make-mirror`.
             """,
-        flags: [prefix, revision, operationsMax, newPrefix, hasNoPrefix] + DestinationCluster.flags,
-        examples: [
-            .init("make-mirror 10.1.0.1:2379", "copy all keys to a second cluster"),
-            .init(
-                "make-mirror --prefix config/ --dest-prefix eu/config/ 10.1.0.1:2379",
-                "copy some keys, with another prefix"),
-        ]
-    ) { line throws(UsageError) in try MirrorCommand(line) }
+        [
+            entry(
+                "start", "copy the first site to the second, and follow it until Ctrl-C", [from, prefix],
+                "It waits through outages of both sites. A later run continues where this one ended.",
+                .init("mirror start --from 10.0.0.1:2379 --to 10.1.0.1:2379", "run it as a service at the second site")
+            ) { line throws(UsageError) in .start(prefix: Array((try line.value(of: prefix) ?? "").utf8)) },
+            entry(
+                "status", "show how far the second site is behind", [], "",
+                .init("mirror status --to 10.1.0.1:2379", "needs only the second site")
+            ) { _ throws(UsageError) in .status },
+            entry(
+                "takeover", "open the second site to clients", [from, isForced],
+                """
+                As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, and all leases end. It prints what may be lost.
+                It is refused while the first site responds. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
+                """, .init("mirror takeover --from 10.0.0.1:2379 --to 10.1.0.1:2379", "after the first site has failed")
+            ) { line throws(UsageError) in .takeOver(isForced: try line.has(isForced)) },
+            entry(
+                "drop", "delete the copy; the second site is empty and serves clients again", [], "",
+                .init("mirror drop --to 10.1.0.1:2379", "to mirror other keys, or another cluster")
+            ) { _ throws(UsageError) in .drop },
+        ])
 
-    private let prefix: Key
-    /// The last revision that was already copied; nil to copy all keys first.
-    private let after: Revision?
-    private let operationsMax: Int
-    private let destination: DestinationCluster
-    /// The prefix that replaces the source's prefix.
-    private let newPrefix: Key
-
-    init(_ line: ParsedArguments) throws(UsageError) {
-        let prefix = Key(try line.value(of: Self.prefix) ?? "")
-        self.prefix = prefix
-        after = try line.value(of: Self.revision).flatMap { $0 > 1 ? Revision(Int64($0 - 1)) : nil }
-        operationsMax = try line.value(of: Self.operationsMax) ?? 128
-        try line.reject([Self.newPrefix, Self.hasNoPrefix])
-        let isRemoved = try line.has(Self.hasNoPrefix)
-        newPrefix = isRemoved ? Key("") : try line.value(of: Self.newPrefix).map { Key($0) } ?? prefix
-        guard let endpoints = ClientOptions.endpoints.kind.read(line.words[0]) else {
-            throw line.problem("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
+    private static func entry(
+        _ name: String, _ summary: String, _ flags: [any FlagDescription], _ details: String,
+        _ example: CommandEntry.Example,
+        _ goal: @escaping @Sendable (ParsedArguments) throws(UsageError) -> Goal
+    ) -> CommandEntry {
+        CommandEntry(
+            name, [], summary, details: details, flags: [to] + flags + DestinationCluster.flags, examples: [example]
+        ) {
+            line throws(UsageError) in try MirrorCommand(try goal(line), line)
         }
-        destination = try DestinationCluster(endpoints, line)
     }
 
-    var formats: [OutputFormat] { [.simple] }
+    private enum Goal {
+        case start(prefix: [UInt8])
+        case status
+        case takeOver(isForced: Bool)
+        case drop
+    }
+
+    private let goal: Goal
+    private let sourceEndpoints: [String]?
+    private let destination: DestinationCluster
+
+    private init(_ goal: Goal, _ line: ParsedArguments) throws(UsageError) {
+        guard let endpoints = try line.value(of: Self.to) else {
+            throw line.problem("missing --to: the client addresses of the second site")
+        }
+        (self.goal, destination) = (goal, try DestinationCluster(endpoints, line))
+        let isSecure = try line.value(of: ClientOptions.isPlain) == false
+        sourceEndpoints = try line.value(of: Self.from)?.map { isSecure && !$0.contains("://") ? "https://\($0)" : $0 }
+        switch goal {
+        // No default: a wrong address would look like a first site that has failed.
+        case .start, .takeOver(isForced: false):
+            if sourceEndpoints == nil { throw line.problem("missing --from: the client addresses of the first site") }
+        case .status, .takeOver, .drop: break
+        }
+    }
+
+    var changesData: Bool { if case .takeOver = goal { true } else { false } }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var other = context
         other.options = try await destination.options(context)
-        return try await context.withClient { source in
-            try await other.withClient { target in
-                let copy = MirrorCopy(
-                    source: source, target: target, prefix: prefix, newPrefix: newPrefix,
-                    operationsMax: operationsMax)
-                return try await withThrowingTaskGroup(of: Void.self) { group in
-                    group.addTask {
-                        while true {
-                            try await Task.sleep(for: .seconds(30))
-                            try context.write(Lines("\(copy.count)"))
-                        }
-                    }
-                    group.addTask { try await copy.run(after: after) { context.note($0) } }
-                    defer { group.cancelAll() }
-                    // Both tasks run until an error occurs, which this line throws.
-                    try await group.next()
-                    return .done
+        try await other.withClient { target in
+            switch goal {
+            case .start(let prefix):
+                try await context.withClient(of: sourceEndpoints) { source in
+                    try await context.interruption.cancelling { try await follow(source, target, prefix, context) }
                 }
+            case .status: try show(try await mirror(at: target), context)
+            case .takeOver(let isForced): try await takeOver(target, isForced: isForced, context)
+            case .drop:
+                let attempt = try await target.apply(.claim(source: try await mirror(at: target).source)).attempt
+                _ = try await target.apply(.step(attempt: attempt, number: 1, .abort))
+                try context.write(Lines("The copy is deleted, and the second site serves clients."))
+            }
+        }
+        return .done
+    }
+
+    private func follow(
+        _ source: HoldfastClient, _ target: HoldfastClient, _ prefix: [UInt8], _ context: CommandContext
+    ) async throws {
+        var lastProblem = ""
+        while true {
+            do {
+                try await MirrorCopy(from: source, to: target, prefix: prefix, context).run()
+            } catch let error as HoldfastError {
+                if error.code == .staleToken {
+                    throw CommandError("the second site has taken over, or another `holdfast mirror` has claimed it")
+                }
+                if error.code == .unsupported { throw CommandError("--to is etcd, or an older release of Holdfast") }
+                guard error.kind == .unavailable || error.code == .compacted else { throw error }
+                if error.message != lastProblem { context.note("trying again: \(error.message)") }
+                lastProblem = error.message
+            }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+
+    private func mirror(at target: HoldfastClient) async throws -> MigrationResponse {
+        let status: MigrationResponse = try await target.ask(.migrationStatus, MigrationStatusRequest())
+        guard status.state != .finished else {
+            throw CommandError(
+                "the cluster at --to serves clients: it took over after revision \(status.revision) of the first site")
+        }
+        guard status.mirror else {
+            throw CommandError("the cluster at --to is not a mirror: begin with `holdfast mirror start`")
+        }
+        return status
+    }
+
+    private func show(_ status: MigrationResponse, _ context: CommandContext) throws(OutputClosed) {
+        let (behind, lag) = (
+            max(0, status.sourceRevision - status.revision), DurationText.go(.milliseconds(status.lagMilliseconds))
+        )
+        let text =
+            status.revision == 0
+            ? "The first copy is not complete: no takeover is possible yet."
+            : "At revision \(status.revision) of the first site, \(behind) behind when last seen. It has every write that is older than \(lag)."
+        try context.show(
+            Lines(text),
+            json: .members([
+                "source": .text(String(status.source, radix: 16)), "prefix": .bytes(status.prefix),
+                "revision": .number(status.revision),
+                "source_revision": .number(status.sourceRevision),
+                "lag_milliseconds": .unsigned(status.lagMilliseconds),
+            ]), table: TextTable(["revision", "behind", "lag"], [["\(status.revision)", "\(behind)", lag]]))
+    }
+
+    private func takeOver(_ target: HoldfastClient, isForced: Bool, _ context: CommandContext) async throws {
+        let source = try await mirror(at: target).source
+        let first = try await askFirstSite(context)
+        if let first, !isForced {
+            let text =
+                first.clusterID == source || first.clusterID == 0
+                ? "the first site responds" : "another cluster responds at --from"
+            throw CommandError(
+                "\(text), and two sites that accept writes would give one lock to two clients. Stop it first, or use --force.\nNothing was changed."
+            )
+        }
+        // Read last, so that the lag counts the time that the first site was asked for.
+        let before = try await mirror(at: target)
+        let done = try await target.apply(.takeOver(source: source))
+        let known = max(before.sourceRevision, first?.clusterID == source ? first?.revision ?? 0 : 0)
+        let (lost, lag) = (max(0, known - done.revision), DurationText.go(.milliseconds(before.lagMilliseconds)))
+        let raised = done.revision + CoordinationState.restoreRaiseMin
+        var lines = Lines(
+            "The second site serves clients, from revision \(raised) on. All leases have ended.",
+            "Kept: every write up to revision \(done.revision) of the first site, which includes all that are older than \(lag).",
+            "Lost: every write after that revision. The first site was last seen \(lost) revisions ahead, and may have gone on."
+        )
+        if first != nil { lines.add("The first site still responds: stop it now.") }
+        try context.show(
+            lines,
+            json: .members([
+                "revision": .number(raised), "kept_through": .number(done.revision),
+                "known_lost_revisions": .number(lost),
+                "lag_milliseconds": .unsigned(before.lagMilliseconds),
+            ]),
+            table: TextTable(
+                ["revision", "kept through", "known lost", "lag"], [["\(raised)", "\(done.revision)", "\(lost)", lag]]))
+    }
+
+    /// The header of the first site's status; an empty one if it rejects this client; nil if no member responds.
+    private func askFirstSite(_ context: CommandContext) async throws -> ResponseHeader? {
+        guard let sourceEndpoints else { return nil }
+        return try await context.withClient(of: sourceEndpoints) { source in
+            do throws(HoldfastError) {
+                let status: StatusResponse = try await source.ask(.status, StatusRequest())
+                return status.header ?? ResponseHeader()
+            } catch {
+                guard error.kind != .cancelled else { throw error }
+                return error.code == .unavailable && !error.message.contains("TLS") ? nil : ResponseHeader()
             }
         }
     }

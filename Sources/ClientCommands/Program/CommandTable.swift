@@ -27,7 +27,7 @@ struct CommandTable: Sendable {
                     CheckCommand.entry, TopCommand.entry, EndpointHealthCommand.group, MemberListCommand.group,
                     AlarmCommand.group,
                     MoveLeaderCommand.entry, DefragmentCommand.entry, UpgradeCommand.group, MigrateCommand.entry,
-                    StandbyCommand.group, MirrorCommand.entry, BenchCommand.group,
+                    MirrorCommand.group, MakeMirrorCommand.entry, BenchCommand.group,
                 ]
             ),
             (

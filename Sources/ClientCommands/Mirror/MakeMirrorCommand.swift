@@ -1,0 +1,78 @@
+internal import Holdfast
+
+/// `make-mirror`: copies keys to another cluster, and then all further changes.
+struct MakeMirrorCommand: ClientCommand {
+    private static let prefix = Flag("prefix", .text("PREFIX"), "copy only keys with this prefix (default: all keys)")
+    private static let revision = Flag(
+        "rev", .number(in: 0...Int.max),
+        "copy only the changes since this revision (default: all keys, then their changes)")
+    private static let operationsMax = Flag(
+        "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
+    private static let newPrefix = Flag(
+        "dest-prefix", .text("PREFIX"), "prefix in the destination instead of --prefix")
+    private static let hasNoPrefix = Flag("no-dest-prefix", "remove --prefix from the keys in the destination")
+
+    static let entry = CommandEntry(
+        "make-mirror", ["DESTINATION"], "copy keys to another cluster, and follow their changes",
+        details: """
+            DESTINATION is the endpoint of the other cluster, or several, separated by commas. Keys that exist only in the destination are kept. Leases are not copied: a key that
+            expires is deleted in both. It prints the number of copied changes every 30 seconds, and runs until Ctrl-C or an error; the message then names the revision from which to continue.
+            """,
+        flags: [prefix, revision, operationsMax, newPrefix, hasNoPrefix] + DestinationCluster.flags,
+        examples: [
+            .init("make-mirror 10.1.0.1:2379", "copy all keys to a second cluster"),
+            .init(
+                "make-mirror --prefix config/ --dest-prefix eu/config/ 10.1.0.1:2379",
+                "copy some keys, with another prefix"),
+        ]
+    ) { line throws(UsageError) in try MakeMirrorCommand(line) }
+
+    private let prefix: Key
+    /// The last revision that was already copied; nil to copy all keys first.
+    private let after: Revision?
+    private let operationsMax: Int
+    private let destination: DestinationCluster
+    /// The prefix that replaces the source's prefix.
+    private let newPrefix: Key
+
+    init(_ line: ParsedArguments) throws(UsageError) {
+        let prefix = Key(try line.value(of: Self.prefix) ?? "")
+        self.prefix = prefix
+        after = try line.value(of: Self.revision).flatMap { $0 > 1 ? Revision(Int64($0 - 1)) : nil }
+        operationsMax = try line.value(of: Self.operationsMax) ?? 128
+        try line.reject([Self.newPrefix, Self.hasNoPrefix])
+        let isRemoved = try line.has(Self.hasNoPrefix)
+        newPrefix = isRemoved ? Key("") : try line.value(of: Self.newPrefix).map { Key($0) } ?? prefix
+        guard let endpoints = ClientOptions.endpoints.kind.read(line.words[0]) else {
+            throw line.problem("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
+        }
+        destination = try DestinationCluster(endpoints, line)
+    }
+
+    var formats: [OutputFormat] { [.simple] }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        var other = context
+        other.options = try await destination.options(context)
+        return try await context.withClient { source in
+            try await other.withClient { target in
+                let copy = MakeMirrorCopy(
+                    source: source, target: target, prefix: prefix, newPrefix: newPrefix,
+                    operationsMax: operationsMax)
+                return try await withThrowingTaskGroup(of: Void.self) { group in
+                    group.addTask {
+                        while true {
+                            try await Task.sleep(for: .seconds(30))
+                            try context.write(Lines("\(copy.count)"))
+                        }
+                    }
+                    group.addTask { try await copy.run(after: after) { context.note($0) } }
+                    defer { group.cancelAll() }
+                    // Both tasks run until an error occurs, which this line throws.
+                    try await group.next()
+                    return .done
+                }
+            }
+        }
+    }
+}

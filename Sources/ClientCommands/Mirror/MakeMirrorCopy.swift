@@ -1,0 +1,109 @@
+internal import Holdfast
+internal import Synchronization
+
+/// Copies keys from one cluster to another: first all existing ones, then every change.
+final class MakeMirrorCopy: Sendable {
+    private static let pageKeys = 256
+    /// The maximum size of a transaction, far below the size limit of requests. A single value may be larger.
+    private static let transactionBytes = 512 << 10
+
+    private let source: HoldfastClient
+    private let target: HoldfastClient
+    private let prefix: Key
+    private let newPrefix: Key
+    private let operationsMax: Int
+    private let copied = Atomic(0)
+
+    init(source: HoldfastClient, target: HoldfastClient, prefix: Key, newPrefix: Key, operationsMax: Int) {
+        (self.source, self.target) = (source, target)
+        (self.prefix, self.newPrefix, self.operationsMax) = (prefix, newPrefix, operationsMax)
+    }
+
+    /// The number of puts and deletions copied so far.
+    var count: Int { copied.load(ordering: .relaxed) }
+
+    /// Runs until it is cancelled or fails.
+    ///
+    /// - Parameters:
+    ///   - revision: the last revision that is already copied; nil to copy all keys first.
+    ///   - note: receives a message with the revision from which to continue after a failure.
+    func run(after revision: Revision?, note: (String) -> Void) async throws {
+        var done = revision
+        do {
+            let start = if let revision { revision } else { try await copyAll() }
+            done = start
+            try await source.withWatch(of: .prefix(prefix), after: start) { changes in
+                for try await batch in changes {
+                    // Events with the same revision are written in one transaction, as in the source.
+                    var rest = batch.events[...]
+                    while let first = rest.first {
+                        let group = rest.prefix { $0.revision == first.revision }
+                        rest = rest.dropFirst(group.count)
+                        try await write(group.map(Operation.init))
+                        done = first.revision
+                    }
+                    done = max(done ?? batch.revision, batch.revision)
+                }
+            }
+        } catch let error as HoldfastError {
+            if let done {
+                note("All changes up to revision \(done) were copied: continue with --rev \(done.number + 1).")
+            }
+            throw error
+        }
+    }
+
+    /// Copies all keys as of one revision, and returns that revision.
+    private func copyAll() async throws -> Revision {
+        var (revision, range) = (Revision?.none, KeyRange.prefix(prefix))
+        while true {
+            let page = try await source.list(range, limit: Self.pageKeys, at: revision)
+            revision = revision ?? page.revision
+            var (group, bytes) = ([Operation](), 0)
+            for pair in page.content {
+                let size = pair.key.bytes.count + pair.value.bytes.count
+                if !group.isEmpty, bytes + size > Self.transactionBytes {
+                    try await write(group)
+                    (group, bytes) = ([], 0)
+                }
+                group.append(.put(pair.key, pair.value))
+                bytes += size
+            }
+            try await write(group)
+            guard page.content.count == Self.pageKeys, let last = page.content.last else { return page.revision }
+            range = range.after(last.key)
+        }
+    }
+
+    private enum Operation {
+        case put(Key, Value)
+        case delete(Key)
+
+        init(_ change: WatchEvent) {
+            self =
+                switch change {
+                case .put(let pair, _): .put(pair.key, pair.value)
+                case .deleted(let key, _, _): .delete(key)
+                }
+        }
+    }
+
+    private func write(_ operations: [Operation]) async throws {
+        for first in stride(from: 0, to: operations.count, by: operationsMax) {
+            let part = operations[first..<min(first + operationsMax, operations.count)]
+            _ = try await target.transaction {
+                $0.then {
+                    for operation in part {
+                        switch operation {
+                        case .put(let key, let value): $0.put(renamed(key), value)
+                        case .delete(let key): $0.delete(.key(renamed(key)))
+                        }
+                    }
+                }
+            }
+            copied.wrappingAdd(part.count, ordering: .relaxed)
+        }
+    }
+
+    private func renamed(_ key: Key) -> Key { Key(newPrefix.bytes + key.bytes.dropFirst(prefix.bytes.count)) }
+}
