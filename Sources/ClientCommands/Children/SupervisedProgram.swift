@@ -97,11 +97,7 @@ struct SupervisedProgram: Sendable {
 
 extension CommandContext {
     /// Runs `body` with a client for a command that runs for a long time. Its warnings go to standard error.
-    func withLoggingClient(
-        of endpoints: [String]? = nil, _ body: (HoldfastClient) async throws -> Void
-    ) async throws {
-        var options = options
-        if let endpoints { options.endpoints = endpoints }
+    fileprivate func withLoggingClient(_ body: (HoldfastClient) async throws -> Void) async throws {
         var configuration = try options.configuration
         configuration.hooks.log = { entry in
             guard entry.level == .warning else { return }
