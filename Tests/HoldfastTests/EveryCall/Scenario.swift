@@ -142,18 +142,18 @@ enum Scenario: CaseIterable {
     /// The item is completed once: by this worker, or by the next.
     private func working(_ fixture: Fixture) async throws {
         let name = Key(fixture.name)
-        @Sendable func work(_ client: HoldfastClient, timeToLive: Duration) async throws {
-            try await client.withSession(timeToLive: timeToLive) { session in
-                try await client.queue(name).workOnce(in: session) {
-                    try await $0.complete { $0.put(fixture.work, "") }
-                }
+        @Sendable func complete(_ item: QueueItem) async throws { try await item.complete { $0.put(fixture.work, "") } }
+        try await fixture.observer.queue(name).put("item")
+        _ = await fixture.attempt {
+            try await fixture.client.withSession(timeToLive: fixture.timeToLive) { session in
+                _ = try await fixture.client.queue(name).workOnce(in: session) { try await complete($0) }
             }
         }
-        try await fixture.observer.queue(name).put("item")
-        _ = await fixture.attempt { try await work(fixture.client, timeToLive: fixture.timeToLive) }
-        if try await fixture.observer.get(fixture.work).content == nil {
-            try await work(fixture.observer, timeToLive: .seconds(10))
+        // A completion with an unknown outcome can still be applied. The next worker then never gets an item.
+        try await during({ try await fixture.observer.queue(name).work { try await complete($0) } }) {
+            try await eventually { try await fixture.observer.get(fixture.work).content != nil }
         }
+        #expect(try await fixture.observer.count(.prefix(Key("\(name)/"))).content == 0, "\(fixture.name)")
         try await fixture.expectOnce(nil)
     }
 
