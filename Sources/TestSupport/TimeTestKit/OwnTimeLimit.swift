@@ -5,6 +5,8 @@ public import Testing
 ///
 /// The time limit of Swift Testing starts when a test is queued. A machine with few processors queues all tests at once, so those that wait longest
 /// would fail for no reason of their own.
+///
+/// A test that has not ended two minutes after its limit ends the whole run. Otherwise the run would wait for ever, with the report in an output buffer.
 public struct OwnTimeLimit: SuiteTrait, TestTrait, TestScoping {
     let limit: Duration
 
@@ -14,12 +16,16 @@ public struct OwnTimeLimit: SuiteTrait, TestTrait, TestScoping {
         for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
     ) async throws {
         // Reports the timeout while the test runs, and from another thread, because a test that hangs blocks its own.
-        let overrun = DispatchWorkItem { [limit] in
-            Issue.record("\(test.displayName ?? test.name) runs for longer than \(limit)")
+        let name = test.displayName ?? test.name
+        let overrun = DispatchWorkItem { [limit] in Issue.record("\(name) runs for longer than \(limit)") }
+        let hang = DispatchWorkItem { fatalError("the test \"\(name)\" does not end") }
+        let end = DispatchTime.now() + .seconds(Int(limit.components.seconds))
+        DispatchQueue.global().asyncAfter(deadline: end, execute: overrun)
+        DispatchQueue.global().asyncAfter(deadline: end + .seconds(120), execute: hang)
+        defer {
+            overrun.cancel()
+            hang.cancel()
         }
-        DispatchQueue.global().asyncAfter(
-            deadline: .now() + .seconds(Int(limit.components.seconds)), execute: overrun)
-        defer { overrun.cancel() }
         try await function()
     }
 }
