@@ -50,7 +50,8 @@ final class ServedCluster {
             token: "test",
             members: list.map { .init(name: "m\($0)", peerURLs: [peerURL($0 == number ? place ?? number : $0)]) })
         settings.heartbeatMilliseconds = 20
-        settings.electionMilliseconds = 200
+        // A leader steps down if one flush takes longer than this. With 200 ms, that failed requests on a busy machine.
+        settings.electionMilliseconds = 1_000
         return settings
     }
 
