@@ -18,7 +18,8 @@ extension ServedCommands {
                         await shell.run("topic", "publish", "events", "paid", "--request-id", "event").output == "1\n")
                 }
                 #expect(await shell.run("outcome", "order 17") == .init(code: 0, output: "applied at revision 4\n"))
-                #expect(await shell.run("outcome", "never") == .init(code: 1, output: "not applied\n"))
+                #expect(
+                    await shell.run("outcome", "never") == .init(code: 1, output: "not applied in the last 12 hours\n"))
                 #expect(
                     await shell.run("put", "a", "3", "--request-id", "order 17").errors.contains("with other contents"))
             }

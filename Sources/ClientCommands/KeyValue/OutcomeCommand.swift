@@ -6,8 +6,8 @@ struct OutcomeCommand: ClientCommand {
     static let entry = CommandEntry(
         "outcome", ["ID"], "show whether a write with --request-id was applied",
         details: """
-            Prints "applied at revision N", "not applied" or "unknown"; the exit code is 0 only for the first. The cluster remembers an ID for 12 hours; an older one
-            counts as not applied. "not applied" is final: the ID can no longer be used. To make sure that a write happens, send it again with the same ID instead.
+            Prints "applied at revision N", "not applied in the last 12 hours" or "unknown"; the exit code is 0 only for the first. The cluster may have forgotten
+            an older write. After "not applied" the ID can no longer be used. To make sure that a write happens, send it again with the same ID instead.
             """,
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in
@@ -31,10 +31,16 @@ struct OutcomeCommand: ClientCommand {
             case .notApplied: ("not applied", nil)
             case .forgotten: ("unknown", nil)
             }
+        // The cluster cannot tell an ID that it has forgotten from one that it never saw.
+        let hours = outcome == .notApplied ? RequestID.lifetime.components.seconds / 3_600 : nil
+        let text = state + (hours.map { " in the last \($0) hours" } ?? "")
         try context.show(
-            Lines(state + (revision.map { " at revision \($0)" } ?? "")),
-            json: .members(["outcome": .text(state), "revision": revision.map { .number($0.number) }]),
-            table: TextTable(["outcome", "revision"], [[state, revision?.description ?? ""]]))
+            Lines(text + (revision.map { " at revision \($0)" } ?? "")),
+            json: .members([
+                "outcome": .text(state), "revision": revision.map { .number($0.number) },
+                "in_last_hours": hours.map { .number($0) },
+            ]),
+            table: TextTable(["outcome", "revision"], [[text, revision?.description ?? ""]]))
         return revision == nil ? .failed : .done
     }
 }
