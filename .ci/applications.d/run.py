@@ -35,7 +35,7 @@ class Program:
             self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def kill(self):
-        """Also the programs that it has started. It is stopped first, so that it starts no more and their IDs stay theirs."""
+        """Also the programs that it has started. It is stopped first, because a program that is just starting would survive it."""
         self.process.send_signal(signal.SIGSTOP)
         for path in glob.glob(f"/proc/{self.process.pid}/task/*/children") if self.process.poll() is None else []:
             with contextlib.suppress(OSError), open(path, encoding="utf-8") as children:
@@ -174,14 +174,33 @@ def check_programs(lab, first, programs, writer):
     wait_until("the index has the documents", lambda: status() and indexed() == stored)
     steps = collections.Counter(lines("steps"))
     expect(f"the index has all {len(stored)} documents and no others, after {steps['changes']} batches and {steps['reset']} snapshots", steps["changes"] > 0)
-    wait_until("each partition has a program", lambda: status() and len(locked_partitions()) == PARTITIONS)
+    wait_until("each partition has a program", lambda: status() and len(locked_files("partition-*")) == PARTITIONS)
     expect("no partition had two programs at a time", lines("overlaps"), [])
 
 
-def locked_partitions():
+def locked_files(pattern):
     with open("/proc/locks", encoding="utf-8") as locks:
         text = locks.read()
-    return [path for path in glob.glob("partition-*") if f":{os.stat(path).st_ino} " in text]
+    return [path for path in glob.glob(pattern) if f":{os.stat(path).st_ino} " in text]
+
+
+def check_killed_commands(lab, cluster):
+    """The file stays locked while the program or its child runs."""
+    run(lab.holdfast, "partition", "configure", "work", "--partitions", "1", "--endpoints", cluster.endpoints)
+    run(lab.holdfast, "queue", "put", "jobs", "item", "--endpoints", cluster.endpoints)
+    for words in ("lock job", "elect boss one", "service register web one", "queue work jobs", "feed follow search none", "partition join work one"):
+        path = f"held-by-{words.split()[0]}"
+        program = Program(path, lab.holdfast, *words.split(), "--endpoints", cluster.endpoints, "--",
+                          "sh", "-c", f"sleep 0.3; flock {path} sleep 600")
+        try:
+            wait_until(f"the program of `{words}` runs", lambda: program.check_running() or locked_files(path))
+            program.process.kill()
+            wait_until(f"the program of `{words}` ends", lambda: not locked_files(path))
+        finally:
+            program.kill()
+        expect(f"SIGKILL to `{words}` ends its program", program.process.returncode, -signal.SIGKILL)
+    run(lab.holdfast, "lock", "daemon", "--endpoints", cluster.endpoints, "--", "sh", "-c", "(sleep 0.5; echo done > daemon) >/dev/null 2>&1 &")
+    wait_until("what a program has left in the background goes on after a normal end", lambda: lines("daemon"))
 
 
 def check_takeover(lab, first, second, seed):
@@ -213,6 +232,9 @@ def check_takeover(lab, first, second, seed):
 
 def main(binary, port, root, seconds, seed):
     with Lab(binary, None, port) as lab:
+        alone = Cluster(lab, "alone", [binary, "serve"], size=1).start()
+        check_killed_commands(lab, alone)
+        alone.kill()
         with open("index.py", "w", encoding="utf-8") as file:
             file.write(example(f"{root}/Sources/Manual/feeds.md", "python", "sqlite3"))
         timing = ["--heartbeat-interval", "50", "--election-timeout", "500", "--connection-threads", "1"]

@@ -105,6 +105,12 @@ int clinux_await_end(int32_t pid) {
 
 int clinux_kill(int32_t pid, int signal) { return kill(pid, signal); }
 
+void clinux_kill_on_event(int descriptor, int32_t owner) {
+    if (fcntl(descriptor, F_SETSIG, SIGKILL) == 0 && fcntl(descriptor, F_SETOWN, owner) == 0) {
+        fcntl(descriptor, F_SETFL, O_ASYNC);
+    }
+}
+
 int clinux_become(const char *path, char *const arguments[]) { return execv(path, arguments); }
 
 int32_t clinux_pid(void) { return getpid(); }

@@ -172,6 +172,8 @@ int clinux_wait(int32_t pid, int block, int *exit_code, int *signal);
 // Waits until the child has exited, without reaping it: its PID is not reused until clinux_wait is called.
 int clinux_await_end(int32_t pid);
 int clinux_kill(int32_t pid, int signal);
+// Any I/O event on the descriptor sends SIGKILL to `owner`: a process, a process group if it is negative, or none if it is 0.
+void clinux_kill_on_event(int descriptor, int32_t owner);
 // Runs another program in this process. Returns only when that fails.
 int clinux_become(const char *path, char *const arguments[]);
 int32_t clinux_pid(void);

@@ -18,7 +18,7 @@ struct LockedProcessRunner: Sendable {
         // Uses a separate process group, because a terminated shell leaves its children behind, and these must not continue without the lock.
         // Not at a terminal: there such a group could neither read input nor receive Ctrl-C, and the user can stop leftover processes.
         let child = try RunningChild(
-            command, adding: variables, ownGroup: !context.console.isTerminal(.error), in: context)
+            command, adding: variables, ownGroup: !context.console.isTerminal(.error), isSupervised: true, in: context)
         return try await withTaskCancellationHandler {
             try await context.interruption.withSignals { signals in
                 try await withThrowingTaskGroup(of: ExitCode?.self) { group in

@@ -8,6 +8,7 @@ final class RunningChild: Sendable {
     private let process: Mutex<ChildProcess>
     /// Whether signals are sent to the whole process group.
     private let hasGroup: Bool
+    private let killOnExit: KillOnExit
     private let mustLeaveNothing = Atomic(false)
 
     /// - Parameters:
@@ -15,9 +16,10 @@ final class RunningChild: Sendable {
     ///   - additions: environment variables in addition to those of this process.
     ///   - ownGroup: whether signals should also reach the processes that the program starts. It then cannot read from a terminal.
     ///   - input: its standard input, instead of that of this process.
+    ///   - isSupervised: whether it relies on something that this process holds. It is then killed if this process ends first, even by SIGKILL.
     init(
         _ command: [String], adding additions: [String: String], ownGroup: Bool = false, input: [UInt8]? = nil,
-        in context: CommandContext
+        isSupervised: Bool = false, in context: CommandContext
     ) throws(CommandError) {
         let name = command.first ?? ""
         guard let path = ProgramPath.find(name, in: context.environment) else {
@@ -32,8 +34,11 @@ final class RunningChild: Sendable {
         defer { if let file { fclose(file) } }
         let streams = ChildProcess.Streams(input: file.map { fileno($0) } ?? 0)
         do throws(SystemError) {
+            let killOnExit = try KillOnExit()
             let process = try ChildProcess(
                 path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
+            if isSupervised { killOnExit.apply(to: process.pid, toGroup: ownGroup) }
+            self.killOnExit = killOnExit
             pid = process.pid
             hasGroup = ownGroup
             self.process = Mutex(process)
@@ -88,6 +93,7 @@ final class RunningChild: Sendable {
             // The process is reaped under the lock. So its PID is not reused before, and no signal can reach another process.
             try ChildProcess.awaitEnd(of: pid)
             if mustLeaveNothing.load(ordering: .acquiring) { send(.kill) }
+            killOnExit.cancel()
             return .success(try process.withLock { process throws(SystemError) in Self.code(try process.wait()) })
         } catch {
             return .failure(error)

@@ -54,7 +54,8 @@ struct SupervisedProgram: Sendable {
     {
         try Task.checkCancellation()
         guard session.remaining > session.timeToLive / 4 else { throw Self.stopped }
-        let child = try RunningChild(command, adding: variables, ownGroup: true, input: input, in: context)
+        let child = try RunningChild(
+            command, adding: variables, ownGroup: true, input: input, isSupervised: true, in: context)
         let isCancelled = Switch()
         // Not a child task: it must go on after a cancellation.
         let supervisor = Task { await supervise(child, session, isCancelled) }
