@@ -11,6 +11,8 @@ extension World {
 
     func start(_ member: SimulatedMember) {
         guard member.isDown, !member.isBarred, member.holds == 0 else { return }
+        // A machine that starts a process is awake. Otherwise the member would run with a clock that stands still.
+        member.clock.resume(at: Instant(nanoseconds: now))
         member.incarnation &+= 1
         member.failure = nil
         member.isClosed = false
