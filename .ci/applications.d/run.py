@@ -35,7 +35,7 @@ class Program:
             self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def kill(self):
-        """Also the programs that it has started. It is stopped first, because a program that is just starting would survive it."""
+        """Kills the command and its children. SIGSTOP comes first, so that it starts no more children and their PIDs are not reused."""
         self.process.send_signal(signal.SIGSTOP)
         for path in glob.glob(f"/proc/{self.process.pid}/task/*/children") if self.process.poll() is None else []:
             with contextlib.suppress(OSError), open(path, encoding="utf-8") as children:
@@ -185,7 +185,7 @@ def locked_files(pattern):
 
 
 def check_killed_commands(lab, cluster):
-    """The file stays locked while the program or its child runs."""
+    """SIGKILL to a command must kill the process group of its program. A file lock shows whether a process of that group still runs."""
     run(lab.holdfast, "partition", "configure", "work", "--partitions", "1", "--endpoints", cluster.endpoints)
     run(lab.holdfast, "queue", "put", "jobs", "item", "--endpoints", cluster.endpoints)
     for words in ("lock job", "elect boss one", "service register web one", "queue work jobs", "feed follow search none", "partition join work one"):

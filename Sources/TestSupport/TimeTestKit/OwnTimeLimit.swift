@@ -6,7 +6,7 @@ public import Testing
 /// The time limit of Swift Testing starts when a test is queued. A machine with few processors queues all tests at once, so those that wait longest
 /// would fail for no reason of their own.
 ///
-/// A test that has not ended two minutes after its limit ends the whole run. Otherwise the run would wait for ever, with the report in an output buffer.
+/// If a test still runs two minutes after its timeout, the test process aborts. Otherwise `swift test` would hang and never flush the timeout message.
 public struct OwnTimeLimit: SuiteTrait, TestTrait, TestScoping {
     let limit: Duration
 
