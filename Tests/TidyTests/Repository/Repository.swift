@@ -62,7 +62,7 @@ struct Repository {
         }
         files.sort { $0.path < $1.path }
         scripts = Set(
-            try [".ci/compat.d", ".ci/registries.d"].flatMap {
+            try ["Tests/System/etcd/compat", "Tests/System/applications/registries"].flatMap {
                 try manager.subpathsOfDirectory(atPath: root.appending(path: $0).path)
             })
     }
