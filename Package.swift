@@ -47,8 +47,8 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String
 }
 
 /// A module that tests the product. It is not part of the server, and has its own folder.
-func testSupport(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, path: "Sources/TestSupport/\(name)", swiftSettings: strict)
+func testSupport(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
+    .target(name: name, dependencies: dependencies, path: path ?? "Sources/TestSupport/\(name)", swiftSettings: strict)
 }
 
 /// Known bugs, compiled only with the trait of the same name. See Sources/TestSupport/Mutations/Mutations.docc.
@@ -59,7 +59,7 @@ let mutations: Target.Dependency = .target(name: "Mutations", condition: .when(t
 let basics: [Target] = [
     testSupport("Mutations"),
     .target(name: "CLinux"),
-    .target(name: "CFaultInjection", path: "Sources/TestSupport/CFaultInjection"),
+    .target(name: "CFaultInjection", path: "chaos/Kernel"),
     .target(name: "COpenSSL"),
     .target(name: "CZlib"),
     module("Bytes", ["CLinux", mutations]),
@@ -164,9 +164,10 @@ let support: [Target] = [
             "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
             "Bytes",
         ]),
-    testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"]),
+    testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"], path: "chaos/Network"),
     testSupport(
-        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LinuxSystem", "LocalCluster"]
+        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LinuxSystem", "LocalCluster"],
+        path: "chaos/Core"
     ).optimisedForSize,
     // Fuzz targets for all parsers. See Sources/TestSupport/Fuzzing/Fuzzing.docc.
     testSupport(
@@ -206,7 +207,7 @@ let programs: [Target] = [
             "ChaosCore",
             mutations,
         ],
-        path: "chaos"),
+        path: "chaos/Program"),
     program("FuzzCLI", ["Fuzzing", "LinuxSystem"], path: "Sources/TestSupport/FuzzCLI"),
 ]
 

@@ -1,7 +1,7 @@
 /// The page of methods has a row for each method that clients can call, and mentions only existing paths and tests.
 ///
-/// A row is `| path | JSON paths | tests | scripts |`, each in back quotes: tests are files of `Tests`, scripts files of `.ci/compat.d` and
-/// `.ci/registries.d`.
+/// A row is `| path | JSON paths | tests | scripts |`, each in back quotes: tests are files of `Tests`, scripts files of the system
+/// tests `compat` and `registries`.
 enum MethodTableCheck {
     static let list = "Sources/EtcdAPI/Methods/EtcdMethod.swift"
     static let gatewayList = "Sources/EtcdAPI/Methods/EtcdMethod+Gateway.swift"

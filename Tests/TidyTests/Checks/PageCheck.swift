@@ -5,8 +5,9 @@ enum PageCheck {
         let supporting = Set(
             repository.files.filter { $0.folders.dropFirst().first == SourceFile.supportFolder }.map(\.module))
         let pages = repository.pages.map { module, text in
-            let folder = supporting.contains(module) ? "Sources/\(SourceFile.supportFolder)" : "Sources"
-            return (path: "\(folder)/\(module)/\(module).docc/\(module).md", text: text)
+            let parent = supporting.contains(module) ? "Sources/\(SourceFile.supportFolder)" : "Sources"
+            let inChaos = SourceFile.chaosModules.first { $0.value == module }.map { "chaos/\($0.key)" }
+            return (path: "\(inChaos ?? "\(parent)/\(module)")/\(module).docc/\(module).md", text: text)
         }
         let all = Dictionary(pages.map { ($0.path, $0.text) } + Array(repository.articles)) { first, _ in first }
         let words = Set(repository.files.flatMap { $0.code[...].identifiers })

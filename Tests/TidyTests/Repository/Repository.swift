@@ -16,11 +16,11 @@ struct Repository {
     var pages: [String: String]
     /// The other DocC pages, and the README, by path.
     var articles: [String: String] = [:]
-    /// The scripts that test members from outside: the files of `.ci/compat.d` and `.ci/registries.d`, by their paths in these folders.
+    /// The scripts of the system tests `compat` and `registries`, by their paths in the folders of these tests.
     var scripts: Set<String> = []
 
     var sources: [SourceFile] { files.filter { $0.module != nil } }
-    /// The modules of `Sources` that are written in Swift.
+    /// The modules of `Sources` and `chaos` that are written in Swift.
     var modules: [String] { Set(sources.compactMap(\.module)).sorted() }
 
     /// Creates a repository that contains only these Swift files.
@@ -49,9 +49,10 @@ struct Repository {
                 if path.hasSuffix(".swift") {
                     files.append(
                         SourceFile(path: "\(folder)/\(path)", text: try String(contentsOf: url, encoding: .utf8)))
-                } else if folder == "Sources", path.hasSuffix(".md") {
+                } else if folder == "Sources" || folder == "chaos", path.hasSuffix(".md") {
                     var parts = path.split(separator: "/").map(String.init)
                     if parts.first == SourceFile.supportFolder { parts.removeFirst() }
+                    if folder == "chaos" { parts[0] = SourceFile.chaosModules[parts[0]] ?? parts[0] }
                     guard parts.count == 3, parts[1] == "\(parts[0]).docc", parts[2] == "\(parts[0]).md" else {
                         articles["\(folder)/\(path)"] = try String(contentsOf: url, encoding: .utf8)
                         continue

@@ -27,13 +27,16 @@ struct SourceFile {
 
     var folders: [String] { path.split(separator: "/").dropLast().map(String.init) }
     var fileName: String { path.split(separator: "/").last.map(String.init) ?? path }
-    /// The module of a file under `Sources`.
+    /// The module of a file under `Sources`, or in a library of `chaos`.
     var module: String? {
+        if folders.first == "chaos" { return folders.dropFirst().first.flatMap { Self.chaosModules[$0] } }
         let folders = folders.drop { $0 == "Sources" || $0 == Self.supportFolder }
         return folders.count < self.folders.count ? folders.first : nil
     }
     /// The folder of `Sources` with the modules that test the product.
     static let supportFolder = "TestSupport"
+    /// The Swift libraries in `chaos`, by folder.
+    static let chaosModules = ["Core": "ChaosCore", "Network": "FaultyNetwork"]
     var lines: [Substring] { text.byLine }
     var codeLines: [Substring] { code.byLine }
     /// The number of lines, as in an editor.
