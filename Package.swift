@@ -153,7 +153,7 @@ let support: [Target] = [
     testSupport("TimeTestKit"),
     testSupport("TLSTestKit", ["TLS", "LinuxSystem"]),
     testSupport("MVCCTestKit", ["MVCC"]),
-    testSupport("StorageTestKit", ["Storage"]),
+    testSupport("StorageTestKit", ["Storage", "Determinism"]),
     testSupport("HoldfastTestKit", ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server"]),
     // Checks histories of clients. Shares no code with the product.
     testSupport("Linearizability"),
@@ -162,11 +162,15 @@ let support: [Target] = [
         "Simulation",
         [
             "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
-            "Bytes",
+            "Bytes", "StorageTestKit",
         ]),
     testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"], path: "chaos/Network"),
     testSupport(
-        "ChaosCore", ["ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "LinuxSystem", "LocalCluster"],
+        "ChaosCore",
+        [
+            "ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "Linearizability", "LinuxSystem",
+            "LocalCluster",
+        ],
         path: "chaos/Core"
     ).optimisedForSize,
     // Fuzz targets for all parsers. See Sources/TestSupport/Fuzzing/Fuzzing.docc.

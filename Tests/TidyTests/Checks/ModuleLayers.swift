@@ -25,7 +25,7 @@ enum ModuleLayers {
         "MVCC": ["Bytes", "Mutations"],
         "Coordination": ["MVCC", "Bytes", "Mutations"],
         "Storage": ["Raft", "Bytes", "Mutations"],
-        "StorageTestKit": ["Storage"],
+        "StorageTestKit": ["Storage", "Determinism"],
         "ModelChecking": ["Raft", "Bytes"],
         "Replica": ["Raft", "Storage", "Coordination", "MVCC", "Determinism", "Bytes", "Mutations"],
         "HPACK": ["Bytes"],
