@@ -16,7 +16,7 @@ import sys
 import threading
 import time
 
-from examples import example
+from harness.examples import example
 from servers import Cluster, Lab, Rejected, encode, expect, run, wait_until
 
 PARTITIONS = 4

@@ -2,7 +2,7 @@
 
 import grpc
 
-from messages import METHODS, decode, defaults_dropped, encode
+from harness.messages import METHODS, decode, defaults_dropped, encode
 
 OPTIONS = [("grpc.max_receive_message_length", -1), ("grpc.max_send_message_length", -1),
            ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)]

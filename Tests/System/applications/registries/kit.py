@@ -7,8 +7,8 @@ import grpc
 from etcd3 import etcdrpc
 from google.protobuf.text_format import MessageToString
 
-from calls import OPTIONS
-from differences import Ledger
+from harness.calls import OPTIONS
+from harness.differences import Ledger
 from holdfast.v1 import holdfast_pb2 as api
 from processes import Members
 

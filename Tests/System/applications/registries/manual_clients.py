@@ -6,7 +6,7 @@ import subprocess
 import sys
 import tempfile
 
-from examples import example
+from harness.examples import example
 from kit import api, run
 
 PAGE = os.path.abspath("Sources/Manual/clients.md")

@@ -6,7 +6,7 @@ import time
 import grpc
 from etcd3 import etcdrpc
 
-from calls import OPTIONS
+from harness.calls import OPTIONS
 from kit import api, run
 
 TOPICS = "/holdfast.v1.Topics/"

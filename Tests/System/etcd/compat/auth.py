@@ -9,11 +9,11 @@ import re
 import sys
 
 from auth_messages import AUTH, READ, READ_WRITE, WRITE
-from calls import Server, normal
+from harness.calls import Server, normal
 from conversations import Conversation
 from ctl import Comparison
-from differences import Ledger
-from messages import METHODS, encode
+from harness.differences import Ledger
+from harness.messages import METHODS, encode
 from peers import level, pairs
 from watches import Stream
 

@@ -1,6 +1,6 @@
 """The messages of etcd's Auth service, added to the table of methods."""
 
-from messages import HEADER, METHODS
+from harness.messages import HEADER, METHODS
 
 AUTH = "/etcdserverpb.Auth/"
 PERMISSION = {1: ("permType", "int"), 2: ("key", "bytes"), 3: ("range_end", "bytes")}

@@ -6,7 +6,7 @@ import sys
 import tempfile
 import time
 
-from differences import Ledger
+from harness.differences import Ledger
 from processes import Members, eventually, version_of
 
 C, M, KV = "/etcdserverpb.Cluster/", "/etcdserverpb.Maintenance/", "/etcdserverpb.KV/"

@@ -13,11 +13,11 @@ import time
 
 import grpc
 
-from calls import OPTIONS, Server, normal, short
+from harness.calls import OPTIONS, Server, normal, short
 from comparison_cases import KV, LEASE, ComparisonDraw, is_serializable
-from differences import Ledger, is_other_first_error
+from harness.differences import Ledger, is_other_first_error
 from kv import ShortEqual
-from messages import METHODS, decode, defaults_dropped, encode
+from harness.messages import METHODS, decode, defaults_dropped, encode
 from processes import Members, version_of
 from watches import Stream
 

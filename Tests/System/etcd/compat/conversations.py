@@ -6,7 +6,7 @@ import time
 
 import grpc
 
-from messages import METHODS, decode, defaults_dropped, encode
+from harness.messages import METHODS, decode, defaults_dropped, encode
 
 
 class Conversation:

@@ -9,7 +9,7 @@ import re
 import subprocess
 import sys
 
-from differences import Ledger
+from harness.differences import Ledger
 from peers import etcdctl_of, level, pairs
 
 FORMATS = ["simple", "json", "table", "fields", "protobuf"]

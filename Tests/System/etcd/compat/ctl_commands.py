@@ -14,7 +14,7 @@ import time
 import urllib.request
 
 from ctl import Comparison, Runner, text_without_names
-from differences import Ledger
+from harness.differences import Ledger
 from peers import etcdctl_of, pairs
 
 OFFLINE = "works on files of etcd: "

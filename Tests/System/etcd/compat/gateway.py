@@ -6,7 +6,7 @@ import base64
 import random
 import sys
 
-from differences import Ledger
+from harness.differences import Ledger
 from peers import pairs
 from web import Web
 

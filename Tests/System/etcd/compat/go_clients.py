@@ -10,7 +10,7 @@ import tempfile
 import threading
 import time
 
-from differences import Ledger
+from harness.differences import Ledger
 from processes import Members, eventually
 
 SECONDS = 16

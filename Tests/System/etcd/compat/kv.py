@@ -3,8 +3,8 @@
 import argparse
 import sys
 
-from calls import Server, normal, short
-from differences import Ledger, is_other_first_error
+from harness.calls import Server, normal, short
+from harness.differences import Ledger, is_other_first_error
 from kv_cases import KV, fixed
 from peers import level, pairs
 from random_cases import drawn

@@ -6,10 +6,10 @@ import random
 import sys
 import time
 
-from calls import Server, normal
+from harness.calls import Server, normal
 from conversations import Conversation
-from differences import Ledger
-from messages import decode
+from harness.differences import Ledger
+from harness.messages import decode
 from peers import pairs
 
 KV = "/etcdserverpb.KV/"

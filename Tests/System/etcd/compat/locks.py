@@ -12,10 +12,10 @@ import time
 
 import grpc
 
-from calls import Server, normal
-from differences import Ledger
+from harness.calls import Server, normal
+from harness.differences import Ledger
 from leases import Both
-from messages import METHODS, decode, defaults_dropped, encode
+from harness.messages import METHODS, decode, defaults_dropped, encode
 from peers import pairs
 
 KV = "/etcdserverpb.KV/"

@@ -3,8 +3,8 @@
 import argparse
 import sys
 
-from calls import Server, normal
-from differences import Ledger
+from harness.calls import Server, normal
+from harness.differences import Ledger
 from peers import pairs
 
 KV = "/etcdserverpb.KV/"

@@ -10,8 +10,8 @@ import tempfile
 import threading
 import time
 
-from calls import Server
-from differences import Ledger
+from harness.calls import Server
+from harness.differences import Ledger
 from processes import Members, eventually
 
 KV = "/etcdserverpb.KV/"

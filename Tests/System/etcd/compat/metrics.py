@@ -5,7 +5,7 @@ import re
 import sys
 import urllib.request
 
-from differences import Ledger
+from harness.differences import Ledger
 from peers import version_at
 
 SAMPLE = re.compile(r'^([a-z_]+)(?:\{(.*)\})? \S+$')

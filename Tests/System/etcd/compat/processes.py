@@ -5,7 +5,7 @@ import shutil
 import subprocess
 import time
 
-from calls import Server
+from harness.calls import Server
 
 
 class Member:

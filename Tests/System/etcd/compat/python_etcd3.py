@@ -10,7 +10,7 @@ os.environ["PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION"] = "python"
 import etcd3
 import grpc
 
-from differences import Ledger
+from harness.differences import Ledger
 from peers import pairs
 
 PREFIX = "python/"

@@ -7,7 +7,7 @@ import grpc
 from google.protobuf import descriptor_pool, message_factory
 from grpc_reflection.v1alpha.proto_reflection_descriptor_database import ProtoReflectionDescriptorDatabase
 
-from differences import Ledger
+from harness.differences import Ledger
 
 
 def look(address, ledger):

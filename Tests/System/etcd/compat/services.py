@@ -4,9 +4,9 @@ there. `services.py --ours ADDRESS,… [--theirs ADDRESS]`."""
 import argparse
 import sys
 
-from calls import Server, normal
-from differences import Ledger
-from messages import RANGE_REQUEST, RANGE_RESPONSE, STREAM_RESPONSE, decode, defaults_dropped, encode
+from harness.calls import Server, normal
+from harness.differences import Ledger
+from harness.messages import RANGE_REQUEST, RANGE_RESPONSE, STREAM_RESPONSE, decode, defaults_dropped, encode
 from peers import level, pairs
 
 KV = "/etcdserverpb.KV/"

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-from differences import Ledger
+from harness.differences import Ledger
 
 STOP_SECONDS = 15
 

@@ -8,7 +8,7 @@ import sys
 from websockets.exceptions import ConnectionClosed
 from websockets.sync.client import connect
 
-from differences import Ledger
+from harness.differences import Ledger
 from gateway import compare
 from peers import pairs
 from web import Web

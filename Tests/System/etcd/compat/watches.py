@@ -6,9 +6,9 @@ import random
 import sys
 import time
 
-from calls import Server
+from harness.calls import Server
 from conversations import Conversation
-from differences import Ledger
+from harness.differences import Ledger
 from peers import pairs
 
 KV = "/etcdserverpb.KV/"

@@ -14,8 +14,8 @@ import grpc
 
 from facts_list import fact
 from facts_starting import self_signed
-from http2 import DATA, END_HEADERS, END_STREAM, GOAWAY, HEADERS, RESET, Wire, frame, message, request_block
-from messages import METHODS, encode
+from harness.http2 import DATA, END_HEADERS, END_STREAM, GOAWAY, HEADERS, RESET, Wire, frame, message, request_block
+from harness.messages import METHODS, encode
 from trials import ask, b64, with_users
 
 KV, WATCH, LEASE = "/etcdserverpb.KV/", "/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/"

@@ -5,7 +5,7 @@ import socket
 import threading
 import time
 
-from http2 import DATA, END_STREAM, HEADERS, PREFACE, RESET, frame
+from harness.http2 import DATA, END_STREAM, HEADERS, PREFACE, RESET, frame
 
 INTERNAL_ERROR, CANCEL = (2).to_bytes(4, "big"), (8).to_bytes(4, "big")
 IDLE_SECONDS = 1

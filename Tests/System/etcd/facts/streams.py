@@ -7,7 +7,7 @@ import sys
 
 import grpc
 
-from messages import METHODS, encode
+from harness.messages import METHODS, encode
 
 WATCH = "/etcdserverpb.Watch/Watch"
 CREATE = encode(METHODS[WATCH][0], {"create": {"key": b"watched"}})

@@ -6,7 +6,7 @@ import sys
 
 import grpc
 
-from messages import METHODS, decode, encode
+from harness.messages import METHODS, decode, encode
 
 LOCK, UNLOCK, GRANT = "/v3lockpb.Lock/Lock", "/v3lockpb.Lock/Unlock", "/etcdserverpb.Lease/LeaseGrant"
 

@@ -12,7 +12,7 @@ import os
 import statistics
 import sys
 
-from differences import Ledger
+from harness.differences import Ledger
 from floods import FLOODS, put_big
 from mistakes import SOURCES, mistakes, patient, random_frames, split, spoken
 from probe import Times, good, percentile, while_running

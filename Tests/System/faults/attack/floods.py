@@ -5,7 +5,7 @@ import functools
 import struct
 import time
 
-from http2 import (ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, GOAWAY, HEADERS, PING, PREFACE, PRIORITY, RESET, SETTINGS, WINDOW,
+from harness.http2 import (ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, GOAWAY, HEADERS, PING, PREFACE, PRIORITY, RESET, SETTINGS, WINDOW,
                    Wire, connect, field, frame, message, request_block, text)
 from probe import PUT_PATH, RANGE
 

@@ -8,7 +8,7 @@ import tempfile
 import time
 
 from floods import BIG
-from http2 import (ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, HEADERS, PING, PREFACE, PUSH, RESET, SETTINGS, WINDOW,
+from harness.http2 import (ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, HEADERS, PING, PREFACE, PUSH, RESET, SETTINGS, WINDOW,
                    Wire, field, frame, message, request_block)
 from probe import PUT_PATH, RANGE, good
 

@@ -5,7 +5,7 @@ import multiprocessing
 import struct
 import time
 
-from http2 import DATA, END_HEADERS, END_STREAM, HEADERS, WINDOW, Wire, frame, message, request_block
+from harness.http2 import DATA, END_HEADERS, END_STREAM, HEADERS, WINDOW, Wire, frame, message, request_block
 
 RANGE = b"\x0a\x01a"
 PUT_PATH = "/etcdserverpb.KV/Put"

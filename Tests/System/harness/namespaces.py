@@ -1,0 +1,54 @@
+"""Host names and a network that only this process and its later children see. Enter them before starting threads."""
+
+import ctypes
+import os
+import tempfile
+import threading
+from pathlib import Path
+
+from .checks import attempt
+
+CLONE_NEWNS, CLONE_NEWUSER, CLONE_NEWNET = 0x00020000, 0x10000000, 0x40000000
+
+
+def _unshare(flag: int) -> bool:
+    user, group = os.geteuid(), os.getegid()
+    if ctypes.CDLL(None).unshare(flag if user == 0 else flag | CLONE_NEWUSER) != 0:
+        return False
+    if user != 0:
+        for name, text in [("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")]:
+            Path("/proc/self", name).write_text(text)
+    return True
+
+
+def private_network() -> bool:
+    """Enters a network with only a loopback device, where all ports are free. False where that is not permitted."""
+    return _unshare(CLONE_NEWNET) and attempt("ip", "link", "set", "lo", "up").returncode == 0
+
+
+class Hosts:
+    """The /etc/hosts of a mount namespace."""
+
+    def __init__(self) -> None:
+        self._addresses = {"localhost": ["127.0.0.1"]}
+        self._lock = threading.Lock()
+
+    def set(self, name: str, *addresses: str) -> None:
+        """Replaces the addresses of a name. Without any, the name cannot be looked up."""
+        # In place and without truncating first: a lookup meanwhile must find the other names.
+        with self._lock, open("/etc/hosts", "r+", encoding="ascii") as file:
+            self._addresses[name] = list(addresses)
+            file.write("".join(f"{one} {known}\n" for known, its in self._addresses.items() for one in its))
+            file.truncate()
+
+
+def private_hosts() -> Hosts | None:
+    """Enters a mount namespace with its own /etc/hosts. None where that is not permitted."""
+    if not _unshare(CLONE_NEWNS) or attempt("mount", "--make-rprivate", "/").returncode != 0:
+        return None
+    with tempfile.NamedTemporaryFile() as file:
+        if attempt("mount", "--bind", file.name, "/etc/hosts").returncode != 0:
+            return None
+    hosts = Hosts()
+    hosts.set("localhost", "127.0.0.1")
+    return hosts

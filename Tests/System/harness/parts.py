@@ -1,0 +1,62 @@
+"""A part of the system tests, and the rules for what may run beside it."""
+
+import enum
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+
+class Load(enum.Enum):
+    # Mostly waits for the timeouts of its clusters.
+    WAITS = enum.auto()
+    # Needs processor time, and depends on no timing. It gets what the other parts leave.
+    COMPUTES = enum.auto()
+    # Measures, or uses all processors while members must keep their leader.
+    ALONE = enum.auto()
+
+
+AT_A_TIME = {Load.WAITS: 2, Load.COMPUTES: 1, Load.ALONE: 1}
+
+
+class Runs(enum.Enum):
+    # In .ci/run and in .ci/long.
+    GATE = "gate"
+    LONG = "long"
+    # When it is named, or another part comes after it.
+    ON_DEMAND = "on demand"
+
+
+@dataclass(frozen=True)
+class Part:
+    name: str
+    command: Sequence[str]
+    runs: Runs = Runs.LONG
+    load: Load = Load.WAITS
+    # The time limit. Only a part that hangs reaches it.
+    minutes: float = 20
+    # Names of `tools.install`.
+    needs: Sequence[str] = ()
+    # Parts that must pass first: builds.
+    after: Sequence[str] = ()
+    # Arguments that make it smaller in the gate.
+    short: Sequence[str] = ()
+
+
+def with_prerequisites(chosen: Sequence[Part], table: Sequence[Part]) -> list[Part]:
+    """The chosen parts and all that they come after, in the order of the table."""
+    names = {part.name for part in chosen}
+    for part in reversed(table):
+        if part.name in names:
+            names.update(part.after)
+    return [part for part in table if part.name in names]
+
+
+def next_part(waiting: Sequence[Part], running: Sequence[Part]) -> Part | None:
+    """The first part that may start now. `waiting` is in the order of the table."""
+    if any(part.load is Load.ALONE for part in running):
+        return None
+    unfinished = {part.name for part in [*waiting, *running]}
+    for part in waiting:
+        has_room = sum(other.load is part.load for other in running) < AT_A_TIME[part.load]
+        if unfinished.isdisjoint(part.after) and has_room and not (part.load is Load.ALONE and running):
+            return part
+    return None
