@@ -1,17 +1,23 @@
-"""Counts what a request costs the leader and a follower, and compares it with budget.json. See .ci/budget."""
+"""Counts the instructions, allocations, retains, copies and system calls of a request, by stage, on the leader and a follower.
 
+Fails if a sum is more than a tenth above that in budget.json. The counts come from callgrind, so they repeat on a busy machine.
+The profiles are in .build/budget. `callgrind_annotate FILE | swift demangle --simplified` lists their functions.
+"""
+
+import argparse
 import glob
 import json
 import os
+import platform
 import shutil
-import sys
 
 from callgrind import Profile, module
+from harness import ROOT, Lab, Server, run, skip
 from rounds import Rounds, field
-from servers import Cluster, Lab, run
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BUDGET = f"{HERE}/budget.json"
+PROFILES = ROOT / ".build/budget"
 STAGES = {
     "sockets": ["Reactor", "LinuxSystem", "TLS"],
     "HTTP/2 and gRPC": ["HPACK", "HTTP2", "GRPC"],
@@ -58,8 +64,8 @@ def count(cluster, members, name):
         run("callgrind_control", "--dump", str(member.process.pid))
         [path] = glob.glob(f"callgrind.out.{member.process.pid}.*")
         profiles[role] = Profile(path)
-        shutil.move(path, os.path.join(os.environ["BUDGET_PROFILES"], f"{name} {role}".replace(" ", "-")))
-    if cluster.members[cluster.leader()] is not members["leader"]:
+        shutil.move(path, PROFILES / f"{name} {role}".replace(" ", "-"))
+    if cluster.leader() is not members["leader"]:
         raise SystemExit("the leader has changed")
     return requests, profiles
 
@@ -77,20 +83,23 @@ def report(title, profile, requests):
 
 
 def measure(lab):
+    PROFILES.mkdir(parents=True, exist_ok=True)
+    # valgrind 3.19 cannot read Swift's debug information.
+    run("strip", "--strip-debug", "-o", PROFILES / "holdfast", lab.holdfast)
     run("clang", "-O2", "-shared", "-fPIC", "-o", "clock.so", f"{HERE}/clock.c")
     with open("clock", "wb") as switch:
         switch.write(b"\0")
     callgrind = ["env", f"LD_PRELOAD={os.getcwd()}/clock.so", "BUDGET_CLOCK=clock",
                  "valgrind", "--tool=callgrind", "--quiet", "--demangle=no", "--fair-sched=yes"]
     # No election while a member is slow.
-    serve = [lab.holdfast, "serve", "--heartbeat-interval", "300", "--election-timeout", "3000"]
-    cluster = Cluster(lab, "budget", callgrind + serve).start()
+    timing = ["--heartbeat-interval", "300", "--election-timeout", "3000"]
+    cluster = lab.cluster(name="budget", server=Server(str(PROFILES / "holdfast"), wrapper=tuple(callgrind)), flags=timing).start()
     for member in cluster.members:
         member.put("ready")
     with open("clock", "r+b") as switch:
         switch.write(b"\1")
     leader = cluster.leader()
-    members = {"leader": cluster.members[leader], "follower": cluster.members[leader - 1]}
+    members = {"leader": leader, "follower": cluster[cluster.members.index(leader) - 1]}
     found = {}
     for name in LOADS:
         requests, profiles = count(cluster, members, name)
@@ -103,9 +112,15 @@ def measure(lab):
 
 
 def main():
-    with Lab(sys.argv[1], None, sys.argv[2]) as lab:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--record", action="store_true", help="write budget.json: after an improvement, or with a new toolchain")
+    options = parser.parse_args()
+    if platform.machine() != "x86_64":
+        skip("budget: the counts are those of x86-64")
+        return
+    with Lab() as lab:
         found = measure(lab)
-    if os.environ.get("BUDGET_RECORD"):
+    if options.record:
         with open(BUDGET, "w", encoding="utf-8") as file:
             print(json.dumps(found, indent=2), file=file)
         return
