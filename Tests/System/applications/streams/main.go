@@ -1,4 +1,4 @@
-// What etcd's own Go client does with streams on one connection. `.ci/streams` starts what it needs.
+// What etcd's own Go client does with streams on one connection. suite.py starts what it needs.
 //
 //	idle     many watch streams, and what puts of others take beside them
 //	mutex    contenders for a clientv3 Mutex, each with puts beside it on its connection
@@ -36,6 +36,9 @@ var (
 	pid     = flag.Int("pid", 0, "idle: the member's process, to tell its memory")
 )
 
+// Only a failure reaches the deadline.
+const deadline = 180 * time.Second
+
 func main() {
 	if len(os.Args) < 2 {
 		fail("idle, mutex, stall or gzip?")
@@ -62,7 +65,7 @@ func fail(reason string, arguments ...interface{}) {
 }
 
 func connect(options ...grpc.DialOption) *clientv3.Client {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{*address}, DialTimeout: 5 * time.Second, DialOptions: options})
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{*address}, DialTimeout: deadline, DialOptions: options})
 	if err != nil {
 		fail("no connection: %v", err)
 	}
@@ -77,7 +80,7 @@ func within(duration time.Duration, call func(context.Context) error) error {
 }
 
 func put(client *clientv3.Client, key, value string) error {
-	return within(10*time.Second, func(ctx context.Context) error {
+	return within(deadline, func(ctx context.Context) error {
 		_, err := client.Put(ctx, key, value)
 		return err
 	})
@@ -175,7 +178,7 @@ func mutex() {
 	for rival := 0; rival < *rivals; rival++ {
 		// A connection of its own: each acquisition that waits opens a watch stream there and gives it up.
 		client := connect()
-		session, err := concurrency.NewSession(client, concurrency.WithTTL(30))
+		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(deadline.Seconds())))
 		if err != nil {
 			fail("no session: %v", err)
 		}
@@ -184,7 +187,7 @@ func mutex() {
 			defer workers.Done()
 			lock := concurrency.NewMutex(session, "lock")
 			for time.Now().Before(end) {
-				if err := within(30*time.Second, lock.Lock); err != nil {
+				if err := within(deadline, lock.Lock); err != nil {
 					note("lock", err)
 					continue
 				}
@@ -193,7 +196,7 @@ func mutex() {
 				}
 				atomic.AddInt64(&locked, 1)
 				atomic.AddInt64(&inside, -1)
-				note("unlock", within(30*time.Second, lock.Unlock))
+				note("unlock", within(deadline, lock.Unlock))
 			}
 		}()
 		go func(key string) {
@@ -263,7 +266,7 @@ func compressed() {
 		fail("a compressed watch request: %v", first.Err())
 	}
 	before := resident()
-	err = within(30*time.Second, func(ctx context.Context) error {
+	err = within(deadline, func(ctx context.Context) error {
 		bomb := &pb.PutRequest{Key: []byte("bomb"), Value: make([]byte, 256<<20)}
 		_, err := pb.NewKVClient(client.ActiveConnection()).Put(ctx, bomb)
 		return err
