@@ -1,4 +1,10 @@
-"""See .ci/applications."""
+"""Programs that rely on the cluster, while they and its members are killed: the manual's search index, queue workers and partition members.
+
+A second site follows meanwhile, and takes over at the end.
+
+APPLICATIONS_SECONDS  how long processes are killed (12)
+APPLICATIONS_SEED     decides the writes and the order of the kills, not their timing (1)
+"""
 
 import base64
 import collections
@@ -11,28 +17,28 @@ import os
 import random
 import signal
 import sqlite3
-import subprocess
 import sys
 import threading
 import time
 
+from harness import ROOT, Failure, Rejected, attempt, encode, expect, run, wait_until
+from harness.checks import DEADLINE_SECONDS
 from harness.examples import example
-from servers import Cluster, Lab, Rejected, encode, expect, run, wait_until
 
 PARTITIONS = 4
+TIMEOUT = f"{DEADLINE_SECONDS}s"
 FAILURES = (OSError, http.client.HTTPException, Rejected)
 
 
 class Program:
     """A command of `holdfast` that is started again after it was killed, as by a service manager."""
 
-    def __init__(self, name, *command):
-        self.name, self.command = name, command
+    def __init__(self, lab, name, *words):
+        self.lab, self.name, self.words = lab, name, words
         self.start()
 
     def start(self):
-        with open(f"{self.name}.log", "ab") as log:
-            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.process = self.lab.start(self.name, self.lab.holdfast, *self.words)
 
     def kill(self):
         """Kills the command and its children. SIGSTOP comes first, so that it starts no more children and their PIDs are not reused."""
@@ -46,7 +52,7 @@ class Program:
 
     def check_running(self):
         if self.process.poll() is not None:
-            raise SystemExit(f"FAILED: {self.name} ended with {self.process.returncode}:\n{run('tail', '-n', '5', f'{self.name}.log')}")
+            raise Failure(f"{self.name} ended with {self.process.returncode}")
 
 
 class Writer(threading.Thread):
@@ -78,6 +84,10 @@ class Writer(threading.Thread):
         self.join()
 
 
+def holdfast(cluster, *words):
+    return run(cluster.lab.holdfast, "--endpoints", cluster.endpoints, "--timeout", TIMEOUT, *words)
+
+
 def documents(member):
     found = member.call("kv/range", key=encode("documents/"), range_end=encode("documents0")).get("kvs", [])
     return {base64.b64decode(pair["key"]): base64.b64decode(pair["value"]).decode() for pair in found}
@@ -96,7 +106,7 @@ def lines(path):
 
 def start_programs(lab, first, second):
     def command(name, *words, then):
-        return Program(name, lab.holdfast, *words, "--endpoints", first.endpoints, "--ttl", "2s", "--", *then)
+        return Program(lab, name, *words, "--endpoints", first.endpoints, "--ttl", "2s", "--", *then)
 
     # The lock on a file fails if the program of another member still runs for the partition.
     own = 'flock -n "partition-$HOLDFAST_PARTITION" sleep 86400; [ $? != 1 ] || echo "$HOLDFAST_PARTITION" >> overlaps'
@@ -105,7 +115,7 @@ def start_programs(lab, first, second):
         command(f"indexer-{number}", "feed", "follow", "search", "documents/", "--prefix", then=["sh", "-c", index]),
         command(f"worker-{number}", "queue", "work", "jobs", "--attempts", "100", then=["sh", "-c", 'echo "$(cat)" >> done']),
         command(f"owner-{number}", "partition", "join", "work", f"owner-{number}", then=["sh", "-c", own]),
-    ]] + [Program("mirror", lab.holdfast, "mirror", "start", "--from", first.endpoints, "--to", second.endpoints)]
+    ]] + [Program(lab, "mirror", "mirror", "start", "--from", first.endpoints, "--to", second.endpoints)]
 
 
 def disturb(first, second, programs, seconds, chance):
@@ -114,7 +124,7 @@ def disturb(first, second, programs, seconds, chance):
         number = chance.randrange(3)
         cluster.members[number].kill()
         time.sleep(chance.random())
-        cluster.start_member(number)
+        cluster.members[number].launch()
 
     def restart_programs(chosen):
         for program in chosen:
@@ -161,11 +171,11 @@ def disturb(first, second, programs, seconds, chance):
             print(f"      {shown} s: {sum(counts.values())} faults", flush=True)
 
 
-def check_programs(lab, first, programs, writer):
+def check_programs(first, programs, writer):
     def status():
         for program in programs:
             program.check_running()
-        return json.loads(run(lab.holdfast, "queue", "status", "jobs", "-w", "json", "--endpoints", first.endpoints))
+        return json.loads(holdfast(first, "queue", "status", "jobs", "-w", "json"))
 
     wait_until("the queue is empty", lambda: status() == {"waiting": 0, "taken": 0, "failed": 0, "failed_items": []})
     done = lines("done")
@@ -184,13 +194,14 @@ def locked_files(pattern):
     return [path for path in glob.glob(pattern) if f":{os.stat(path).st_ino} " in text]
 
 
-def check_killed_commands(lab, cluster):
+def test_killed_commands(lab):
     """SIGKILL to a command must kill the process group of its program. A file lock shows whether a process of that group still runs."""
-    run(lab.holdfast, "partition", "configure", "work", "--partitions", "1", "--endpoints", cluster.endpoints)
-    run(lab.holdfast, "queue", "put", "jobs", "item", "--endpoints", cluster.endpoints)
+    cluster = lab.cluster(1).start()
+    holdfast(cluster, "partition", "configure", "work", "--partitions", "1")
+    holdfast(cluster, "queue", "put", "jobs", "item")
     for words in ("lock job", "elect boss one", "service register web one", "queue work jobs", "feed follow search none", "partition join work one"):
         path = f"held-by-{words.split()[0]}"
-        program = Program(path, lab.holdfast, *words.split(), "--endpoints", cluster.endpoints, "--",
+        program = Program(lab, path, *words.split(), "--endpoints", cluster.endpoints, "--timeout", TIMEOUT, "--",
                           "sh", "-c", f"sleep 0.3; flock {path} sleep 600")
         try:
             wait_until(f"the program of `{words}` runs", lambda: program.check_running() or locked_files(path))
@@ -199,61 +210,56 @@ def check_killed_commands(lab, cluster):
         finally:
             program.kill()
         expect(f"SIGKILL to `{words}` ends its program", program.process.returncode, -signal.SIGKILL)
-    run(lab.holdfast, "lock", "daemon", "--endpoints", cluster.endpoints, "--", "sh", "-c", "(sleep 0.5; echo done > daemon) >/dev/null 2>&1 &")
+    holdfast(cluster, "lock", "daemon", "--", "sh", "-c", "(until [ -e ended ]; do sleep 0.1; done; echo done > daemon) >/dev/null 2>&1 &")
+    run("touch", "ended")
     wait_until("what a program has left in the background goes on after a normal end", lambda: lines("daemon"))
 
 
 def check_takeover(lab, first, second, seed):
-    def mirror(*words):
-        return subprocess.run([lab.holdfast, "mirror", *words, "--to", second.endpoints, "--timeout", "2s", "-w", "json"],
-                              capture_output=True, text=True, check=False)
+    def mirror(*words, timeout=TIMEOUT):
+        return attempt(lab.holdfast, "mirror", *words, "--to", second.endpoints, "--timeout", timeout, "-w", "json")
 
     goal = first.members[0].revision()
     wait_until("the mirror is level", lambda: json.loads(mirror("status").stdout or "{}").get("revision", 0) >= goal)
     expect("no takeover while the first site responds", "the first site responds" in mirror("takeover", "--from", first.endpoints).stderr)
     writer = Writer(first, seed)
-    time.sleep(1)
+    wait_until("the first site accepts writes", lambda: len(writer.revisions) >= 50)
     first.kill()
     writer.stop()
     asked = time.monotonic()
-    done = mirror("takeover", "--from", first.endpoints)
+    # It asks the first site until the timeout.
+    done = mirror("takeover", "--from", first.endpoints, timeout="10s")
     expect(f"the second site takes over: {done.stdout.strip()}{done.stderr}", done.returncode, 0)
     result = json.loads(done.stdout)
     lost = [moment for revision, moment in writer.revisions if revision > result["kept_through"]]
     expect(f"the {len(lost)} acknowledged writes that are lost are younger than the stated lag",
            [moment for moment in lost if moment < asked - result["lag_milliseconds"] / 1000], [])
-    first.program = [lab.holdfast, "serve"]
+    first.flags = []
     kept = [pair for pair in first.start().members[0].keys(result["kept_through"]) if "lease" not in pair]
     expect(f"it has exactly the {len(kept)} keys of that revision", second.members[0].keys(), kept)
     expect("its revisions are higher than all of the first site", second.members[0].put("first") > 1 << 40)
-    table = json.loads(run(lab.holdfast, "partition", "members", "work", "-w", "json", "--endpoints", second.endpoints))
+    table = json.loads(holdfast(second, "partition", "members", "work", "-w", "json"))
     expect("it has the partition group, whose members have ended with their leases", table["members"], [])
 
 
-def main(binary, port, root, seconds, seed):
-    with Lab(binary, None, port) as lab:
-        alone = Cluster(lab, "alone", [binary, "serve"], size=1).start()
-        check_killed_commands(lab, alone)
-        alone.kill()
-        with open("index.py", "w", encoding="utf-8") as file:
-            file.write(example(f"{root}/Sources/Manual/feeds.md", "python", "sqlite3"))
-        timing = ["--heartbeat-interval", "50", "--election-timeout", "500", "--connection-threads", "1"]
-        first = Cluster(lab, "first", [binary, "serve", *timing, "--auto-compaction-mode", "revision", "--auto-compaction-retention", "1000"]).start()
-        second = Cluster(lab, "second", [binary, "serve", *timing], 6).start()
-        run(binary, "partition", "configure", "work", "--partitions", str(PARTITIONS), "--endpoints", first.endpoints)
-        programs = start_programs(lab, first, second)
-        try:
-            writer = Writer(first, seed)
-            counts = disturb(first, second, programs, int(seconds), random.Random(seed))
-            writer.stop()
-            print(f"      {len(writer.revisions)} transactions; faults: " + ", ".join(f"{name} {count}" for name, count in counts.items()))
-            for member in first.members:
-                member.wait_until_ready()
-            check_programs(lab, first, programs, writer)
-            check_takeover(lab, first, second, seed)
-        finally:
-            for program in programs:
-                program.kill()
-
-
-main(*sys.argv[1:])
+def test_faults_and_takeover(lab):
+    seconds, seed = int(os.environ.get("APPLICATIONS_SECONDS", "12")), os.environ.get("APPLICATIONS_SEED", "1")
+    with open("index.py", "w", encoding="utf-8") as file:
+        file.write(example(f"{ROOT}/Sources/Manual/feeds.md", "python", "sqlite3"))
+    timing = ["--heartbeat-interval", "50", "--election-timeout", "500", "--connection-threads", "1"]
+    first = lab.cluster(name="first", flags=[*timing, "--auto-compaction-mode", "revision", "--auto-compaction-retention", "1000"]).start()
+    second = lab.cluster(name="second", flags=timing).start()
+    holdfast(first, "partition", "configure", "work", "--partitions", PARTITIONS)
+    programs = start_programs(lab, first, second)
+    try:
+        writer = Writer(first, seed)
+        counts = disturb(first, second, programs, seconds, random.Random(seed))
+        writer.stop()
+        print(f"      {len(writer.revisions)} transactions; faults: " + ", ".join(f"{name} {count}" for name, count in counts.items()))
+        for member in first.members:
+            member.wait_until_ready()
+        check_programs(first, programs, writer)
+        check_takeover(lab, first, second, seed)
+    finally:
+        for program in programs:
+            program.kill()
