@@ -1,4 +1,5 @@
-"""Usage: check.py HOLDFAST ETCD-FOLDER PORT. See ../etcd-files."""
+"""Moves a store from a real etcd to Holdfast, back to etcd and to Holdfast again, through their snapshot files, and compares keys, history,
+leases, users and roles after each step. Then restores data directories of etcd, and files that must be rejected."""
 
 import gzip
 import json
@@ -6,13 +7,24 @@ import os
 import pathlib
 import random
 import shutil
-import subprocess
-import sys
 
-from servers import Lab, encode, expect, rejection, run
+from harness import attempt, encode, expect, rejection, run, skip
 
 PASSWORDS = {"root": "root-secret", "ann": "ann-secret"}
 LEASES = [7, 2**62 + 1]
+
+
+def new_member(lab, name, server=None):
+    """The only member of a cluster, not started yet. The name is that of its data directory."""
+    member = lab.member("--bcrypt-cost", "4", name=name, server=server)
+    member.directory = pathlib.Path(name)
+    return member
+
+
+def restored(lab, file, name, *flags, server=None):
+    member = new_member(lab, name, server)
+    member.restore(file, *flags)
+    return member.start()
 
 
 def change(member, generator, count):
@@ -80,84 +92,77 @@ def compare(what, member, expected, compacted=None):
 
 
 def as_root(member):
-    return ["--endpoints", member.endpoint, "--user", f"root:{PASSWORDS['root']}", "--command-timeout", "60s"]
+    return ["--endpoints", member.endpoint, "--user", f"root:{PASSWORDS['root']}", "--command-timeout", "60s", "--dial-timeout", "60s"]
 
 
-def compare_status(lab, file):
-    theirs, ours = (json.loads(run(program, "snapshot", "status", file, "-w", "json")) for program in [lab.etcdutl, lab.holdfast])
+def compare_status(lab, etcd, file):
+    theirs, ours = (json.loads(run(program, "snapshot", "status", file, "-w", "json")) for program in [etcd.file_tool, lab.holdfast])
     fields = ["hash", "revision", "totalSize"]
     expect(f"both print the same status of {file}", [ours[name] for name in fields], [theirs[name] for name in fields])
 
 
-def restore(lab, file, name, *flags):
-    return run(lab.holdfast, "snapshot", "restore", file, *lab.identity(name), *flags)
-
-
-def expect_rejected(lab, what, file, *words):
-    before = sorted(os.listdir())
-    done = subprocess.run([lab.holdfast, "snapshot", "restore", file, *lab.identity("rejected")],
-                          capture_output=True, text=True, timeout=120, check=False)
+def expect_rejected(lab, what, file, *words, name="rejected"):
+    member = new_member(lab, name)
+    before = sorted(os.listdir(member.directory.parent))
+    done = attempt(lab.holdfast, "snapshot", "restore", file, *member.identity())
     missing = [word for word in (file, *words) if word not in done.stderr]
-    expect(f"rejected: {what}", (done.returncode, done.stderr if missing else "", sorted(os.listdir())), (1, "", before))
+    expect(f"rejected: {what}", (done.returncode, done.stderr if missing else "", sorted(os.listdir(member.directory.parent))), (1, "", before))
+    return done
 
 
-def from_etcd(lab):
-    member = lab.start_etcd("first")
+def from_etcd(lab, etcd):
+    member = new_member(lab, "first", etcd).start()
     fill(member)
     compacted = member.put("mark")
     change(member, random.Random(2), 100)
     member.put("last")
     member.call("kv/compaction", revision=compacted, physical=True)
     expected = contents(member, compacted)
-    run(lab.etcdctl, *as_root(member), "snapshot", "save", "etcd.db")
+    run(etcd.client, *as_root(member), "snapshot", "save", "etcd.db")
     expect_rejected(lab, "the data directory of an etcd that runs", "first", "running")
     member.stop()
-    compare_status(lab, "etcd.db")
+    compare_status(lab, etcd, "etcd.db")
 
     os.symlink("etcd.db", "latest.db")
-    restore(lab, "latest.db", "raised")
-    member = lab.start_holdfast("raised")
+    member = restored(lab, "latest.db", "raised")
     compare("etcd's snapshot with raised revisions", member, expected)
     expect("the revision is raised", member.revision(), expected["revision"] + 2**40)
     expect("older revisions are compacted", "compacted" in rejection(member.keys, expected["revision"]))
     member.stop()
 
-    restore(lab, "etcd.db", "expired", "--expire-leases")
-    member = lab.start_holdfast("expired")
+    member = restored(lab, "etcd.db", "expired", "--expire-leases")
     without_leases = {**expected, "leases": {}, "keys": [key for key in expected["keys"] if "lease" not in key]}
     compare("with --expire-leases", member, without_leases)
     member.stop()
 
-    restore(lab, "etcd.db", "ours", "--keep-revisions")
-    member = lab.start_holdfast("ours")
+    member = restored(lab, "etcd.db", "ours", "--keep-revisions")
     compare("with --keep-revisions", member, expected, compacted)
     return member, compacted
 
 
-def back_to_etcd(lab, member, compacted):
+def back_to_etcd(lab, etcd, member, compacted):
     change(member, random.Random(3), 100)
     member.put("last")
     # The newest revisions change no key that etcd has.
     run(lab.holdfast, "topic", "configure", "orders", *as_root(member))
     run(lab.holdfast, "topic", "publish", "orders", "first order", *as_root(member))
     expected = contents(member, compacted)
-    run(lab.etcdctl, *as_root(member), "snapshot", "save", "ours.db")
+    run(etcd.client, *as_root(member), "snapshot", "save", "ours.db")
     member.stop()
-    compare_status(lab, "ours.db")
+    compare_status(lab, etcd, "ours.db")
 
-    run(lab.etcdutl, "snapshot", "restore", "ours.db", *lab.identity("second"))
-    member = lab.start_etcd("second")
+    member = restored(lab, "ours.db", "second", server=etcd)
     compare("etcd, restored from our backup", member, expected, compacted)
-    run(lab.etcdctl, *as_root(member), "snapshot", "save", "unchanged.db")
+    run(etcd.client, *as_root(member), "snapshot", "save", "unchanged.db")
     # etcd rebalances the pages that we wrote when it deletes from them.
     change(member, random.Random(4), 50)
     member.call("kv/deleterange", key=encode("batch/"), range_end=encode("batch0"))
     member.call("lease/revoke", ID=LEASES[0])
     later = member.put("last")
     member.call("kv/compaction", revision=later - 1, physical=True)
-    run(lab.etcdctl, *as_root(member), "defrag")
+    run(etcd.client, *as_root(member), "defrag")
     changed = contents(member, later - 1)
-    run(lab.etcdctl, *as_root(member), "snapshot", "save", "changed.db")
+    run(etcd.client, *as_root(member), "snapshot", "save", "changed.db")
     member.stop()
 
     cases = [
@@ -166,8 +171,9 @@ def back_to_etcd(lab, member, compacted):
         ("with --keep-registries", "changed.db", ["--keep-registries"], "etcd has written since", True, changed, later - 1),
     ]
     for number, (what, file, flags, words, has_topic, state, floor) in enumerate(cases):
-        output = restore(lab, file, f"again{number}", "--keep-revisions", *flags)
-        member = lab.start_holdfast(f"again{number}")
+        member = new_member(lab, f"again{number}")
+        output = member.restore(file, "--keep-revisions", *flags)
+        member.start()
         compare(f"back again, {what}", member, state, floor)
         topics = run(lab.holdfast, "topic", "list", *as_root(member))
         expect("the topic and the note about it", ("orders" in topics, words in output, "note:" in output),
@@ -175,24 +181,23 @@ def back_to_etcd(lab, member, compacted):
         member.stop()
 
 
-def data_directories(lab):
-    member = lab.start_etcd("stopped")
-    member.put("key", "acknowledged")
-    member.stop()
+def data_directories(lab, etcd):
+    source = new_member(lab, "stopped", etcd).start()
+    source.put("key", "acknowledged")
+    source.stop()
     for number, path in enumerate(["stopped", "stopped/member/snap/db"]):
-        restore(lab, path, f"converted{number}", "--keep-revisions")
-        member = lab.start_holdfast(f"converted{number}")
+        member = restored(lab, path, f"converted{number}", "--keep-revisions")
         expect(f"{path} of a member that was stopped", [key["value"] for key in member.keys()], [encode("acknowledged")])
         member.stop()
     shutil.copy("stopped/member/snap/db", "copy.db")
     expect_rejected(lab, "a copy of the database without its log", "copy.db", "--skip-hash-check")
 
     # The database stays behind the log, as it does for up to 100 ms by default.
-    member = lab.start_etcd("stopped", "--backend-batch-interval", "1h")
+    member = source.start("--backend-batch-interval", "1h")
     member.put("key", "only in the log")
     member.kill()
     expect_rejected(lab, "the database of a member that was killed", "stopped", "may lack acknowledged writes")
-    expect("--skip-hash-check names the loss", "are lost" in restore(lab, "stopped", "behind", "--skip-hash-check"))
+    expect("--skip-hash-check names the loss", "are lost" in new_member(lab, "behind").restore("stopped", "--skip-hash-check"))
 
 
 def invalid_files(lab):
@@ -209,45 +214,32 @@ def invalid_files(lab):
 
 
 def full_disk(lab):
-    """In a mount namespace of its own, so that nothing stays mounted."""
-    os.mkdir("small")
-    small = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs -o size=1m none small && { "$@"; echo "exit $?"; ls -A small; }', "sh"]
-    if subprocess.run([*small, "true"], capture_output=True, check=False).returncode != 0:
-        with open(os.environ.get("SKIPS_FILE", os.devnull), "a", encoding="ascii") as skips:
-            print("etcd-files: a restore to a full disk: no file system can be mounted", file=skips)
-        return
-    flags = [f"small/{flag}" if before == "--data-dir" else flag for before, flag in zip([""] + lab.identity("full"), lab.identity("full"))]
-    done = subprocess.run([*small, lab.holdfast, "snapshot", "restore", "etcd.db", *flags],
-                          capture_output=True, text=True, timeout=120, check=False)
-    missing = [word for word in ("etcd.db", "free") if word not in done.stderr]
-    expect("rejected: a snapshot that is larger than the free disk", (done.stdout, done.stderr if missing else ""), ("exit 1\n", ""))
+    with lab.small_disk("small", "1m") as is_mounted:
+        if not is_mounted:
+            skip("etcd-files: a restore to a full disk: no file system can be mounted")
+            return
+        done = expect_rejected(lab, "a snapshot that is larger than the free disk", "etcd.db", "free", name="small/full")
+        expect("it prints no result", done.stdout, "")
 
 
 def kubernetes_habit(lab):
     """The command of Kubernetes' documentation names only a directory; the member then starts with its usual flags."""
     os.symlink(lab.holdfast, "etcdutl")
     run("./etcdutl", "--data-dir", "habit", "snapshot", "restore", "etcd.db")
-    several = f"habit=http://127.0.0.1:{lab.port + 1},other=http://127.0.0.1:{lab.port + 2}"
-    done = subprocess.run([lab.holdfast, "serve", "--name", "habit", "--data-dir", "habit", "--initial-cluster", several,
-                           "--listen-peer-urls", f"http://127.0.0.1:{lab.port + 1}",
-                           "--listen-client-urls", f"http://127.0.0.1:{lab.port}"],
-                          capture_output=True, text=True, timeout=120, check=False)
-    expect("it does not start as one of several members", (done.returncode, "cluster of one member" in done.stderr), (1, True))
-    member = lab.start_holdfast("habit")
+    member = new_member(lab, "habit")
+    member.cluster.add()
+    process = member.launch().process
+    expect("it does not start as one of several members", (process.exit_code(), "cluster of one member" in process.output()), (1, True))
+    member = new_member(lab, "habit").start()
     member.log_in("root", PASSWORDS["root"])
     expect("a restore through the name etcdutl, with etcd's defaults", member.put("key") > 2**40)
     member.stop()
 
 
-def main():
-    with Lab(*sys.argv[1:]) as lab:
-        print(f"etcd {lab.version}")
-        back_to_etcd(lab, *from_etcd(lab))
-        data_directories(lab)
-        invalid_files(lab)
-        full_disk(lab)
-        kubernetes_habit(lab)
-
-
-if __name__ == "__main__":
-    main()
+def snapshot_files(lab, etcd):
+    print(f"etcd {etcd.version}")
+    back_to_etcd(lab, etcd, *from_etcd(lab, etcd))
+    data_directories(lab, etcd)
+    invalid_files(lab)
+    full_disk(lab)
+    kubernetes_habit(lab)

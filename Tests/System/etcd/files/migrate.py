@@ -1,48 +1,50 @@
-"""Usage: migrate.py HOLDFAST ETCD-FOLDER PORT. Moves a running etcd with `holdfast migrate`, and interrupts that in several ways."""
+"""Moves a running etcd with `holdfast migrate`, and interrupts that in several ways."""
 
 import contextlib
 import http.client
+import itertools
 import random
+import re
 import select
 import signal
 import socket
 import socketserver
-import subprocess
-import sys
 import threading
 
 from check import PASSWORDS, change, compare, contents, fill
-from servers import Cluster, Lab, Rejected, encode, expect, rejection, run, wait_until
+from harness import Failure, Rejected, encode, expect, rejection, run, wait_until
 
 
 class Migration:
     """A `holdfast migrate` in the background."""
 
-    def __init__(self, lab, source, target, *flags):
-        self.process = subprocess.Popen([lab.holdfast, "migrate", "--from", source, "--to", target, *flags],
-                                        stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    numbers = itertools.count(1)
+
+    def __init__(self, lab, source, target, *flags, timeout="60s"):
+        self.process = lab.start(f"migrate{next(self.numbers)}", lab.holdfast, "migrate", "--from", source, "--to", target, "--timeout", timeout, *flags)
+        # What has been read so far.
         self.output = ""
-        self.limit = threading.Timer(120, self.process.kill)
-        self.limit.daemon = True
-        self.limit.start()
 
     def read_until(self, words):
-        for line in self.process.stdout:
-            self.output += line
-            if words in line:
-                return self
-        raise SystemExit(f"FAILED: migrate does not print {words!r}:\n{self.output}")
+        def line():
+            has_ended = not self.process.is_running()
+            found = re.compile(f"{re.escape(words)}.*\n").search(self.process.output(), len(self.output))
+            if has_ended and not found:
+                raise Failure(f"migrate does not print {words!r}:\n{self.process.output()}")
+            return found
+
+        found = wait_until(f"migrate prints {words!r}", line)
+        self.output = found.string[:found.end()]
+        return self
 
     def read_until_at(self, revision):
-        while int(self.read_until("following: at").output.split("at revision ")[-1].split(",")[0]) < revision:
-            pass
+        wait_until(f"migrate is at revision {revision}",
+                   lambda: int(self.read_until("following: at").output.split("at revision ")[-1].split(",")[0]) >= revision)
 
     def end(self, sending=None):
-        if sending:
-            self.process.send_signal(sending)
-        self.output += self.process.stdout.read()
-        self.limit.cancel()
-        return self.process.wait()
+        code = self.process.stop(sending) if sending else self.process.exit_code()
+        self.output = self.process.output()
+        return code
 
     def expect(self, what, code, *words):
         found = self.end()
@@ -98,9 +100,9 @@ def try_log_in(member):
     return member.token
 
 
-def under_load(lab):
-    source = Cluster(lab, "source", [lab.etcd, "--bcrypt-cost", "4"]).start()
-    target = Cluster(lab, "target", [lab.holdfast, "serve"], offset=10).start()
+def under_load(lab, etcd):
+    source = lab.cluster(name="source", server=etcd, flags=["--bcrypt-cost", "4"]).start()
+    target = lab.cluster(name="target").start()
     fill(source.members[0])
     log_in(source)
     first, writer = source.members[0], Writer(source)
@@ -108,7 +110,7 @@ def under_load(lab):
     first.put("longest", "x" * (1_572_864 - 64))
 
     def migrate(*flags):
-        return Migration(lab, source.endpoints, target.endpoints, "--user", f"root:{PASSWORDS['root']}", "--timeout", "20s", *flags)
+        return Migration(lab, source.endpoints, target.endpoints, "--user", f"root:{PASSWORDS['root']}", *flags)
 
     following = migrate("--follow-only").read_until("following")
     # A linearizable read: the member has applied the claim afterwards.
@@ -117,16 +119,14 @@ def under_load(lab):
     expect("the target serves no reads or writes",
            ["holdfast migrate" in rejection(call, *arguments) for call, *arguments in [(target.members[0].keys,), (target.members[1].put, "k")]],
            [True, True])
-    with contextlib.closing(target.members[2].request("GET", "/readyz")) as connection:
-        expect("the target is not ready", connection.getresponse().status, 503)
+    expect("the target is not ready", target.members[2].fetch("/readyz")[0], 503)
     for number in range(3):
         for cluster in [source, target]:
             cluster.members[number].kill()
-            cluster.start_member(number)
+            cluster.members[number].launch()
         source.members[number].wait_until_ready()
         log_in(source)
         writer.wait_for_more()
-    first = source.members[0]
     following.read_until_at(first.revision())
     expect("it follows while every member of both sides is killed and restarted", following.end(signal.SIGKILL), -9)
 
@@ -142,7 +142,7 @@ def under_load(lab):
     first.call("kv/deleterange", key=encode("batch/"), range_end=encode("batch0"))
     first.call("lease/grant", ID=9, TTL=4000)
     first.put("leased later", lease=9)
-    PASSWORDS["ann"] = "changed during the migration"
+    PASSWORDS["ann"] += ", changed"
     first.call("auth/user/changepw", name="ann", password=PASSWORDS["ann"])
     last.read_until_at(first.revision())
     first.call("kv/compaction", revision=compacted)
@@ -160,8 +160,6 @@ def under_load(lab):
     target.kill()
     log_in(target.start())
     expect("the target restarts, and continues with the next revision", target.members[2].put("new"), revision + 1)
-    source.kill()
-    target.kill()
 
 
 def closed_contents(member, compacted):
@@ -199,12 +197,12 @@ class CutLink(socketserver.ThreadingTCPServer):
                     upstream.sendall(data)
 
 
-def interrupted_switch(lab):
-    source = lab.start_etcd("single")
+def interrupted_switch(lab, etcd):
+    source = lab.member(name="single", server=etcd).start()
     for lease in range(1, 201):
         source.call("lease/grant", ID=lease, TTL=600)
     source.put("key", lease=1)
-    target = Cluster(lab, "second", [lab.holdfast, "serve"], offset=10).start()
+    target = lab.cluster(name="second").start()
 
     def migrate(*flags):
         return Migration(lab, source.endpoint, target.endpoints, *flags)
@@ -212,7 +210,7 @@ def interrupted_switch(lab):
     def stopped(timeout="60s"):
         """A run that has stopped the writes of etcd, and cannot reach the target any more."""
         link = CutLink(target.members[0], source)
-        migration = Migration(lab, source.endpoint, link.endpoint, "--timeout", timeout)
+        migration = Migration(lab, source.endpoint, link.endpoint, timeout=timeout)
         wait_until("the alarm is raised", link.is_cut.is_set)
         return migration
 
@@ -228,9 +226,9 @@ def interrupted_switch(lab):
            (served_keys(target.members[0]), is_open(source), is_open(target.members[0])), (source.keys(), False, True))
     target.kill()
 
-    other = Cluster(lab, "third", [lab.holdfast, "serve", "--quota-backend-bytes", "1000000"], offset=10).start()
+    other = lab.cluster(name="third", flags=["--quota-backend-bytes", "1000000"]).start()
     Migration(lab, source.endpoint, other.endpoints).expect("rejected: a second target", 1, "CORRUPT alarm", "moved elsewhere")
-    run(lab.etcdctl, "--endpoints", source.endpoint, "alarm", "disarm")
+    run(etcd.client, "--endpoints", source.endpoint, "--command-timeout", "60s", "--dial-timeout", "60s", "alarm", "disarm")
     expect("`etcdctl alarm disarm` opens etcd", is_open(source))
     Migration(lab, other.endpoints, source.endpoint).expect("rejected: Holdfast as the source", 1, "--from is a Holdfast cluster")
     Migration(lab, source.endpoint, source.endpoint).expect("rejected: etcd as the target", 1, "--to is etcd")
@@ -240,13 +238,3 @@ def interrupted_switch(lab):
     served_keys(other.members[0])
     other.members[0].put("own")
     Migration(lab, source.endpoint, other.endpoints).expect("rejected: a target with keys", 1, "needs a new one")
-
-
-def main():
-    with Lab(*sys.argv[1:]) as lab:
-        print(f"holdfast migrate from etcd {lab.version}")
-        under_load(lab)
-        interrupted_switch(lab)
-
-
-main()
