@@ -1,0 +1,105 @@
+"""A cluster is backed up under load and restored as another one. Then one of its members continues alone."""
+
+import contextlib
+import json
+import re
+from pathlib import Path
+
+from harness import Cluster, Lab, Member, attempt, expect, run
+from harness.writer import Writer
+
+# A restore and --force-new-cluster raise the revision by at least this.
+REVISION_STEP = 1 << 40
+
+
+def etcdctl(member: Member) -> list[str]:
+    return ["etcdctl", "--endpoints", member.endpoint, "--dial-timeout=60s", "--command-timeout=60s"]
+
+
+def count_keys(member: Member) -> int:
+    return len(re.findall(r"^key\d+$", run(*etcdctl(member), "get", "--prefix", "key", "--keys-only"), re.MULTILINE))
+
+
+def save_under_load(lab: Lab, old: Cluster) -> int:
+    """Writes the files `backup` and `by-etcdctl`, and returns a revision that both contain."""
+    for number in range(1, 51):
+        old[number % 3].put(f"key{number}", f"value{number}")
+    # Enough for many chunks.
+    for number in range(40):
+        old[0].put(f"long{number}", "x" * 100_000)
+    old[1].put("leased", lease=old[0].call("lease/grant", TTL=3600)["ID"])
+    first = old[0].revision()
+    with contextlib.ExitStack() as stack:
+        for writer in [stack.enter_context(Writer(lab.holdfast, member.endpoint)) for member in old]:
+            writer.wait_for_writes(4)
+        run(*etcdctl(old[2]), "snapshot", "save", "by-etcdctl")
+        run(lab.holdfast, "snapshot", "save", "backup", "--endpoint", old[0].endpoint)
+    for file in ["by-etcdctl", "backup"]:
+        size = Path(file).stat().st_size
+        expect(f"{file} has the values in whole pages, and a hash", (size > 4_000_000, size % 512), (True, 32))
+        saved = json.loads(run(lab.holdfast, "snapshot", "status", file, "--write-out", "json"))["revision"]
+        expect(f"{file} is of a revision during the load", first <= saved <= old[0].revision())
+    print(run(lab.holdfast, "snapshot", "status", "backup"), end="")
+    return first
+
+
+def check_rejections(lab: Lab, existing: Member, new: Member) -> None:
+    def is_rejected(file: str, member: Member) -> bool:
+        return attempt(lab.holdfast, "snapshot", "restore", file, *member.identity()).returncode != 0
+
+    backup = Path("backup").read_bytes()
+    Path("short").write_bytes(backup[:1000])
+    Path("long").write_bytes(backup + b"x")
+    Path("changed").write_bytes(backup.replace(b"value7", b"value8"))
+    for file in ["short", "long", "changed", "absent"]:
+        expect(f"the {file} file is rejected", is_rejected(file, new))
+    expect("a rejected restore leaves no directory", new.directory.exists(), False)
+    expect("the directory of an existing member is not replaced", is_rejected("backup", existing))
+
+
+def check_restored(new: Cluster, old_revision: int) -> None:
+    for member in new:
+        expect(f"{member.name} has the keys, but not that of the lease",
+               (member.get("key7"), count_keys(member), member.get("leased")), ("value7", 50, None))
+    expect("the leases are gone", run(*etcdctl(new[0]), "lease", "list"), "found 0 leases\n")
+    revision = new[0].revision()
+    expect("the revision is above all old ones", revision >= old_revision + REVISION_STEP)
+    for earlier in [old_revision, revision - 1]:
+        for command in ["get", "watch"]:
+            done = attempt(*etcdctl(new[0]), command, "key7", f"--rev={earlier}")
+            expect(f"{command} at revision {earlier} finds it compacted", "compacted" in done.stdout + done.stderr)
+    expect("a write follows the raised revision", new[1].put("after", "restore"), revision + 1)
+    new[1].call("lease/grant", TTL=3600)
+    # These reads wait for the last write, so that the hashes are of the same revision.
+    expect("all members have it", [member.get("after") for member in new], ["restore"] * 3)
+    hashes = [json.loads(run(*etcdctl(member), "endpoint", "hashkv", "-w", "json")) for member in new]
+    expect("their hashes are equal", len({one[0]["HashKV"]["hash"] for one in hashes}), 1)
+
+
+def check_survivor(cluster: Cluster) -> None:
+    lost, survivor, _ = cluster
+    lost.put("last", "acknowledged")
+    expect("the last write is read at the survivor", survivor.get("last"), "acknowledged")
+    revision = survivor.revision()
+    cluster.kill()
+    survivor.start("--force-new-cluster")
+    expect("the survivor has all keys", (survivor.get("last"), count_keys(survivor)), ("acknowledged", 50))
+    expect("its revision is above all old ones", survivor.revision() >= revision + REVISION_STEP)
+    lost.launch().process.wait_for_output("peer rejected the connection.*a different cluster")
+    added = cluster.add()
+    run(*etcdctl(survivor), "member", "add", added.name, "--peer-urls", added.peer_url)
+    added.launch("--initial-cluster-state", "existing", among=[survivor, added]).wait_until_ready()
+    expect("a new member joins the survivor", added.get("last"), "acknowledged")
+    expect("all stop cleanly", {member.stop() for member in cluster if member.is_running()}, {0})
+
+
+def test_restore_and_force_new_cluster(lab: Lab) -> None:
+    old, new = lab.cluster(name="old").start(), lab.cluster(name="new")
+    old_revision = save_under_load(lab, old)
+    check_rejections(lab, old[0], new[0])
+    check_restored(new.restore("backup").start(), old_revision)
+    expect("the old cluster is undisturbed", old[0].get("key7"), "value7")
+    old.kill()
+    expect("restored members stop cleanly", [member.stop() for member in new], [0, 0, 0])
+    expect("they start again with what was written", new.start()[2].get("after"), "restore")
+    check_survivor(new)
