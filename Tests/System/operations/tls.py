@@ -1,0 +1,152 @@
+"""Clusters that use only TLS, for clients and for peers."""
+
+import ssl
+from pathlib import Path
+from subprocess import CompletedProcess
+
+from harness import Cluster, Lab, Member, attempt, expect, run, wait_until
+from harness.certificates import Authority
+
+# Other parts use TLS without connection threads, which is the default on two cores.
+THREADS = ["--connection-threads", "2"]
+CURL = ["curl", "-sS", "--max-time", "60"]
+
+
+def revoke(authority: Authority, serial: int) -> None:
+    """Replaces the list of revoked client certificates."""
+    Path("index").write_text(f"R\t300101000000Z\t200101000000Z\t{serial:04X}\tunknown\t/CN=x\n")
+    Path("ca.conf").write_text("[ca]\ndefault_ca=d\n[d]\ndatabase=index\n")
+    run("openssl", "ca", "-gencrl", "-md", "sha256", "-crldays", 30, "-cert", authority.file, "-keyfile", authority.key,
+        "-config", "ca.conf", "-out", "revoked.new")
+    Path("revoked.new").replace("revoked.crl")
+
+
+def credentials(user: str, key_flag: str = "--key") -> list[str]:
+    return ["--cacert", "clients.crt", "--cert", f"{user}.crt", key_flag, f"{user}.key"]
+
+
+def etcdctl(endpoints: str, user: str, timeout: str = "60s") -> list[str]:
+    return ["etcdctl", "--endpoints", endpoints, "--dial-timeout", timeout, "--command-timeout", timeout,
+            *credentials(user)]
+
+
+def read(endpoints: str, user: str, key: str = "greeting") -> str:
+    return run(*etcdctl(endpoints, user), "get", key, "--print-value-only").strip()
+
+
+def fails(*command: str) -> bool:
+    return attempt(*command).returncode != 0
+
+
+def is_rejected(cluster: Cluster, user: str) -> bool:
+    # etcdctl repeats a failed handshake until its timeout.
+    return fails(*etcdctl(cluster.endpoints, user, timeout="5s"), "get", "greeting")
+
+
+def rejects_member(*command: str) -> bool:
+    """holdfast repeats a failed handshake until its timeout, which on a busy machine can end before the first."""
+    def result() -> CompletedProcess[str] | None:
+        done = attempt(*command, "--timeout", "2s")
+        return done if done.returncode == 0 or "certificate verify failed" in done.stderr else None
+    return wait_until("holdfast prints why it rejects the certificate", result).returncode != 0
+
+
+def use_localhost(member: Member) -> None:
+    member.listen_address, member.peer_url = "localhost", f"https://localhost:{member.peer_port}"
+
+
+def check_clients(lab: Lab, cluster: Cluster) -> None:
+    first, endpoints = cluster[0], ["--endpoints", cluster.endpoints]
+    as_ann = [*endpoints, "--timeout", "60s", *credentials("ann", "--cert-key")]
+    run(*etcdctl(cluster.endpoints, "root"), "endpoint", "health")
+    run(*etcdctl(cluster.endpoints, "root"), "put", "greeting", "hello")
+    expect("holdfast reads what etcdctl wrote", run(lab.holdfast, "get", "greeting", "--print-value-only", *as_ann),
+           "hello\n")
+    run(lab.holdfast, "put", "answer", "42", *as_ann)
+    expect("etcdctl reads what holdfast wrote", read(cluster.endpoints, "ann", "answer"), "42")
+    curl = [*CURL, "--fail", *credentials("ann")]
+    expect("curl reads /health", "true" in run(*curl, f"https://localhost:{first.port}/health"))
+    expect("curl reads a key", "NDI=" in run(*curl, "-d", '{"key":"YW5zd2Vy"}', f"{first.url}/v3/kv/range"))
+
+    expect("rejected: a client without TLS", fails(*CURL, f"http://{first.endpoint}/health"))
+    expect("rejected: a client without a certificate", fails(*CURL, "--cacert", "clients.crt", f"{first.url}/health"))
+    expect("rejected: a certificate of another CA", is_rejected(cluster, "mallory"))
+    expect("rejected: a client at the peer port", fails(*CURL, "-k", *credentials("ann"), f"{first.peer_url}/"))
+    expect("holdfast rejects a member of another CA",
+           rejects_member(lab.holdfast, "get", "greeting", *endpoints, "--cacert", "strangers.crt"))
+
+
+def check_members(cluster: Cluster) -> None:
+    root = etcdctl(cluster.endpoints, "root")
+    cluster[0].kill()
+    cluster.leader()
+    run(*root, "put", "greeting", "again")
+    expect("a killed member returns, and has the write that it missed", read(cluster[0].start().url, "root"), "again")
+    added = cluster.add()
+    run(*root, "member", "add", added.name, "--peer-urls", added.peer_url)
+    expect("a new member joins", read(added.start("--initial-cluster-state", "existing").url, "root"), "again")
+
+
+def check_users(lab: Lab, cluster: Cluster) -> None:
+    root = etcdctl(cluster.endpoints, "root")
+    for words in ["user add root --no-password", "user grant-role root root", "user add ann --no-password",
+                  "role add reader", "role grant-permission reader read greeting", "user grant-role ann reader",
+                  "auth enable"]:
+        run(*root, *words.split())
+    expect("the name in a certificate is the user: ann may read", read(cluster.endpoints, "ann"), "again")
+    expect("ann may not write", fails(*etcdctl(cluster.endpoints, "ann"), "put", "greeting", "mine"))
+    run(*root, "put", "greeting", "by root")
+    run(lab.holdfast, "snapshot", "save", "backup", "--endpoint", f"https://localhost:{cluster[1].port}",
+        *credentials("root", "--cert-key"))
+    run(lab.holdfast, "snapshot", "status", "backup")
+
+
+def served_serial(member: Member) -> int:
+    shown = attempt("openssl", "s_client", "-connect", member.endpoint).stdout
+    return int(run("openssl", "x509", "-noout", "-serial", stdin=shown).removeprefix("serial="), 16)
+
+
+def test_client_certificates(lab: Lab) -> None:
+    clients, peers, strangers = (Authority(lab.folder, name) for name in ["clients", "peers", "strangers"])
+    clients.issue("member")
+    peers.issue("peer")
+    root, ann = (clients.issue(user, usage="clientAuth") for user in ["root", "ann"])
+    strangers.issue("mallory", "root", usage="clientAuth")
+    revoke(clients, 31)
+    cluster = lab.cluster(tls=clients.client_context(root), peer_scheme="https", flags=[
+        *THREADS, "--cert-file", "member.crt", "--key-file", "member.key", "--trusted-ca-file", "clients.crt",
+        "--client-cert-auth", "--client-crl-file", "revoked.crl", "--peer-cert-file", "peer.crt", "--peer-key-file",
+        "peer.key", "--peer-trusted-ca-file", "peers.crt", "--peer-client-cert-auth", "--peer-cert-allowed-cn", "peer"])
+    use_localhost(cluster[2])
+    check_clients(lab, cluster.start())
+    check_members(cluster)
+    check_users(lab, cluster)
+
+    renewed = clients.issue("member")
+    wait_until("the new certificate is served without a restart", lambda: served_serial(cluster[0]) == renewed.serial)
+    expect("clients read after the renewal", read(cluster.endpoints, "ann"), "by root")
+    revoke(clients, ann.serial)
+    wait_until("all members reject a revoked certificate",
+               lambda: all(fails(*CURL, *credentials("ann"), f"{member.url}/health") for member in cluster))
+    expect("rejected: a revoked certificate", is_rejected(cluster, "ann"))
+    expect("other certificates stay valid", read(cluster.endpoints, "root"), "by root")
+    expect("all stop cleanly", {member.stop() for member in cluster}, {0})
+
+
+def test_auto_tls(lab: Lab) -> None:
+    """etcd's test suites start their members like this."""
+    unverified = ssl.create_default_context()
+    unverified.check_hostname, unverified.verify_mode = False, ssl.CERT_NONE
+    cluster = lab.cluster(tls=unverified, peer_scheme="https", flags=[*THREADS, "--auto-tls", "--peer-auto-tls"])
+    for member in cluster:
+        use_localhost(member)
+        member.host = "localhost"
+    cluster.start()
+    for words in ["endpoint health", "put greeting hello"]:
+        run("etcdctl", "--endpoints", cluster.endpoints, "--dial-timeout=60s", "--command-timeout=60s",
+            "--insecure-transport=false", "--insecure-skip-tls-verify", *words.split())
+    own, other = (f"{cluster[number].directory}/fixtures/client/cert.pem" for number in [1, 2])
+    get = [lab.holdfast, "get", "greeting", "--print-value-only", "--endpoints", cluster[1].url]
+    expect("holdfast accepts the member's own certificate", run(*get, "--cacert", own, "--timeout", "60s"), "hello\n")
+    expect("curl accepts it", "true" in run(*CURL, "--fail", "--cacert", other, f"{cluster[2].url}/health"))
+    expect("holdfast rejects a certificate that it does not trust", rejects_member(*get, "--cacert", other))
