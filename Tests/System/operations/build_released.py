@@ -1,0 +1,25 @@
+"""Builds the `holdfast` of each released commit for upgrade.py, unless it exists."""
+
+import shutil
+import subprocess
+from pathlib import Path
+
+from harness import ROOT, attempt, programs, run, skip
+
+for commit in ["0b02eb4", "abf8708"]:
+    program = Path(programs.released(commit))
+    if program.exists():
+        continue
+    if attempt("git", "-C", ROOT, "rev-parse", "--verify", f"{commit}^{{commit}}").returncode != 0:
+        skip(f"upgrade: this clone has no commit {commit}")
+        continue
+    package = program.parents[2]
+    shutil.rmtree(package, ignore_errors=True)
+    package.mkdir(parents=True)
+    archive = package / "sources.tar"
+    run("git", "-C", ROOT, "archive", "--output", archive, commit)
+    run("tar", "-xf", archive, "-C", package)
+    archive.unlink()
+    # The optimiser would take three quarters of the time, and the test needs no speed.
+    subprocess.run(["swift", "build", "--package-path", package, "-c", "release", "-Xswiftc", "-Onone",
+                    "--product", "holdfast"], check=True)

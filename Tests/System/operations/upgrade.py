@@ -1,0 +1,68 @@
+"""A cluster of a released commit is upgraded, goes back, and is upgraded again, while clients of that release write."""
+
+import re
+
+from harness import Cluster, Lab, Server, attempt, expect, programs, run, wait_until
+from harness.writer import FAILOVER_SECONDS, Baseline, Writer
+
+# A request of more than 8 MiB needs this feature level, and the flag.
+LONG_LEVEL, LONG_FLAGS, LONG_VALUE = 3, ["--max-request-bytes", "12000000"], "x" * 9_000_000
+
+
+def restart_each(step: str, cluster: Cluster, writer: Writer, server: Server, *flags: str) -> None:
+    """Uses each service after each restart."""
+    variables = {"HOLDFAST_ENDPOINTS": cluster.endpoints, "HOLDFAST_TIMEOUT": "60s"}
+    for member in cluster:
+        text = f"{step}, {member.name}"
+        expect(f"{text} stops cleanly", member.stop(), 0)
+        member.server = server
+        expect(f"{text} has every acknowledged write", writer.missing_at(member.start(*flags).endpoint), set())
+        run(writer.program, "topic", "publish", "events", text, environment=variables)
+        run(writer.program, "lock", "jobs", "--", "true", environment=variables)
+        run(writer.program, "unique", "claim", "users", text, "ann", environment=variables)
+
+
+def check_upgrade(lab: Lab, commit: str, level: int, too_old: str) -> None:
+    """A new cluster of the commit has the feature level `level`. In a cluster above it, the commit logs `too_old`."""
+    older, newer = Server(programs.released(commit)), programs.holdfast()
+    raises_level = level < int(re.findall(r"feature level: (\d+)", run(newer.path, "version"))[0])
+    cluster = lab.cluster(server=older).start()
+    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
+    # A new cluster reaches its level shortly after it has a leader.
+    wait_until("there is a topic", lambda: attempt(older.path, "topic", "configure", "events", *at).returncode == 0)
+    run(older.path, "unique", "configure", "users", *at)
+
+    with Baseline(lab, older.path) as baseline, Writer(older.path, cluster.endpoints) as writer:
+        writer.wait_for_writes()
+        restart_each("upgrade", cluster, writer, newer, *LONG_FLAGS)
+        if level < LONG_LEVEL:
+            expect("a long value is rejected until the upgrade is finished",
+                   "holdfast upgrade finish" in attempt(newer.path, "put", "long", *at, stdin=LONG_VALUE).stderr)
+        restart_each("back", cluster, writer, older)
+        restart_each("second upgrade", cluster, writer, newer, *LONG_FLAGS)
+        baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
+
+    status = f"feature level {level}: {'all members are upgraded' if raises_level else 'no upgrade is in progress'}"
+    expect("the level has not risen by itself", run(newer.path, "upgrade", "status", *at)[:len(status)], status)
+    run(newer.path, "upgrade", "finish", *at)
+    run(newer.path, "put", "long", *at, stdin=LONG_VALUE)
+    last = cluster[2]
+    expect("a member stops cleanly after the upgrade is finished", last.stop(), 0)
+    last.server = older
+    if raises_level:
+        last.launch().process.exit_code()
+        expect("the older release ends, and logs why", too_old in last.process.output())
+    else:
+        last.start(*LONG_FLAGS)
+        expect("at the same level the older release still serves", writer.missing_at(last.endpoint), set())
+        expect("it stops cleanly", last.stop(), 0)
+    last.server = newer
+    expect("the newer release continues with the data", writer.missing_at(last.start(*LONG_FLAGS).endpoint), set())
+
+
+def test_from_0b02eb4(lab: Lab) -> None:
+    check_upgrade(lab, "0b02eb4", level=2, too_old="this release is older than the cluster")
+
+
+def test_from_abf8708(lab: Lab) -> None:
+    check_upgrade(lab, "abf8708", level=4, too_old="this release is too old for the cluster")
