@@ -1,7 +1,10 @@
 """Calls over gRPC with requests built by `messages`, and responses in a form that two servers can be compared by."""
 
+import functools
+
 import grpc
 
+from harness.checks import DEADLINE_SECONDS, wait_until
 from harness.messages import METHODS, decode, defaults_dropped, encode
 
 OPTIONS = [("grpc.max_receive_message_length", -1), ("grpc.max_send_message_length", -1),
@@ -20,7 +23,7 @@ class Server:
         self.address = address
         self.channel = grpc.insecure_channel(address, options=OPTIONS)
 
-    def raw(self, path, body, streams=False, metadata=None, timeout=20):
+    def raw(self, path, body, streams=False, metadata=None, timeout=DEADLINE_SECONDS):
         make = self.channel.unary_stream if streams else self.channel.unary_unary
         call = make(path)(body, timeout=timeout, metadata=metadata)
         return list(call) if streams else [call]
@@ -39,6 +42,32 @@ class Server:
 
     def close(self):
         self.channel.close()
+
+
+def grpc_of(member):
+    """The connection to a member of the harness. Each start gets a new one, which has no backoff from the time that it was down."""
+    return _connection(member.endpoint, member.process)
+
+
+@functools.cache
+def _connection(address, _process):
+    return Server(address)
+
+
+def status_of(member):
+    """Empty while the member does not respond."""
+    kind, body = grpc_of(member).call("/etcdserverpb.Maintenance/Status", {}, timeout=10)
+    return body[0] if kind == "ok" else {}
+
+
+def agreed_leader(cluster, among):
+    """Waits until the members with these numbers name one of them as the leader, and returns its number."""
+    def leaders():
+        statuses = {number: status_of(cluster[number]) for number in among}
+        named = {status.get("leader") for status in statuses.values()}
+        return [number for number, status in statuses.items() if status and named == {status["header"]["member_id"]}]
+
+    return wait_until(f"members {list(among)} agree on a leader", leaders)[0]
 
 
 def normal(result):

@@ -1,9 +1,12 @@
 """What Holdfast returns differently from etcd on purpose, as the page of differences lists it. The list is closed: any other
 difference fails the check, and so does a comparison that names an entry and finds no difference."""
 
+import contextlib
 import os
 import pathlib
 import re
+
+from harness.checks import Failure
 
 PAGE = pathlib.Path(__file__).parents[3] / "Sources/Manual/differences.md"
 ROWS = re.findall(r"^\| `([a-z0-9-]+)` \| ([0-9., ]*) \| (.+) \|$", PAGE.read_text(), re.MULTILINE)
@@ -74,3 +77,15 @@ class Ledger:
         for failure in self.failures[:shown]:
             print(f"  {failure}")
         return not self.failures
+
+
+@contextlib.contextmanager
+def reporting(title, version=None):
+    """A ledger that is printed at the end, also after an exception. A difference in it fails the test."""
+    ledger = Ledger(version)
+    try:
+        yield ledger
+    finally:
+        has_passed = ledger.report(title)
+    if not has_passed:
+        raise Failure(title)

@@ -1,13 +1,11 @@
-"""Changes of the members, of the leader and their rejections: the same steps with Holdfast and with etcd, compared.
-`cluster.py --binary PATH --port FIRST [--etcd PATH]`; uses 40 ports from FIRST on and directories of its own."""
+"""Changes of the members, of the leader and their rejections: the same steps with Holdfast and with etcd, compared."""
 
-import argparse
-import sys
-import tempfile
+import shutil
 import time
 
-from harness.differences import Ledger
-from processes import Members, eventually, version_of
+from harness import wait_until
+from harness.calls import agreed_leader, grpc_of, status_of
+from harness.differences import reporting
 
 C, M, KV = "/etcdserverpb.Cluster/", "/etcdserverpb.Maintenance/", "/etcdserverpb.KV/"
 NOBODY = 77
@@ -24,35 +22,40 @@ def told(server, method, request):
     return answer
 
 
+def launch(side, number, members, state="new"):
+    side[number].launch("--initial-cluster-state", state, among=[side[n] for n in members])
+
+
+def forget(member):
+    shutil.rmtree(member.directory, ignore_errors=True)
+
+
 class Both:
-    """Two clusters that take the same steps; the second one may be missing."""
+    """Two clusters that take the same steps."""
 
     def __init__(self, ledger, ours, theirs):
-        self.ledger, self.sides = ledger, [side for side in (ours, theirs) if side]
+        self.ledger, self.sides = ledger, [ours, theirs]
         self.ids = [{} for _ in self.sides]
 
-    def start(self, number, members, state="new", **flags):
+    def start(self, number, members, state="new"):
         for side in self.sides:
-            side[number].start([side[n] for n in members], state, **flags)
+            launch(side, number, members, state)
 
     def wait(self, what, condition):
         for side in self.sides:
-            self.ledger.holds(f"{what}: {side.binary}", eventually(lambda: condition(side)))
-
-    def pause(self, seconds):
-        if len(self.sides) > 1:
-            time.sleep(seconds)
+            wait_until(f"{what}: {side.name}", lambda: condition(side))
 
     def normal(self, place, result):
         kind, body = result
         if kind != "ok":
             return result
         names = {number: f"m{n}" for n, number in self.ids[place].items()}
-        base = self.sides[place].port
+        ports = {one.port: b":client of " + one.name.encode() for one in self.sides[place]}
+        ports |= {one.peer_port: b":peer of " + one.name.encode() for one in self.sides[place]}
 
         def url(text):
             head, _, port = text.rpartition(b":")
-            return head + b":+%d" % (int(port) - base)
+            return head + ports.get(int(port), b":" + port)
 
         def member(one):
             one = dict(one, ID=names.get(one["ID"], "new"))
@@ -72,17 +75,14 @@ class Both:
 
     def ask(self, at, method, request, allowed=None, what=""):
         """`request` makes the request from the side and its ids. Returns what each side sent."""
-        answers = [told(side[at].server, method, request(side, self.ids[place])) for place, side in enumerate(self.sides)]
+        answers = [told(grpc_of(side[at]), method, request(side, self.ids[place])) for place, side in enumerate(self.sides)]
         normal = [self.normal(place, answer) for place, answer in enumerate(answers)]
         name = f"{what or method} at m{at}"
-        if len(self.sides) > 1:
-            self.ledger.same(name, normal[0], normal[1], allowed)
-        elif allowed is None:
-            self.ledger.holds(name, normal[0][0] != "UNIMPLEMENTED", normal[0])
+        self.ledger.same(name, normal[0], normal[1], allowed)
         return answers
 
     def add(self, at, number, learner=0, what=""):
-        answers = self.ask(at, C + "MemberAdd", lambda side, _: {"peerURLs": [side[number].peer.encode()], "isLearner": learner},
+        answers = self.ask(at, C + "MemberAdd", lambda side, _: {"peerURLs": [side[number].peer_url.encode()], "isLearner": learner},
                            what=what or f"MemberAdd m{number}")
         for place, (kind, body) in enumerate(answers):
             if kind == "ok":
@@ -101,10 +101,10 @@ class Both:
 def alone(both):
     """m0 alone."""
     both.start(0, [0])
-    both.wait("m0 leads", lambda side: side.leader([0]) == 0)
-    both.wait("m0 has a name", lambda side: side[0].server.call(C + "MemberList", {})[1][0]["members"][0].get("name"))
+    both.wait("m0 leads", lambda side: agreed_leader(side, [0]) == 0)
+    both.wait("m0 has a name", lambda side: grpc_of(side[0]).call(C + "MemberList", {})[1][0]["members"][0].get("name"))
     for place, side in enumerate(both.sides):
-        both.ids[place][0] = side[0].status()["leader"]
+        both.ids[place][0] = status_of(side[0])["leader"]
     both.list(0, "of one")
     urls = lambda *texts: lambda *_: {"peerURLs": list(texts)}
     for texts in ([], [b""], [b"nope"], [b"http://127.0.0.1"], [b"http://127.0.0.1:1/x"], [b"http://127.0.0.1:1/"],
@@ -120,7 +120,7 @@ def alone(both):
     both.ask(0, M + "MoveLeader", lambda *_: {}, what="MoveLeader to nobody")
     both.about(0, C + "MemberUpdate", NOBODY, peerURLs=[b"http://127.0.0.1:1"])
     both.ask(0, M + "Defragment", lambda *_: {})
-    ours = both.sides[0][0].server
+    ours = grpc_of(both.sides[0][0])
     for request in ({"peerURLs": [b"unix://x:1"]}, {"peerURLs": [b"http://127.0.0.1:0"]},
                     {"peerURLs": [b"unix://127.0.0.1:1"]}, {"peerURLs": [b"http://0.0.0.0:1"]}):
         both.ledger.alone(f"MemberAdd {request}", ours.call(C + "MemberAdd", request),
@@ -132,7 +132,7 @@ def alone(both):
 
 def downgrades(both):
     """etcd 3.4 does not know the method."""
-    ours = both.sides[0][0].server
+    ours = grpc_of(both.sides[0][0])
     invalid = ("INVALID_ARGUMENT", "etcdserver: invalid downgrade target version")
     malformed = ("INVALID_ARGUMENT", "etcdserver: wrong downgrade target version format")
     for action in (0, 1):
@@ -146,20 +146,20 @@ def downgrades(both):
 
 def learner(both):
     """m1 comes as a learner, and is promoted."""
-    both.ask(0, C + "MemberAdd", lambda side, _: {"peerURLs": [side[2].peer.encode(), side[1].peer.encode()], "isLearner": 1},
+    both.ask(0, C + "MemberAdd", lambda side, _: {"peerURLs": [side[2].peer_url.encode(), side[1].peer_url.encode()], "isLearner": 1},
              what="MemberAdd of a learner with two URLs")
     for place, side in enumerate(both.sides):
-        _, body = side[0].server.call(C + "MemberList", {})
+        _, body = grpc_of(side[0]).call(C + "MemberList", {})
         both.ids[place][1] = next(m["ID"] for m in body[0]["members"] if m["ID"] != both.ids[place][0])
     both.add(0, 3, learner=1, what="MemberAdd of a second learner")
     both.add(0, 2, learner=1, what="MemberAdd of a URL of two")
     both.about(0, C + "MemberPromote", 1)
     both.about(0, M + "MoveLeader", 1)
     for place, side in enumerate(both.sides):
-        taken = told(side[0].server, C + "MemberUpdate", {"ID": both.ids[place][1], "peerURLs": [side[0].peer.encode()]})
+        taken = told(grpc_of(side[0]), C + "MemberUpdate", {"ID": both.ids[place][1], "peerURLs": [side[0].peer_url.encode()]})
         both.ledger.holds("MemberUpdate to a URL that is taken",
                           taken == ("FAILED_PRECONDITION", "etcdserver: Peer URLs already exists"), taken)
-    both.ask(0, C + "MemberUpdate", lambda side, ids: {"ID": ids[1], "peerURLs": [side[1].peer.encode()]}, "learner-update",
+    both.ask(0, C + "MemberUpdate", lambda side, ids: {"ID": ids[1], "peerURLs": [side[1].peer_url.encode()]}, "learner-update",
              "MemberUpdate of a learner")
     both.about(0, C + "MemberRemove", 1)
     both.about(0, C + "MemberRemove", 1)
@@ -169,8 +169,10 @@ def learner(both):
     both.add(0, 1, learner=1)
     both.list(0, "with a learner that was not started")
     both.start(1, [0, 1], "existing")
-    both.wait("the learner follows", lambda side: side[1].status().get("leader") and side[1].status().get("isLearner"))
-    time.sleep(1)
+    both.wait("the learner follows", lambda side: status_of(side[1]).get("leader") and status_of(side[1]).get("isLearner"))
+    both.wait("the learner has a name", lambda side: any(
+        m.get("name") == b"m1" for m in grpc_of(side[0]).call(C + "MemberList", {})[1][0]["members"]))
+    both.wait("the learner has caught up", lambda side: status_of(side[1]).get("raftAppliedIndex") == status_of(side[0])["raftIndex"])
     for method, request in ((KV + "Range", {"key": b"a"}), (KV + "Put", {"key": b"a"}), (KV + "Txn", {}), (C + "MemberList", {}),
                             (C + "MemberRemove", {"ID": NOBODY}), (M + "MoveLeader", {}), (M + "Defragment", {}),
                             ("/grpc.health.v1.Health/Check", {})):
@@ -178,7 +180,7 @@ def learner(both):
     both.ask(1, KV + "Range", lambda *_: {"key": b"a", "serializable": 1}, what="a serializable range at a learner")
     both.about(0, C + "MemberPromote", 1)
     both.about(0, C + "MemberPromote", 1)
-    both.wait("m1 is no learner", lambda side: side[1].status() and not side[1].status().get("isLearner"))
+    both.wait("m1 is no learner", lambda side: status_of(side[1]) and not status_of(side[1]).get("isLearner"))
     both.list(1, "after the promotion")
     both.about(1, M + "MoveLeader", 0)
 
@@ -187,19 +189,19 @@ def add_in_their_time(both):
     """m2, which etcd does not take at once."""
     added = []
     for place, side in enumerate(both.sides):
-        request = {"peerURLs": [side[2].peer.encode()]}
-        answer = side[1].server.call(C + "MemberAdd", request)
+        request = {"peerURLs": [side[2].peer_url.encode()]}
+        answer = grpc_of(side[1]).call(C + "MemberAdd", request)
         if place == 1 and answer[0] == "UNAVAILABLE":
             both.ledger.same("MemberAdd just after a promotion", added[0], both.normal(place, answer), "new-connection")
             heard = [answer]
-            eventually(lambda: heard.append(side[1].server.call(C + "MemberAdd", request)) or heard[-1][0] != "UNAVAILABLE")
+            wait_until("etcd takes m2",
+                       lambda: heard.append(grpc_of(side[1]).call(C + "MemberAdd", request)) or heard[-1][0] != "UNAVAILABLE")
             answer = heard[-1]
         added.append(both.normal(place, answer))
         if answer[0] == "ok":
             both.ids[place][2] = answer[1][0]["member"]["ID"]
     both.ledger.holds("m2 is added", added[0][0] == "ok", added[0])
-    if len(added) > 1:
-        both.ledger.same("MemberAdd m2", added[0], added[1])
+    both.ledger.same("MemberAdd m2", added[0], added[1])
 
 
 def voters(both):
@@ -209,24 +211,24 @@ def voters(both):
     both.add(0, 3, what="MemberAdd while one was not started")
     both.start(2, [0, 2], "existing")
     for side in both.sides:
-        code, said = side[2].exit_code(), side[2].said()
-        both.ledger.holds(f"a list with too few members is refused by {side.binary}",
+        code, said = side[2].process.exit_code(), side[2].process.output()
+        both.ledger.holds(f"a list with too few members is refused by {side.name}",
                           code == 1 and "member count is unequal" in said, f"{code} {said[-300:]}")
-        side[2].forget()
+        forget(side[2])
     both.start(2, [0, 1, 2], "existing")
-    both.wait("m2 follows", lambda side: side[2].status().get("leader"))
+    both.wait("m2 follows", lambda side: status_of(side[2]).get("leader"))
     both.wait("m2 has a name", lambda side: any(
-        m.get("name") == b"m2" for m in side[0].server.call(C + "MemberList", {})[1][0]["members"]))
+        m.get("name") == b"m2" for m in grpc_of(side[0]).call(C + "MemberList", {})[1][0]["members"]))
     both.list(2, "of three")
-    leaders = [side.leader([0, 1, 2]) for side in both.sides]
+    leaders = [agreed_leader(side, [0, 1, 2]) for side in both.sides]
     both.ledger.holds("m0 leads still", set(leaders) == {0}, leaders)
     # Whether the new voter counts yet is for the leader to say, and it does so by itself.
-    both.wait("leadership moves to m2", lambda side: side[0].server.call(
+    both.wait("leadership moves to m2", lambda side: grpc_of(side[0]).call(
         M + "MoveLeader", {"targetID": both.ids[both.sides.index(side)][2]})[0] == "ok")
     both.about(0, M + "MoveLeader", 1)
     both.about(2, M + "MoveLeader", NOBODY)
     both.about(2, M + "MoveLeader", 0)
-    both.pause(ETCD_PATIENCE)
+    time.sleep(ETCD_PATIENCE)
     for side in both.sides:
         side[2].kill()
     time.sleep(2)
@@ -238,8 +240,8 @@ def voters(both):
     both.list(0, "without the dead one")
     both.about(0, C + "MemberRemove", 1)
     for side, expected in zip(both.sides, (1, 0)):
-        both.ledger.holds(f"a removed member of {side.binary} ends", side[1].exit_code() == expected, side[1].said()[-300:])
-    said = both.sides[0][1].said()
+        both.ledger.holds(f"a removed member of {side.name} ends", side[1].process.exit_code() == expected, side[1].process.output()[-300:])
+    said = both.sides[0][1].process.output()
     both.ledger.alone("it says so", "was removed from the cluster" in said and "empty directory" in said, True, "removed-exit")
     both.list(0, "of one again")
 
@@ -247,57 +249,49 @@ def voters(both):
 def joining(ours, ledger):
     """What a member that wants to join is rejected for: ours alone, after `voters`."""
     def refused(what, number, members, words):
-        ours[number].forget()
-        ours[number].start([ours[n] for n in members], "existing")
-        code, said = ours[number].exit_code(), ours[number].said()
+        forget(ours[number])
+        launch(ours, number, members, "existing")
+        code, said = ours[number].process.exit_code(), ours[number].process.output()
         line = said.splitlines()[-1] if said else ""
         ledger.holds(f"{what} is refused", code == 1 and all(word in line for word in words), f"{code} {line}")
 
     refused("a member that was not added", 4, [0, 4], ["cannot join", "has no member with the peer URLs", "holdfast member add"])
     refused("a member that nobody answers", 5, [4, 5], ["cannot join", "connection refused"])
     refused("a member that lists itself alone", 6, [6], ["cannot join", "lists only this member"])
-    ours[1].start([ours[0], ours[1]], "existing")
-    code, said = ours[1].exit_code(), ours[1].said()
+    launch(ours, 1, [0, 1], "existing")
+    code, said = ours[1].process.exit_code(), ours[1].process.output()
     ledger.holds("the directory of a removed member is refused", code == 1 and "was removed" in said.splitlines()[-1], said[-300:])
-    added = ours[0].server.call(C + "MemberAdd", {"peerURLs": [ours[4].peer.encode()]})
+    added = grpc_of(ours[0]).call(C + "MemberAdd", {"peerURLs": [ours[4].peer_url.encode()]})
     ledger.holds("a voter is added", added[0] == "ok", added)
-    ours[4].forget()
-    ours[4].start([ours[0], ours[4]], "existing")
-    ledger.holds("it joins", eventually(lambda: ours[4].status().get("leader")), ours[4].said()[-300:])
+    forget(ours[4])
+    launch(ours, 4, [0, 4], "existing")
+    wait_until("it joins", lambda: status_of(ours[4]).get("leader"))
     ledger.holds("it stops with 0", ours[4].stop() == 0)
-    ours[4].start([ours[4]], "existing")
-    ledger.holds("it comes back whatever the list says", eventually(lambda: ours[4].status().get("leader")), ours[4].said()[-300:])
+    launch(ours, 4, [4], "existing")
+    wait_until("it comes back whatever the list says", lambda: status_of(ours[4]).get("leader"))
     ledger.holds("it stops with 0 again", ours[4].stop() == 0)
-    ours[4].start([ours[0], ours[4]], "new")
-    ledger.holds("it comes back as a member of a new cluster as well", eventually(lambda: ours[4].status().get("leader")),
-                 ours[4].said()[-300:])
+    launch(ours, 4, [0, 4], "new")
+    wait_until("it comes back as a member of a new cluster as well", lambda: status_of(ours[4]).get("leader"))
     ledger.holds("it stops with 0 once more", ours[4].stop() == 0)
-    ours[4].forget()
+    forget(ours[4])
     refused("an empty directory for a member that had another one", 4, [0, 4], ["cannot join", "was started before"])
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--binary", required=True)
-    parser.add_argument("--port", type=int, required=True)
-    parser.add_argument("--etcd")
-    options = parser.parse_args()
-    ledger = Ledger(version_of(options.etcd) if options.etcd else None)
-    with tempfile.TemporaryDirectory() as directory:
-        ours = Members(options.binary, options.port, f"{directory}/ours")
-        theirs = Members(options.etcd, options.port + 20, f"{directory}/theirs") if options.etcd else None
-        both = Both(ledger, ours, theirs)
-        try:
-            alone(both)
-            downgrades(both)
-            learner(both)
-            voters(both)
-            joining(ours, ledger)
-        finally:
-            for side in both.sides:
-                side.end()
-    return 0 if ledger.report("changes of the members") else 1
+def seven(lab, **options):
+    """Servers sort the URLs of a member, so on both sides the peer ports rise with the members' numbers."""
+    side = lab.cluster(7, **options)
+    for member, peer in zip(side, sorted((one.peer_port, one.peer_url) for one in side)):
+        member.peer_port, member.peer_url = peer
+    return side
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+def check(lab, etcd):
+    version = etcd.version
+    with reporting(f"changes of the members, against etcd {version}", version) as ledger:
+        ours = seven(lab, name=f"holdfast-beside-{version}")
+        both = Both(ledger, ours, seven(lab, name=f"etcd-{version}", server=etcd, flags=["--logger", "zap", "--log-level", "error"]))
+        alone(both)
+        downgrades(both)
+        learner(both)
+        voters(both)
+        joining(ours, ledger)

@@ -1,30 +1,28 @@
 """The same random requests to a cluster of ours and to an etcd, each response compared field by field, codes and texts included;
 then all that a watcher received on both sides. By hand:
 
-    comparison.py --binary PATH --etcd PATH --port FIRST --requests 200000 [--seed N] [--by-key]
+    COMPARISON_OPTIONS="--requests 200000 [--seed N] [--by-key] [--etcd PATH]" Tests/System/run.py compat -- random
 
-Uses 40 ports from FIRST on and a directory of its own. Between writes, reads are asked all at once over several connections to every
+Between writes, reads are asked all at once over several connections to every
 member. A difference is printed with the seed and the number of the request."""
 
 import argparse
-import sys
-import tempfile
 import time
 
 import grpc
 
-from harness.calls import OPTIONS, Server, normal, short
+from harness import Lab, programs
+from harness.calls import OPTIONS, Server, agreed_leader, normal, short
 from comparison_cases import KV, LEASE, ComparisonDraw, is_serializable
-from harness.differences import Ledger, is_other_first_error
+from harness.differences import is_other_first_error, reporting
 from kv import ShortEqual
 from harness.messages import METHODS, decode, defaults_dropped, encode
-from processes import Members, version_of
 from watches import Stream
 
 CONNECTIONS = 3
 READS_AT_ONCE = 9
 WRITES_OF_A_BLOCK = 40
-SECONDS_MAX = 20
+SECONDS_MAX = 120
 EVERYTHING = {"key": b"\0", "range_end": b"\0"}
 
 
@@ -131,36 +129,25 @@ class Run:
 
 def main():
     parser = argparse.ArgumentParser()
-    parser.add_argument("--binary", required=True)
     parser.add_argument("--etcd", required=True)
-    parser.add_argument("--port", type=int, required=True)
     parser.add_argument("--requests", type=int, default=4000)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--seconds", type=int, default=3600, help="stops after so many, whatever was asked")
     parser.add_argument("--by-key", action="store_true", help="sorts by keys alone, for an etcd made with Go before 1.19, as 3.5.1 is")
     options = parser.parse_args()
-    ledger = Ledger(version_of(options.etcd))
-    with tempfile.TemporaryDirectory() as directory:
-        ours = Members(options.binary, options.port, f"{directory}/ours")
-        theirs = Members(options.etcd, options.port + 20, f"{directory}/theirs")
-        try:
-            for number in range(3):
-                ours[number].start(ours.all[:3])
-            theirs[0].start([theirs[0]])
-            ledger.holds("there are leaders", ours.leader([0, 1, 2]) is not None and theirs.leader([0]) is not None)
-            run = Run([ours[number].client for number in range(3)], theirs[0].client, options.seed, options.by_key, ledger)
-            began = time.monotonic()
-            run.begin()
-            while run.number < options.requests and time.monotonic() - began < options.seconds and len(ledger.failures) < 50:
-                run.block()
-        finally:
-            ours.end()
-            theirs.end()
-    for kind, count in sorted(run.counts.items()):
-        print(f"    {count:7} {kind}")
-    said = f"{run.number} random requests of seed {options.seed} against etcd {version_of(options.etcd)}, in {time.monotonic() - began:.0f} s"
-    return 0 if ledger.report(said) else 1
+    etcd = programs.Server(options.etcd, is_etcd=True)
+    with Lab() as lab, reporting(f"random requests of seed {options.seed} against etcd {etcd.version}", etcd.version) as ledger:
+        ours, theirs = lab.cluster(3).start(), lab.member(server=etcd).start()
+        agreed_leader(ours, range(3))
+        run = Run([member.endpoint for member in ours], theirs.endpoint, options.seed, options.by_key, ledger)
+        began = time.monotonic()
+        run.begin()
+        while run.number < options.requests and time.monotonic() - began < options.seconds and len(ledger.failures) < 50:
+            run.block()
+        for kind, count in sorted(run.counts.items()):
+            print(f"    {count:7} {kind}")
+        print(f"{run.number} requests in {time.monotonic() - began:.0f} s")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

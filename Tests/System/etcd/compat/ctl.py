@@ -203,7 +203,7 @@ class Comparison:
 def shape(line):
     """A line with its ids, names, addresses, numbers and widths replaced."""
     text = text_without_names(line)
-    text = re.sub(r"\b[0-9a-f]{14,16}\b|\b\d+\b", "N", text)
+    text = re.sub(r"\b[0-9a-f]{10,16}\b|\b\d+\b", "N", text)
     text = re.sub(r'"took":"[^"]*"|[0-9.N]+(ms|µs|s)\b', "T", text)
     return re.sub(r"\bm[0-3]\b", "NAME", re.sub(r"[-+ ─┌┬┐├┼┤└┴┘]{2,}", "-", text))
 

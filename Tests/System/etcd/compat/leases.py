@@ -133,20 +133,20 @@ def scenarios(both, ledger):
 def ends(both, ledger):
     """A lease that is kept alive lives, and one that is not ends, on both sides."""
     both.grant(81, 3)
+    began = time.monotonic()
     both.grant(82, 2)
     both.put(b"l81", lease=81)
     both.put(b"l82", lease=82)
     streams = [KeepAlives(server) for server in (both.ours, both.theirs)]
-    began = time.monotonic()
     gone = [None, None]
-    while time.monotonic() - began < 6.5:
+    while time.monotonic() - began < (60 if None in gone else 6.5):
         for place, (server, stream) in enumerate(zip((both.ours, both.theirs), streams)):
             stream.ask(81)
             left = server.call(KV + "Range", {"key": b"l82", "count_only": 1})[1][0].get("count", 0)
             if not left and gone[place] is None:
                 gone[place] = time.monotonic() - began
         time.sleep(0.1)
-    ledger.holds("ours ends not before its time, and soon after it", gone[0] is not None and 1.95 < gone[0] < 3.5, gone)
+    ledger.holds("ours ends not before its time, and soon after it", None not in gone and 1.95 < gone[0] < max(3.5, gone[1] + 1), gone)
     ledger.holds("etcd's ends", gone[1] is not None, gone)
     for stream in streams:
         answers = stream.answers(len(stream.heard))

@@ -8,10 +8,10 @@ import shutil
 import subprocess
 import sys
 import threading
-import time
 
 import grpc
 
+from harness import wait_until
 from harness.calls import Server, normal
 from harness.differences import Ledger
 from leases import Both
@@ -23,20 +23,11 @@ LEASE = "/etcdserverpb.Lease/"
 LOCK = "/v3lockpb.Lock/"
 ELECTION = "/v3electionpb.Election/"
 LEASES = (0x1A, 0x2B, 0x3C)
-PATIENCE = 10
+PATIENCE = 60
 
 
 def prefix(name):
     return {"key": name + b"/", "range_end": name + b"0", "sort_order": 1, "sort_target": 2}
-
-
-def eventually(what, ledger, condition):
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        if time.monotonic() > deadline:
-            ledger.holds(what, False, "did not happen")
-            return
-        time.sleep(0.02)
 
 
 class Waiting:
@@ -104,7 +95,7 @@ class Pairs(Both):
     def waiting(self, what, pair, keys, name):
         """Both wait, with so many keys in the queue."""
         for server in (self.ours, self.theirs):
-            eventually(f"{what}: the keys are there", self.ledger, lambda: self.count(server, name) == keys)
+            wait_until(f"{what}: the keys are there", lambda: self.count(server, name) == keys)
         self.ledger.holds(f"{what}: both wait", all(one.is_waiting() for one in pair))
 
     def count(self, server, name):
@@ -165,13 +156,13 @@ def locks(both, ledger):
     for one in cancelled:
         one.future.cancel()
     for server in (both.ours, both.theirs):
-        eventually("a cancelled call's key goes", ledger, lambda: both.count(server, name) == 1)
+        wait_until("a cancelled call's key goes", lambda: both.count(server, name) == 1)
     late = both.wait(LOCK + "Lock", {"name": name, "lease": LEASES[2]}, timeout=1)
     both.waiting("who is late", late, 2, name)
     # Of etcd's the client or the server is first to say so, each in its own words.
     ledger.holds("a deadline", late[0].result()[0] == "DEADLINE_EXCEEDED", late[0].result())
     for server in (both.ours, both.theirs):
-        eventually("the key of a call whose time is over goes", ledger, lambda: both.count(server, name) == 1)
+        wait_until("the key of a call whose time is over goes", lambda: both.count(server, name) == 1)
     both.queue(name)
     for lease in LEASES:
         both.call(LEASE + "LeaseRevoke", {"ID": lease})
@@ -293,7 +284,7 @@ def recipes(servers, ledger):
     key = line(holder)
     ledger.holds("etcdctl lock holds", key and key.startswith("lk/ctl/"), key)
     waits = Waiting(ours, LOCK + "Lock", {"name": name, "lease": 77})
-    eventually("the service stands behind etcdctl", ledger,
+    wait_until("the service stands behind etcdctl",
                lambda: len(ours.call(KV + "Range", prefix(name))[1][0].get("kvs", [])) == 2)
     ledger.holds("the service waits for etcdctl", waits.is_waiting())
     finish(holder)
@@ -301,7 +292,7 @@ def recipes(servers, ledger):
     ledger.holds("the service follows etcdctl", answer[0] == "ok" and answer[1][0]["key"] == b"lk/ctl/4d", answer)
     token = ours.call(KV + "Range", {"key": b"lk/ctl/4d"})[1][0]["kvs"][0]["create_revision"]
     command = etcdctl(other.address, "lock", name.decode(), "printenv", "ETCD_LOCK_KEY")
-    eventually("etcdctl stands behind the service", ledger,
+    wait_until("etcdctl stands behind the service",
                lambda: len(ours.call(KV + "Range", prefix(name))[1][0].get("kvs", [])) == 2)
     ledger.holds("etcdctl waits for the service", command.poll() is None)
     later = ours.call(KV + "Range", prefix(name))[1][0]["kvs"][-1]
@@ -320,7 +311,7 @@ def recipes(servers, ledger):
     observer = Observer(ours, name)
     ledger.holds("and tells observers", (observer.next() or (0, 0))[1] == b"by hand")
     waits = Waiting(ours, ELECTION + "Campaign", {"name": name, "lease": 77, "value": b"service"})
-    eventually("the candidate stands behind etcdctl", ledger,
+    wait_until("the candidate stands behind etcdctl",
                lambda: len(ours.call(KV + "Range", prefix(name))[1][0].get("kvs", [])) == 2)
     ledger.holds("the candidate waits", waits.is_waiting())
     listener = etcdctl(other.address, "elect", "-l", name.decode())

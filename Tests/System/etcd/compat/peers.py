@@ -4,7 +4,8 @@ release and takes no longer than with one. Needs no gRPC."""
 import concurrent.futures
 import http.client
 import json
-import os
+
+from harness.programs import etcd_3_5
 
 CONNECTIONS = 16
 SHARED_STEPS = 12
@@ -27,7 +28,7 @@ def version_at(address):
 
 def etcdctl_of(version):
     """The etcdctl that belongs to an etcd."""
-    return os.environ.get("COMPAT_ETCDCTL_" + "_".join((version or "").split(".")[:2]), "etcdctl")
+    return etcd_3_5().client if (version or "").startswith("3.5.") else "etcdctl"
 
 
 def pairs(ours, theirs, ledger, make=str):

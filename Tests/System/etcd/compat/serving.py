@@ -1,67 +1,28 @@
-"""What `serve` rejects, with which exit code, and how it stops and starts again: `serving.py --binary PATH --port FIRST`.
-Uses ten ports from FIRST on and a directory of its own."""
+"""What `serve` rejects, with which exit code, and how it stops and starts again."""
 
-import argparse
 import hashlib
-import json
 import os
 import shutil
-import signal
 import subprocess
-import sys
-import tempfile
 import time
 
-from harness.differences import Ledger
+from harness import attempt, wait_until
+from harness.calls import agreed_leader, status_of
+from harness.checks import DEADLINE_SECONDS
+from harness.differences import reporting
 
-STOP_SECONDS = 15
+
+def flags_of(member, **changed):
+    """Without the advertised URLs, which then follow the listening ones."""
+    words = member.identity() + member.listeners()
+    flags = {name: value for name, value in zip(words[::2], words[1::2]) if "advertise" not in name}
+    flags.update({"--" + name.replace("_", "-"): value for name, value in changed.items()})
+    return [part for flag in flags.items() for part in flag]
 
 
-class Cluster:
-    def __init__(self, binary, port, directory):
-        self.binary, self.port, self.directory = binary, port, directory
-        self.processes = {}
-
-    def flags(self, number, **changed):
-        ports = self.port + number, self.port + 3 + number
-        peers = ",".join(f"m{n}=http://127.0.0.1:{self.port + 3 + n}" for n in range(3))
-        flags = {"name": f"m{number}", "data-dir": f"{self.directory}/m{number}", "initial-cluster": peers,
-                 "listen-client-urls": f"http://127.0.0.1:{ports[0]}", "listen-peer-urls": f"http://127.0.0.1:{ports[1]}"}
-        flags.update({name.replace("_", "-"): value for name, value in changed.items()})
-        return [part for name, value in flags.items() for part in (f"--{name}", value)]
-
-    def start(self, number):
-        log = open(f"{self.directory}/m{number}.log", "ab")
-        self.processes[number] = subprocess.Popen([self.binary, "serve", *self.flags(number)], stdout=log, stderr=log)
-
-    def stop(self, number):
-        process = self.processes.pop(number)
-        process.send_signal(signal.SIGTERM)
-        return process.wait(STOP_SECONDS)
-
-    def end(self):
-        for process in self.processes.values():
-            process.kill()
-            process.wait()
-
-    def ctl(self, number, *arguments):
-        done = subprocess.run(["etcdctl", f"--endpoints=127.0.0.1:{self.port + number}", "--command-timeout=3s", *arguments],
-                              capture_output=True, timeout=10, env={**os.environ, "ETCDCTL_API": "3"})
-        return done.stdout.decode() if done.returncode == 0 else None
-
-    def status(self, number):
-        text = self.ctl(number, "endpoint", "status", "-w", "json")
-        return json.loads(text)[0]["Status"] if text else {}
-
-    def wait_for_leader(self, numbers, seconds=20, other_than=None):
-        deadline = time.monotonic() + seconds
-        while time.monotonic() < deadline:
-            for number in numbers:
-                status = self.status(number)
-                if status.get("leader") and status["leader"] == status["header"]["member_id"] != other_than:
-                    return number, status["leader"]
-            time.sleep(0.05)
-        return None, None
+def ctl(member, *arguments):
+    done = attempt("etcdctl", f"--endpoints={member.endpoint}", "--dial-timeout=30s", "--command-timeout=30s", *arguments)
+    return done.stdout if done.returncode == 0 else None
 
 
 def fingerprint(directory):
@@ -78,7 +39,7 @@ def fingerprint(directory):
 def refused(cluster, ledger, what, arguments, code, words, unchanged=None):
     before = fingerprint(unchanged) if unchanged else None
     try:
-        done = subprocess.run([cluster.binary, "serve", *arguments], capture_output=True, timeout=20)
+        done = subprocess.run([*cluster.server.command, *arguments], capture_output=True, timeout=DEADLINE_SECONDS)
     except subprocess.TimeoutExpired:
         ledger.holds(f"{what} is refused", False, "it went on")
         return
@@ -92,7 +53,7 @@ def refused(cluster, ledger, what, arguments, code, words, unchanged=None):
 
 
 def flags(cluster, ledger):
-    new = f"{cluster.directory}/new"  # A directory with data says itself who the member is.
+    new = f"{cluster.lab.folder}/new"  # A directory with data says itself who the member is.
     for what, arguments, words in [
         ("an unknown flag", ["--nope"], ["--nope"]), ("a flag without a value", ["--name"], ["--name"]),
         ("an argument that is no flag", ["extra"], ["extra"]),
@@ -100,8 +61,8 @@ def flags(cluster, ledger):
         ("a wildcard without an advertised URL", ["--listen-client-urls=http://0.0.0.0:1"], ["--advertise-client-urls"]),
         ("a time-out that is no number", ["--election-timeout=soon"], ["--election-timeout"]),
         ("a time-out below five heartbeats", ["--heartbeat-interval=100", "--election-timeout=100"], ["--election-timeout"]),
-        ("a cluster without this member", cluster.flags(0, name="other", data_dir=new), ["--initial-cluster"]),
-        ("another peer URL than in the cluster", cluster.flags(0, listen_peer_urls="http://127.0.0.1:1", data_dir=new),
+        ("a cluster without this member", flags_of(cluster[0], name="other", data_dir=new), ["--initial-cluster"]),
+        ("another peer URL than in the cluster", flags_of(cluster[0], listen_peer_urls="http://127.0.0.1:1", data_dir=new),
          ["--initial-"]),
         ("a number out of bounds", ["--max-txn-ops=0"], ["--max-txn-ops"]),
     ]:
@@ -110,102 +71,75 @@ def flags(cluster, ledger):
 
 def directories(cluster, ledger):
     """m0 runs, m1 is stopped."""
-    used = f"{cluster.directory}/m0"
-    refused(cluster, ledger, "a directory in use", cluster.flags(1, data_dir=used), 1, ["--data-dir", "in use"])
-    copy = f"{cluster.directory}/copy"
+    used = str(cluster[0].directory)
+    refused(cluster, ledger, "a directory in use", flags_of(cluster[1], data_dir=used), 1, ["--data-dir", "in use"])
+    copy = f"{cluster.lab.folder}/copy"
     shutil.copytree(used, copy)
-    refused(cluster, ledger, "the directory of another member", cluster.flags(1, data_dir=copy), 1,
+    refused(cluster, ledger, "the directory of another member", flags_of(cluster[1], data_dir=copy), 1,
             [copy, 'holds the data of member "m0"'], copy)
     with open(f"{copy}/identity", "r+b") as file:
         file.seek(20)
         file.write(b"\xff\xff\xff")
-    refused(cluster, ledger, "a damaged identity", cluster.flags(0, data_dir=copy), 1, [copy, "identity"], copy)
-    refused(cluster, ledger, "a file in place of a directory", cluster.flags(1, data_dir=f"{copy}/identity"), 1,
+    refused(cluster, ledger, "a damaged identity", flags_of(cluster[0], data_dir=copy), 1, [copy, "identity"], copy)
+    refused(cluster, ledger, "a file in place of a directory", flags_of(cluster[1], data_dir=f"{copy}/identity"), 1,
             ["--data-dir"], copy)
     if os.geteuid() != 0:
         os.chmod(copy, 0)
-        refused(cluster, ledger, "an unreadable directory", cluster.flags(1, data_dir=copy), 1, ["--data-dir"])
+        refused(cluster, ledger, "an unreadable directory", flags_of(cluster[1], data_dir=copy), 1, ["--data-dir"])
         os.chmod(copy, 0o700)
     refused(cluster, ledger, "a client port in use",
-            cluster.flags(1, listen_client_urls=f"http://127.0.0.1:{cluster.port}"), 1,
-            ["--listen-client-urls", "in use", str(cluster.port)])
+            flags_of(cluster[1], listen_client_urls=cluster[0].url), 1,
+            ["--listen-client-urls", "in use", str(cluster[0].port)])
 
 
 def stopping(cluster, ledger):
-    leader, leader_id = cluster.wait_for_leader(range(3))
-    ledger.holds("there is a leader", leader is not None)
-    if leader is None:
-        return
-    ledger.holds("a put is acknowledged", cluster.ctl(leader, "put", "kept", "value") == "OK\n")
+    leader = agreed_leader(cluster, range(3))
+    ledger.holds("a put is acknowledged", ctl(cluster[leader], "put", "kept", "value") == "OK\n")
     others = [number for number in range(3) if number != leader]
-    term = cluster.status(others[0]).get("raftTerm", 0)
+    term = status_of(cluster[others[0]]).get("raftTerm", 0)
     began = time.monotonic()
-    code = cluster.stop(leader)
+    code = cluster[leader].stop()
     stopped = time.monotonic() - began
-    _, now = cluster.wait_for_leader(others, other_than=leader_id)
+    agreed_leader(cluster, others)
     handed_over = time.monotonic() - began
     ledger.holds("SIGTERM ends with 0", code == 0, code)
-    ledger.holds("another member leads", now is not None)
-    ledger.holds("one election was enough", cluster.status(others[0]).get("raftTerm") == term + 1,
-                 f"{term} {cluster.status(others[0])}")
+    ledger.holds("one election was enough", status_of(cluster[others[0]]).get("raftTerm") == term + 1,
+                 f"{term} {status_of(cluster[others[0]])}")
     print(f"the leader stopped in {stopped * 1000:.0f} ms; another one was found after {handed_over * 1000:.0f} ms")
-    ledger.holds("the others go on", cluster.ctl(others[0], "put", "later", "value2") == "OK\n")
-    cluster.start(leader)
-    deadline, seen = time.monotonic() + 20, None
-    while time.monotonic() < deadline and seen != "value2\n":
-        seen = cluster.ctl(leader, "get", "later", "--print-value-only")
-        time.sleep(0.05)
-    ledger.holds("it starts again and hears what it missed", seen == "value2\n", seen)
-    ledger.holds("it has what it had", cluster.ctl(leader, "get", "kept", "--print-value-only", "--consistency=s") == "value\n")
-    everybody = [cluster.stop(number) for number in sorted(cluster.processes)]
+    ledger.holds("the others go on", ctl(cluster[others[0]], "put", "later", "value2") == "OK\n")
+    cluster[leader].start()
+    wait_until("it starts again and hears what it missed", lambda: ctl(cluster[leader], "get", "later", "--print-value-only") == "value2\n")
+    ledger.holds("it has what it had", ctl(cluster[leader], "get", "kept", "--print-value-only", "--consistency=s") == "value\n")
+    everybody = [member.stop() for member in cluster]
     ledger.holds("all of them end with 0", everybody == [0, 0, 0], everybody)
-    for number in range(3):
-        cluster.start(number)
-    cluster.wait_for_leader(range(3))
+    cluster.start()
     for number in range(3):
         ledger.holds("after all were stopped the data is there",
-                     cluster.ctl(number, "get", "kept", "--print-value-only") == "value\n")
+                     ctl(cluster[number], "get", "kept", "--print-value-only") == "value\n")
 
 
 def without_leader(cluster, ledger):
     """Only m0 is left of three."""
-    with open(f"{cluster.directory}/range", "wb") as file:
+    with open(f"{cluster.lab.folder}/range", "wb") as file:
         file.write(b"\0\0\0\0\3\x0a\1a")
-    url = f"http://127.0.0.1:{cluster.port}"
+    url = cluster[0].url
     command = ["curl", "-sS", "-m", "20", "--http2-prior-knowledge", "-D", "-", "-o", "/dev/null", "-H", "hasleader: true",
                "-H", "content-type: application/grpc", "-H", "te: trailers", "--data-binary",
-               f"@{cluster.directory}/range", url + "/etcdserverpb.KV/Range"]
-    deadline, said = time.monotonic() + 20, ""
-    while time.monotonic() < deadline and "grpc-status: 14" not in said:
-        said = subprocess.run(command, capture_output=True, timeout=30).stdout.decode()
+               f"@{cluster.lab.folder}/range", url + "/etcdserverpb.KV/Range"]
+    said = wait_until("hasleader is rejected", lambda: "grpc-status: 14" in (fields := attempt(*command).stdout) and fields)
     ledger.holds("hasleader without a leader", "grpc-status: 14" in said and "etcdserver: no leader" in said, said)
     ledger.holds("a serializable read needs no leader",
-                 cluster.ctl(0, "get", "kept", "--print-value-only", "--consistency=s") == "value\n")
+                 ctl(cluster[0], "get", "kept", "--print-value-only", "--consistency=s") == "value\n")
     health = subprocess.run(["curl", "-sS", "-m", "20", "-w", "%{http_code}", url + "/health"], capture_output=True, timeout=30)
     ledger.holds("health says so", health.stdout == b'{"health":"false","reason":"RAFT NO LEADER"}\n503', health.stdout)
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--binary", required=True)
-    parser.add_argument("--port", type=int, required=True)
-    options = parser.parse_args()
-    ledger = Ledger()
-    with tempfile.TemporaryDirectory() as directory:
-        cluster = Cluster(options.binary, options.port, directory)
-        try:
-            for number in range(3):
-                cluster.start(number)
-            flags(cluster, ledger)
-            stopping(cluster, ledger)
-            cluster.stop(1)
-            directories(cluster, ledger)
-            cluster.stop(2)
-            without_leader(cluster, ledger)
-        finally:
-            cluster.end()
-    return 0 if ledger.report("serve") else 1
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+def check(lab):
+    cluster = lab.cluster(3).start()
+    with reporting("serve") as ledger:
+        flags(cluster, ledger)
+        stopping(cluster, ledger)
+        cluster[1].stop()
+        directories(cluster, ledger)
+        cluster[2].stop()
+        without_leader(cluster, ledger)
