@@ -1,10 +1,10 @@
 """A write is executed once, however often and wherever it is sent."""
 
-import time
-
 from etcd3 import etcdrpc
 
-from kit import api, run
+from harness import wait_until
+from harness.calls import agreed_leader
+from kit import api
 
 PUT, GRANT = "/etcdserverpb.KV/Put", "/etcdserverpb.Lease/LeaseGrant"
 OPERATIONS = "/holdfast.v1.Operations/"
@@ -16,15 +16,16 @@ def check(cluster, ledger):
     first = cluster.call(0, PUT, put, holdfast_request_id=f"c/{client}/1")
     cluster.call(0, PUT, etcdrpc.PutRequest(key=b"account", value=b"another's"))
 
-    leader = cluster.leader(range(3))
+    leader = agreed_leader(cluster, range(3))
     cluster[leader].kill()
     others = [number for number in range(3) if number != leader]
-    cluster.leader(others)
+    agreed_leader(cluster, others)
     for number in others:
         again = cluster.call(number, PUT, put, holdfast_request_id=f"c/{client}/1")
         ledger.holds(f"m{number} gives the first answer after the leader was killed",
                      again.header.revision == first.header.revision and again.replay == "whole", again.text)
-    cluster.restart(leader)
+    cluster[leader].start()
+    agreed_leader(cluster, range(3))
     again = cluster.call(leader, PUT, put, holdfast_request_id=f"c/{client}/1")
     ledger.holds("so does the one that was killed", again.header.revision == first.header.revision, again.text)
 
@@ -53,11 +54,8 @@ def check(cluster, ledger):
 
     for number in (1, 2):
         cluster[number].kill()
-    time.sleep(3)
+    wait_until("m0 has no leader", lambda: cluster[0].metrics()["etcd_server_has_leader"] == 0)
     alone = cluster.call(0, PUT, put, timeout=20)
     ledger.holds("who is alone says of a write that it is not applied", alone.outcome == "not-applied", alone.text)
     alone = cluster.call(0, PUT, put, timeout=20, holdfast_request_id=f"c/{client}/1")
     ledger.holds("but not of one that may have been sent before", alone.outcome == "unknown", alone.text)
-
-
-run("exactly once", check)

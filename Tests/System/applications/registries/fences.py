@@ -2,7 +2,7 @@
 
 from etcd3 import etcdrpc
 
-from kit import api, run
+from kit import api
 
 PUT, GRANT, REVOKE = "/etcdserverpb.KV/Put", "/etcdserverpb.Lease/LeaseGrant", "/etcdserverpb.Lease/LeaseRevoke"
 FENCES = "/holdfast.v1.Fences/"
@@ -34,6 +34,3 @@ def check(cluster, ledger):
         ledger.holds(f"{method} refuses an older one", show(method, tokens["ann"]).code == "STALE_TOKEN")
     bad = cluster.call(0, PUT, etcdrpc.PutRequest(key=b"x"), holdfast_fence=["lock/a=1", "nonsense"])
     ledger.holds("a fence that cannot be read refuses the write", bad.status == "INVALID_ARGUMENT", bad.text)
-
-
-run("fences", check)

@@ -1,16 +1,12 @@
-"""What the scripts here share: a cluster of three, calls with generated messages, and a transcript of requests and responses."""
-
-import argparse
-import sys
+"""What the scripts here share: calls with generated messages, and a transcript of requests and responses."""
 
 import grpc
 from etcd3 import etcdrpc
 from google.protobuf.text_format import MessageToString
 
 from harness.calls import OPTIONS
-from harness.differences import Ledger
+from harness.checks import DEADLINE_SECONDS
 from holdfast.v1 import holdfast_pb2 as api
-from processes import Members
 
 ETCD_ANSWERS = {"/etcdserverpb.KV/Put": etcdrpc.PutResponse, "/etcdserverpb.KV/Range": etcdrpc.RangeResponse,
                 "/etcdserverpb.KV/Txn": etcdrpc.TxnResponse, "/etcdserverpb.KV/DeleteRange": etcdrpc.DeleteRangeResponse,
@@ -40,25 +36,19 @@ class Answer:
         return self.status == "OK"
 
 
-class Cluster(Members):
-    def __init__(self, options):
-        super().__init__(options.binary, options.port, options.directory)
-        self.channels = {}
-        for number in range(3):
-            self.start(number)
-        self.leader(range(3))
+class Caller:
+    """Calls the members of a cluster by their numbers."""
 
-    def start(self, number):
-        self[number].start([self[n] for n in range(3)])
+    def __init__(self, cluster):
+        self.cluster, self.channels = cluster, {}
 
-    def restart(self, number):
-        self.start(number)
-        self.leader(range(3))
+    def __getitem__(self, number):
+        return self.cluster[number]
 
-    def call(self, number, path, request, answer=None, timeout=10, quiet=False, **metadata):
+    def call(self, number, path, request, answer=None, timeout=DEADLINE_SECONDS, quiet=False, **metadata):
         """Asks member `number`. Metadata `holdfast_request_id="…"` goes as `holdfast-request-id`; a list gives several fields."""
         kind = answer or ETCD_ANSWERS.get(path) or generated(path)
-        channel = self.channels.setdefault(number, grpc.insecure_channel(self[number].client, options=OPTIONS))
+        channel = self.channels.setdefault(number, grpc.insecure_channel(self[number].endpoint, options=OPTIONS))
         fields = [(name.replace("_", "-"), one) for name, value in metadata.items()
                   for one in (value if isinstance(value, list) else [value])]
         made = channel.unary_unary(path, request_serializer=lambda value: value.SerializeToString(),
@@ -88,18 +78,3 @@ def tell(number, path, request, fields, got):
     answer = line(got.message) if got.ok else f"{got.status} {got.text} ({got.outcome})"
     again = f" (replay: {got.replay})" if got.replay else ""
     print(f"m{number} {path.split('.', 1)[1]} {line(request)}{told}\n   -> {answer}{again}", flush=True)
-
-
-def run(title, body):
-    """Runs `body(cluster, ledger)` against a cluster of its own."""
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--binary", required=True)
-    parser.add_argument("--port", type=int, required=True)
-    parser.add_argument("--directory", required=True)
-    options = parser.parse_args()
-    ledger, cluster = Ledger(), Cluster(options)
-    try:
-        body(cluster, ledger)
-    finally:
-        cluster.end()
-    sys.exit(0 if ledger.report(title) else 1)

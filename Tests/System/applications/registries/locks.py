@@ -4,7 +4,8 @@ import threading
 
 from etcd3 import etcdrpc
 
-from kit import api, run
+from harness.calls import agreed_leader
+from kit import api
 
 PUT, GRANT, REVOKE = "/etcdserverpb.KV/Put", "/etcdserverpb.Lease/LeaseGrant", "/etcdserverpb.Lease/LeaseRevoke"
 LOCKS = "/holdfast.v1.Locks/"
@@ -30,26 +31,27 @@ def check(cluster, ledger):
     answers = {}
 
     def wait(member, token):
-        answers[token] = cluster.call(member, LOCKS + "Wait", api.PlaceRequest(name="door", token=token), timeout=30)
+        answers[token] = cluster.call(member, LOCKS + "Wait", api.PlaceRequest(name="door", token=token))
 
     waiting = [threading.Thread(target=wait, args=(number, place.token)) for number, place in ((2, second), (1, third))]
     for thread in waiting:
         thread.start()
     cluster.call(0, REVOKE, etcdrpc.LeaseRevokeRequest(ID=1))
-    waiting[0].join(20)
+    waiting[0].join()
     ledger.holds("the next one is told, by the member that it asked", answers.get(second.token) is not None and answers[second.token].ok)
     ledger.holds("the former holder cannot write any more", write(first.token).code == "STALE_TOKEN")
 
-    leader = cluster.leader(range(3))
+    leader = agreed_leader(cluster, range(3))
     if leader != 1:
         cluster[leader].kill()
-        cluster.leader([number for number in range(3) if number != leader])
+        agreed_leader(cluster, [number for number in range(3) if number != leader])
     released = cluster.call(1, LOCKS + "Release", api.PlaceRequest(name="door", token=second.token))
-    waiting[1].join(20)
+    waiting[1].join()
     ledger.holds("the lock goes on to the third without the old leader", released.ok and answers.get(third.token) is not None
                  and answers[third.token].ok)
     if leader != 1:
-        cluster.restart(leader)
+        cluster[leader].start()
+        agreed_leader(cluster, range(3))
 
     shared = [acquire(0, lease, "book", mode=api.SHARED) for lease in (2, 3)]
     writer = acquire(0, 4, "book")
@@ -64,9 +66,6 @@ def check(cluster, ledger):
     cluster.call(0, REVOKE, etcdrpc.LeaseRevokeRequest(ID=6))
     after = acquire(0, 7, "disk")
     ledger.holds("after a lost lease nobody holds for a while", delayed.held and not after.held and after.behind == 0)
-    held = cluster.call(0, LOCKS + "Wait", api.PlaceRequest(name="disk", token=after.token), timeout=10)
+    held = cluster.call(0, LOCKS + "Wait", api.PlaceRequest(name="disk", token=after.token))
     ledger.holds("and then the next one does", held.ok, held.text)
     ledger.holds("a lock needs a lease", acquire(0, 0).status == "INVALID_ARGUMENT")
-
-
-run("locks", check)

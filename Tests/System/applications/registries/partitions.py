@@ -5,7 +5,9 @@ import time
 
 from etcd3 import etcdrpc
 
-from kit import api, run
+from harness import wait_until
+from harness.calls import agreed_leader
+from kit import api
 
 PUT, GRANT = "/etcdserverpb.KV/Put", "/etcdserverpb.Lease/LeaseGrant"
 PARTITIONS = "/holdfast.v1.Partitions/"
@@ -55,7 +57,7 @@ def changes(cluster, prefix, first, last):
     import grpc
     end = prefix[:-1] + bytes([prefix[-1] + 1])
     request = etcdrpc.WatchRequest(create_request=etcdrpc.WatchCreateRequest(key=prefix, range_end=end, start_revision=first))
-    channel = grpc.insecure_channel(cluster[1].client)
+    channel = grpc.insecure_channel(cluster[1].endpoint)
     made = channel.stream_stream("/etcdserverpb.Watch/Watch", request_serializer=lambda value: value.SerializeToString(),
                                  response_deserializer=etcdrpc.WatchResponse.FromString)
     idle = iter(lambda: time.sleep(60), None)
@@ -93,19 +95,18 @@ def check(cluster, ledger):
     ann.answer(), bob.answer()
     asleep = eve.own()
     ledger.holds("the third gets its third", len(asleep) == COUNT // 3)
-    leader = cluster.leader(range(3))
+    leader = agreed_leader(cluster, range(3))
     cluster[leader].kill()
     others = [number for number in range(3) if number != leader]
-    cluster.leader(others)
-    until = time.monotonic() + 30
-    while eve.own(others[0]) and time.monotonic() < until:
-        time.sleep(0.2)
+    agreed_leader(cluster, others)
+    wait_until("the third loses its partitions", lambda: not eve.own(others[0]))
     ledger.holds("its lease ends, also without the leader that granted it, and everything belongs to the others",
                  len(ann.own(others[0])) + len(bob.own(others[0])) == COUNT)
     for partition, epoch in list(asleep.items())[:2]:
         late = eve.write(partition, epoch, others[1])
         ledger.holds("when it wakes up its writes are refused", late.code == "STALE_TOKEN" and late.outcome == "not-applied")
-    cluster.restart(leader)
+    cluster[leader].start()
+    agreed_leader(cluster, range(3))
 
     ledger.holds("from now on somebody has to approve moves", configure(approval=api.PartitionSettings.REBALANCING).ok)
     dan = Worker(cluster, "dan", 4, 60)
@@ -141,6 +142,3 @@ def check(cluster, ledger):
         ledger.holds("changes come in order", block.first not in known or known[block.first][0] < event.mod_revision)
         known[block.first] = (event.mod_revision, block)
     ledger.holds("a router that followed the changes knows the table", [known[first][1] for first in sorted(known)] == list(now.blocks))
-
-
-run("partitions", check)

@@ -6,8 +6,9 @@ import time
 import grpc
 from etcd3 import etcdrpc
 
-from harness.calls import OPTIONS
-from kit import api, run
+from harness import wait_until
+from harness.calls import OPTIONS, agreed_leader
+from kit import api
 
 TOPICS = "/holdfast.v1.Topics/"
 COUNT = 300
@@ -18,7 +19,7 @@ class Subscriber(threading.Thread):
 
     def __init__(self, cluster, number, topics):
         super().__init__(daemon=True)
-        self.address, self.number = cluster[number].client, number
+        self.address, self.number = cluster[number].endpoint, number
         self.next = dict.fromkeys(topics, 0)
         self.got, self.breaks, self.refused, self.over = [], 0, None, False
 
@@ -43,11 +44,8 @@ class Subscriber(threading.Thread):
                     self.breaks += 1
                     time.sleep(0.05)
 
-    def has(self, count, seconds=30):
-        until = time.monotonic() + seconds
-        while len(self.got) < count and time.monotonic() < until:
-            time.sleep(0.02)
-        return len(self.got) >= count
+    def has(self, count):
+        return wait_until(f"m{self.number}'s subscriber has {count} messages", lambda: len(self.got) >= count)
 
 
 def check(cluster, ledger):
@@ -81,16 +79,16 @@ def check(cluster, ledger):
                     if again.ok:
                         repeated.append((again.offset, again.header.revision) == (answer.offset, answer.header.revision))
 
-    publishers = [threading.Thread(target=publish, args=(topic, odd)) for odd, topic in enumerate(("orders", "bills"))]
+    publishers = [threading.Thread(target=publish, args=(topic, odd), daemon=True) for odd, topic in enumerate(("orders", "bills"))]
     for publisher in publishers:
         publisher.start()
-    while len(acknowledged) < COUNT // 2:
-        time.sleep(0.01)
-    leader = cluster.leader(range(3))
+    wait_until("a quarter of the messages is acknowledged", lambda: len(acknowledged) >= COUNT // 2)
+    leader = agreed_leader(cluster, range(3))
     cluster[leader].kill()
     print(f"m{leader} led and was killed after {len(acknowledged)} of {2 * COUNT} messages", flush=True)
     time.sleep(1)
-    cluster.restart(leader)
+    cluster[leader].start()
+    agreed_leader(cluster, range(3))
     for publisher in publishers:
         publisher.join()
     print(f"{attempts[0]} attempts for {2 * COUNT} messages; streams broke {[s.breaks for s in subscribers]} times", flush=True)
@@ -161,6 +159,3 @@ def check(cluster, ledger):
                  call(0, "Publish", api.PublishRequest(topic="$audit", payloads=[b"x"])).code == "NOT_OWNER")
     ledger.holds("a topic is deleted", call(0, "Delete", api.DeleteTopicRequest(topic="orders")).ok)
     ledger.holds("all others are listed", [topic.topic for topic in call(1, "Describe", api.DescribeTopicsRequest()).topics] == ["$audit", "bills"])
-
-
-run("topics", check)

@@ -6,7 +6,8 @@ import time
 import grpc
 from etcd3 import etcdrpc
 
-from kit import api, run
+from harness.calls import agreed_leader
+from kit import api
 
 UNIQUE, RANGE, GRANT = "/holdfast.v1.Unique/", "/etcdserverpb.KV/Range", "/etcdserverpb.Lease/LeaseGrant"
 A = api.ClaimChange
@@ -18,7 +19,7 @@ def now(cluster):
 
 def read(cluster, topic, count):
     """The first messages of a topic of outcomes."""
-    subscribe = grpc.insecure_channel(cluster[1].client).unary_stream(
+    subscribe = grpc.insecure_channel(cluster[1].endpoint).unary_stream(
         "/holdfast.v1.Topics/Subscribe", request_serializer=lambda value: value.SerializeToString(),
         response_deserializer=api.SubscribeResponse.FromString)
     call, found = subscribe(api.SubscribeRequest(topics=[api.TopicPosition(topic=topic)]), timeout=20), []
@@ -70,14 +71,15 @@ def check(cluster, ledger):
     # The leader is killed, and the retry gives the first response.
     client = cluster.call(0, "/holdfast.v1.Operations/Open", api.OpenRequest()).client
     first = change(0, claim("carl", "3"), holdfast_request_id=f"c/{client}/1")
-    leader = cluster.leader(range(3))
+    leader = agreed_leader(cluster, range(3))
     cluster[leader].kill()
     others = [number for number in range(3) if number != leader]
-    cluster.leader(others)
+    agreed_leader(cluster, others)
     again = change(others[0], claim("carl", "3"), holdfast_request_id=f"c/{client}/1")
     ledger.holds("a retry after the leader was killed gives the first answer",
                  again.replay == "whole" and again.claims[0].token == first.claims[0].token, again.text)
-    cluster.restart(leader)
+    cluster[leader].start()
+    agreed_leader(cluster, range(3))
 
     renamed = change(0, claim("carl", "3", action=A.RENAME, new_value="Carla"))
     ledger.holds("a name is changed in one step", renamed.claims[0].value == "carla" and state(1, "carl").state == api.Claim.FREE)
@@ -166,6 +168,3 @@ def check(cluster, ledger):
     bad = [change(0, claim("a", "1", "invitations", drawn_characters=65)),
            change(0, claim("a", "1", "invitations", drawn_characters=1, action=A.RELEASE)), change(0, claim("", "1", "invitations"))]
     ledger.holds("too many characters, or for anything but a claim, are refused", {answer.status for answer in bad} == {"INVALID_ARGUMENT"})
-
-
-run("unique", check)
