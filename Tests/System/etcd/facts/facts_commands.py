@@ -6,15 +6,14 @@ import os
 import pty
 import re
 import subprocess
-import time
 
 import grpc
 
-import trials
 from facts_list import fact
 from facts_starting import with_records
+from harness.programs import etcd_3_5
 from resetting import ResettingProxy
-from trials import START_SECONDS, NotTried, Trial, ask, b64
+from trials import Trial, ask, b64, waits_for
 
 
 def done(process, word="done"):
@@ -77,18 +76,7 @@ def authority(trial):
 
 def printed(trial, endpoint, file, *command):
     """Runs a command that goes on; its output comes into a file."""
-    with open(trial.path(file), "wb") as output:
-        process = subprocess.Popen([trial.program.client, *command], stdout=output, stderr=output, cwd=trial.directory,
-                                   stdin=subprocess.DEVNULL, env=trial.environment({"ETCDCTL_ENDPOINTS": endpoint}))
-    trial.processes.append(process)
-    return process
-
-
-def waits_for(condition):
-    deadline = time.monotonic() + START_SECONDS
-    while not condition() and time.monotonic() < deadline:
-        time.sleep(0.1)
-    return condition()
+    return trial.lab.start(file, trial.program.client, *command, environment={"ETCDCTL_ENDPOINTS": endpoint})
 
 
 @fact("make-mirror to another member", "follows changes")
@@ -146,18 +134,15 @@ def reset_lock(trial):
 
 @fact("commands and flags of etcdctl that are missing", "none", alone=True)
 def missing(trial):
-    if not trials.ETCD:
-        raise NotTried("needs etcdctl 3.5")
-
     def run(*command):
         return subprocess.run(command, capture_output=True, text=True, timeout=30, stdin=subprocess.DEVNULL, env=trial.environment())
-    listed = re.search(r"COMMANDS:\n(.*?)\n\n", run(trials.ETCD.client, "--help").stdout, re.S)[1]
+    listed = re.search(r"COMMANDS:\n(.*?)\n\n", run(etcd_3_5().client, "--help").stdout, re.S)[1]
     lacking = []
     for command in (line.split("\t")[1] for line in listed.splitlines()):
         if command == "help" or command.startswith("completion"):
             continue
         words = command.split(" ")
-        flags = set(re.findall(r"(--[a-z][a-z-]+)[=\[]", run(trials.ETCD.client, *words, "--help").stdout)) - {"--help"}
+        flags = set(re.findall(r"(--[a-z][a-z-]+)[=\[]", run(etcd_3_5().client, *words, "--help").stdout)) - {"--help"}
         # A wrong value is no unknown flag.
         said = run(trial.program.client, *words, *(f"{flag}=1" for flag in sorted(flags)), "file" if words[0] == "snapshot" else "--help").stderr
         if "unknown" in said or "is not a flag" in said:
@@ -228,9 +213,7 @@ def configured_again(trial):
 
 @fact("locks of holdfast on an etcd cluster", "exclude", alone=True)
 def locks_on_etcd(trial):
-    if not trials.ETCD:
-        raise NotTried("needs etcd 3.5")
-    with Trial(trials.ETCD) as other:
+    with Trial(etcd_3_5()) as other:
         address = other.member()
         inner = f"{trial.program.client} lock l --wait 0s true; echo $?"
         process = trial.use(address, "lock", "l", "--", "sh", "-c", inner, HOLDFAST_ENDPOINTS=address)

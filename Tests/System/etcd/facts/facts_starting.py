@@ -11,7 +11,8 @@ import sys
 import time
 
 from facts_list import fact
-from trials import START_SECONDS, NotTried, ask, b64, is_healthy
+from harness import free_port
+from trials import START_SECONDS, NotTried, ask, b64, is_healthy, waits_for
 
 
 def variables(flags, prefix="ETCD_"):
@@ -20,13 +21,12 @@ def variables(flags, prefix="ETCD_"):
 
 def members_seen(trial, address, wanted):
     """How many members a member lists, once that is what is wanted or the time is over."""
-    count, deadline = 0, time.monotonic() + START_SECONDS
-    while count != wanted and time.monotonic() < deadline:
+    def count():
         try:
-            count = len(ask(address, "/v3/cluster/member/list", {}, timeout=3)[1].get("members", []))
+            return len(ask(address, "/v3/cluster/member/list", {}, timeout=3)[1].get("members", []))
         except (OSError, http.client.HTTPException, AttributeError):
-            time.sleep(0.2)
-    return count
+            return 0
+    return wanted if waits_for(lambda: count() == wanted) else count()
 
 
 @fact("ETCD_ variables instead of flags", "serves")
@@ -35,18 +35,13 @@ def from_variables(trial):
     return trial.outcome(trial.start(environment=variables(flags)), flags["listen-client-urls"])
 
 
-def together(members):
-    """The flags of members of one cluster."""
-    return [{**one, "initial-cluster": ",".join(other["initial-cluster"] for other in members)} for one in members]
-
-
 def client_address(flags):
     return flags["listen-client-urls"].split("//")[1]
 
 
 @fact("three members from ETCD_ variables with host names", "a cluster of 3")
 def cluster_from_variables(trial):
-    members = together([trial.flags(f"m{n}", trial.host(f"127.0.0.{n + 11}"), address=f"127.0.0.{n + 11}") for n in range(3)])
+    members = trial.three([trial.host(f"127.0.0.{n + 11}") for n in range(3)])
     for one in members:
         trial.start(environment=variables(one))
     return f"a cluster of {members_seen(trial, client_address(members[0]), 3)}"
@@ -55,9 +50,9 @@ def cluster_from_variables(trial):
 @fact("a host name that DNS has only after three seconds", "a cluster of 3")
 def late_name(trial):
     hosts = [trial.host("127.0.0.11"), trial.host("127.0.0.12"), trial.host()]
-    members = together([trial.flags(f"m{n}", hosts[n], address=f"127.0.0.{n + 11}") for n in range(3)])
+    members = trial.three(hosts)
     for one in members:
-        trial.start(one, log=one["name"] + ".log")
+        trial.start(one, log=one["name"])
     time.sleep(3)
     trial.move(hosts[2], "127.0.0.13")
     return f"a cluster of {members_seen(trial, client_address(members[0]), 3)}"
@@ -66,12 +61,12 @@ def late_name(trial):
 @fact("a member that comes back at another address of its name", "found by the others")
 def moved_name(trial):
     hosts = [trial.host(f"127.0.0.{n + 11}") for n in range(3)]
-    members = together([trial.flags(f"m{n}", hosts[n], address=f"127.0.0.{n + 11}") for n in range(3)])
+    members = trial.three(hosts)
     processes = [trial.start(one) for one in members]
     for one in members:
         if members_seen(trial, client_address(one), 3) != 3:
             return "no cluster begins"
-    trial.stop(processes[0])
+    processes[0].stop()
     trial.move(hosts[0], "127.0.0.31")
     back = {name: value.replace("127.0.0.11", "127.0.0.31") for name, value in members[0].items()}
     trial.start(back)
@@ -122,7 +117,7 @@ def two_directories(trial):
     flags = trial.flags("default")
     first = trial.start({**flags, "data-dir": "default.holdfast"})
     assert trial.outcome(first, flags["listen-client-urls"]) == "serves"
-    trial.stop(first)
+    first.stop()
     outcome = trial.outcome(trial.start(environment=variables({**flags, "data-dir": "new"}), log="second"), flags["listen-client-urls"])
     return outcome + (", names both" if " new," in trial.said("second") and "default.holdfast" in trial.said("second") else "")
 
@@ -180,19 +175,19 @@ def again(trial, **changed):
     flags = trial.flags()
     first = trial.start(flags)
     assert trial.outcome(first, flags["listen-client-urls"]) == "serves"
-    trial.stop(first)
+    first.stop()
     return trial.serve({**flags, **changed})[0]
 
 
 @fact("started again with another --initial-cluster", "serves")
 def other_list(trial):
-    peer = f"http://127.0.0.1:{trial.port()}"
-    return again(trial, **{"initial-cluster": f"m0={peer},m1=http://127.0.0.1:{trial.port()}", "initial-advertise-peer-urls": peer})
+    peer = f"http://127.0.0.1:{free_port()}"
+    return again(trial, **{"initial-cluster": f"m0={peer},m1=http://127.0.0.1:{free_port()}", "initial-advertise-peer-urls": peer})
 
 
 @fact("started again at another peer address", "serves, says how to tell the others")
 def other_address(trial):
-    peer = f"http://127.0.0.1:{trial.port()}"
+    peer = f"http://127.0.0.1:{free_port()}"
     outcome = again(trial, **{"listen-peer-urls": peer, "initial-advertise-peer-urls": peer, "initial-cluster": f"m0={peer}"})
     return outcome + (", says how to tell the others" if "member update" in trial.said() else "")
 
@@ -211,7 +206,7 @@ def any_address(trial):
 
 @fact("0.0.0.0 as peer URL in a cluster of three", "does not start, says so")
 def any_address_of_three(trial):
-    members = together([trial.flags(f"m{n}") for n in range(3)])
+    members = trial.three()
     peer = members[0]["initial-advertise-peer-urls"]
     members = [{name: value.replace(peer, peer.replace("127.0.0.1", "0.0.0.0")) for name, value in one.items()} for one in members]
     processes = [trial.start(one) for one in members]
@@ -250,16 +245,15 @@ def secure_unix_socket(trial):
 def serves_at_path(trial, scheme, kind, **more):
     path = trial.path("client.sock")
     process = trial.start({**trial.flags(), "listen-client-urls": f"{scheme}://{path}", **more})
-    deadline = time.monotonic() + START_SECONDS
-    while time.monotonic() < deadline and process.poll() is None:
+
+    def serves():
         try:
             connection = kind(path)
             connection.request("GET", "/health")
-            if b"true" in connection.getresponse().read():
-                return "serves"
+            return b"true" in connection.getresponse().read()
         except (OSError, http.client.HTTPException):
-            time.sleep(0.1)
-    return "does not start" if process.poll() is not None else "does not serve"
+            return False
+    return trial.outcome_by(process, serves)
 
 
 @fact("--max-request-bytes of 10 MiB, and a value of 9 MiB", "stored")
@@ -285,8 +279,7 @@ def with_records(trial, **variables):
     if os.geteuid() != 0:
         raise NotTried("needs root")
     script = pathlib.Path(__file__).with_name("srv_records.py")
-    command = [trial.program.binary] + ([] if trial.program.is_etcd else ["serve"])
-    done = subprocess.run(["unshare", "--net", "--mount", sys.executable, script, *command], capture_output=True, text=True, timeout=120,
+    done = subprocess.run(["unshare", "--net", "--mount", sys.executable, script, trial.program.path], capture_output=True, text=True, timeout=120,
                           env=trial.environment(variables))
     return done.stdout.strip() or done.stderr.strip().split("\n")[-1]
 
@@ -344,7 +337,7 @@ def notify_watchdog(trial):
 
 @fact("…while it waits for the other members", "EXTEND_TIMEOUT_USEC")
 def notify_waiting(trial):
-    manager, members = ServiceManager(trial), together([trial.flags(f"m{n}") for n in range(3)])
+    manager, members = ServiceManager(trial), trial.three()
     return manager.hears("EXTEND_TIMEOUT_USEC", trial.start(members[0], environment=manager.variables), lambda: True)
 
 
@@ -377,11 +370,8 @@ def auto_tls(trial):
 
 @fact("three members with --peer-auto-tls", "a cluster of 3")
 def peer_auto_tls(trial):
-    members = [trial.flags(f"m{number}") for number in range(3)]
+    members = trial.three(peer_scheme="https")
     for one in members:
-        for name in ("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster"):
-            one[name] = one[name].replace("http://", "https://")
-    for one in together(members):
         trial.start({**one, "peer-auto-tls": "true"})
     return f"a cluster of {members_seen(trial, client_address(members[0]), 3)}"
 
@@ -418,13 +408,9 @@ def lets_in_bad(trial, **more):
                    flags["listen-client-urls"] + "/health"]
         return subprocess.run(command, capture_output=True, cwd=trial.directory, timeout=20).returncode == 0
 
-    deadline = time.monotonic() + START_SECONDS
-    while not is_let_in("good"):
-        if process.poll() is not None:
-            return "does not start"
-        if time.monotonic() > deadline:
-            return "nobody is let in"
-        time.sleep(0.2)
+    outcome = trial.outcome_by(process, lambda: is_let_in("good"))
+    if outcome != "serves":
+        return outcome
     return "let in" if is_let_in("bad") else "kept out"
 
 

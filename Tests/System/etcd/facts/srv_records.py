@@ -1,19 +1,18 @@
-"""A member that finds its cluster by SRV records: `srv_records.py COMMAND...`, of which this makes the rest. It runs in a network and a
+"""A member that finds its cluster by SRV records: `srv_records.py PROGRAM`, which is etcd or holdfast. It runs in a network and a
 mount namespace of its own, as root, where it is the name server. Prints what came of it. With `CLIENT` in the environment, a command that
 finds the member by them writes a key, and what it printed is reported."""
 
-import json
 import os
 import socket
 import struct
 import subprocess
 import sys
-import tempfile
 import threading
-import time
-import urllib.request
 
-DOMAIN, CLIENT_PORT, PEER_PORT, SECONDS = "cluster.test", 12379, 12380, 60
+from harness import Server, free_port
+from trials import Trial
+
+DOMAIN, CLIENT_PORT, PEER_PORT = "cluster.test", free_port(), free_port()
 MEMBER = f"m0.{DOMAIN}"
 A, SRV = 1, 33
 
@@ -55,31 +54,22 @@ def serve_names():
 
 def main():
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    with tempfile.TemporaryDirectory() as directory:
+    with Trial(Server(sys.argv[1], is_etcd=sys.argv[1].endswith("/etcd"))) as trial:
         for path, text in (("/etc/resolv.conf", "nameserver 127.0.0.1\n"), ("/etc/nsswitch.conf", "hosts: files dns\n")):
-            own = f"{directory}/{os.path.basename(path)}"
+            own = trial.path(os.path.basename(path))
             with open(own, "w") as file:
                 file.write(text)
             subprocess.run(["mount", "--bind", own, path], check=True)
         serve_names()
         peer, client = f"http://{MEMBER}:{PEER_PORT}", f"http://127.0.0.1:{CLIENT_PORT}"
-        with open(f"{directory}/log", "wb") as log:
-            process = subprocess.Popen([*sys.argv[1:], "--name=m0", f"--data-dir={directory}/data", f"--discovery-srv={DOMAIN}",
-                                        f"--initial-advertise-peer-urls={peer}", f"--listen-peer-urls=http://127.0.0.1:{PEER_PORT}",
-                                        f"--listen-client-urls={client}", f"--advertise-client-urls={client}"], stdout=log, stderr=log)
-        outcome, deadline = "does not serve", time.monotonic() + SECONDS
-        while outcome != "serves" and time.monotonic() < deadline and process.poll() is None:
-            try:
-                if json.load(urllib.request.urlopen(client + "/health", timeout=2)).get("health") == "true":
-                    outcome = "serves"
-            except OSError:
-                time.sleep(0.1)
+        process = trial.start({"name": "m0", "data-dir": trial.path("data"), "discovery-srv": DOMAIN, "initial-advertise-peer-urls": peer,
+                               "listen-peer-urls": f"http://127.0.0.1:{PEER_PORT}", "listen-client-urls": client,
+                               "advertise-client-urls": client})
+        outcome = trial.outcome(process, client)
         if outcome == "serves" and "CLIENT" in os.environ:
             done = subprocess.run([os.environ["CLIENT"], "-d", DOMAIN, "put", "a", "b"], capture_output=True, text=True, timeout=30)
             outcome = done.stdout.strip() or done.stderr.strip().split("\n")[0][:100]
         print(outcome if process.poll() is None else "does not start")
-        process.kill()
-        process.wait()
 
 
 if __name__ == "__main__":

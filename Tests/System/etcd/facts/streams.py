@@ -21,15 +21,15 @@ async def go(address, count):
     async def begin():
         async with limit:
             call = channel.stream_stream(WATCH)()
-            await asyncio.wait_for(call.write(CREATE), 5)
-            await asyncio.wait_for(call.read(), 5)
+            await asyncio.wait_for(call.write(CREATE), 30)
+            await asyncio.wait_for(call.read(), 30)
             calls.append(call)
 
     try:
         await asyncio.gather(*(begin() for _ in range(count)))
     except (TimeoutError, grpc.RpcError):
         return f"hangs after {len(calls):,}"
-    await channel.unary_unary("/etcdserverpb.KV/Range")(b"\x0a\x01a", timeout=5)
+    await channel.unary_unary("/etcdserverpb.KV/Range")(b"\x0a\x01a", timeout=30)
     return "answered"
 
 

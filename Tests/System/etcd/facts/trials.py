@@ -1,65 +1,54 @@
 """One attempt with one program: members it starts, in a folder of its own, on free ports of 127.0.0.1."""
 
-import base64
+import contextlib
 import http.client
+import itertools
 import json
 import os
-import shutil
-import signal
-import socket
 import ssl
 import subprocess
-import tempfile
-import threading
-import time
+
+from harness import Endpoint, Failure, Lab, wait_until
+from harness import encode as b64
 
 # Only a failure takes this long: nothing here depends on how busy the machine is.
 START_SECONDS = 60
-# The /etc/hosts of this process and its children, where the script that started it could make one.
-HOSTS = os.environ.get("FACTS_HOSTS")
-
-
-# etcd 3.5, for rows that need both; None where it is not there.
-ETCD = None
+# The /etc/hosts of this process and its children, where facts.py could make one.
+HOSTS = None
+HOST_NUMBERS = itertools.count(1)
+# Certificates are not what is looked at here.
+UNVERIFIED = ssl._create_unverified_context()
 
 
 class NotTried(Exception):
     """This machine lacks what the attempt needs."""
 
 
-def b64(text):
-    return base64.b64encode(text.encode()).decode()
+def waits_for(condition):
+    """The first true result, or False at the deadline: that is a result for the table, too."""
+    with contextlib.suppress(Failure):
+        return wait_until("", condition, START_SECONDS)
+    return False
 
 
-class Program:
-    def __init__(self, name, binary, is_etcd):
-        self.name, self.binary, self.is_etcd = name, os.path.abspath(binary), is_etcd
-        # The command for users.
-        self.client = os.path.join(os.path.dirname(self.binary), "etcdctl") if is_etcd else self.binary
+def flags_of(member):
+    """As a dictionary, which a fact changes, or turns into variables or a file."""
+    words = member.identity() + member.listeners()
+    return {name.removeprefix("--"): value for name, value in zip(words[::2], words[1::2])}
 
 
 class Trial:
     """Used as a context: what was started ends with it."""
 
     def __init__(self, program):
-        self.program, self.processes = program, []
+        self.program, self.lab = program, Lab()
 
     def __enter__(self):
-        self.directory = tempfile.mkdtemp(prefix="facts-")
+        self.directory = self.lab.__enter__().folder
         return self
 
-    def __exit__(self, *_):
-        for process in self.processes:
-            if process.poll() is None:
-                process.kill()
-                process.wait()
-        shutil.rmtree(self.directory, ignore_errors=True)
-
-    def port(self):
-        """One that is free now. The kernel does not give it to others soon."""
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            return probe.getsockname()[1]
+    def __exit__(self, *error):
+        self.lab.__exit__(*error)
 
     def path(self, name):
         return f"{self.directory}/{name}"
@@ -68,31 +57,27 @@ class Trial:
         """A new name with these addresses, or with none yet."""
         if not HOSTS:
             raise NotTried("needs a mount namespace")
-        with Trial.names_lock:
-            Trial.names_made += 1
-            name = f"n{Trial.names_made}.facts.test"
+        name = f"n{next(HOST_NUMBERS)}.facts.test"
         self.move(name, *addresses)
         return name
 
-    names_lock, names_made, names = threading.Lock(), 0, {}
-
     def move(self, name, *addresses):
         """Gives a name other addresses."""
-        with Trial.names_lock:
-            Trial.names[name] = addresses
-            text = "127.0.0.1 localhost\n" + "".join(f"{one} {known}\n" for known, all in Trial.names.items() for one in all)
-            # In place: a new file would not be the one that is mounted.
-            with open(HOSTS, "r+") as file:
-                file.write(text)
-                file.truncate()
+        HOSTS.set(name, *addresses)
 
-    def flags(self, name="m0", host="127.0.0.1", scheme="http", address=None):
-        """Those of a cluster of one, which listens at an address where the host is a name."""
-        client, peer = self.port(), self.port()
-        own, other = f"{scheme}://{host}:{client}", f"http://{host}:{peer}"
-        return {"name": name, "data-dir": self.path(name), "listen-client-urls": f"{scheme}://{address or host}:{client}",
-                "advertise-client-urls": own, "listen-peer-urls": f"http://{address or host}:{peer}",
-                "initial-advertise-peer-urls": other, "initial-cluster": f"{name}={other}"}
+    def flags(self, name="m0", scheme="http"):
+        """Those of a cluster of one."""
+        member = self.lab.cluster(1, tls=UNVERIFIED if scheme == "https" else None)[0]
+        member.name, member.directory = name, self.directory / name
+        return flags_of(member)
+
+    def three(self, hosts=(), peer_scheme="http"):
+        """The flags of each member of a cluster of three. With host names they listen at 127.0.0.11, 12 and 13."""
+        cluster = self.lab.cluster(3, peer_scheme=peer_scheme)
+        for number, (member, host) in enumerate(zip(cluster, hosts), 11):
+            member.host, member.listen_address = host, f"127.0.0.{number}"
+            member.peer_url = f"{peer_scheme}://{host}:{member.peer_port}"
+        return [flags_of(member) for member in cluster]
 
     def environment(self, changes=None):
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD", "HOLDFAST"))}
@@ -105,31 +90,19 @@ class Trial:
                               cwd=self.directory, env=self.environment(variables))
 
     def start(self, flags=None, environment=None, log="log"):
-        command = [self.program.binary] + ([] if self.program.is_etcd else ["serve"])
-        command += [f"--{name}={value}" for name, value in (flags or {}).items()]
-        with open(self.path(log), "ab") as output:
-            process = subprocess.Popen(command, stdout=output, stderr=output, cwd=self.directory, env=self.environment(environment))
-        self.processes.append(process)
-        return process
-
-    def stop(self, process):
-        process.send_signal(signal.SIGTERM)
-        return process.wait(START_SECONDS)
+        words = [f"--{name}={value}" for name, value in (flags or {}).items()]
+        return self.lab.start(log, *self.program.command, *words, environment=environment)
 
     def said(self, log="log"):
-        with open(self.path(log), errors="replace") as text:
+        with open(self.path(f"{log}.log"), errors="replace") as text:
             return text.read()
 
     def outcome(self, process, url):
         """`serves`, or how it ended."""
-        deadline = time.monotonic() + START_SECONDS
-        while time.monotonic() < deadline:
-            if process.poll() is not None:
-                return "does not start"
-            if is_healthy(url):
-                return "serves"
-            time.sleep(0.1)
-        return "does not serve"
+        return self.outcome_by(process, lambda: is_healthy(url))
+
+    def outcome_by(self, process, serves):
+        return waits_for(lambda: "does not start" if process.poll() is not None else serves() and "serves") or "does not serve"
 
     def serve(self, flags=None, **options):
         """Starts a member and gives `(outcome, its client URL)`."""
@@ -144,24 +117,12 @@ class Trial:
         return url.split("//")[1]
 
 
-def connection_to(url, timeout=2):
-    scheme, _, address = url.partition("://")
-    if scheme == "https":
-        # Certificates are not what is looked at here, unless a context says so.
-        return http.client.HTTPSConnection(address, timeout=timeout, context=ssl._create_unverified_context())
-    return http.client.HTTPConnection(address, timeout=timeout)
-
-
 def is_healthy(url):
-    try:
-        connection = connection_to(url)
-        connection.request("GET", "/health")
-        return json.loads(connection.getresponse().read()).get("health") == "true"
-    except (OSError, http.client.HTTPException, ValueError):
-        return False
+    scheme, host, port = url.replace("//", "").split(":")
+    return Endpoint(int(port), host, UNVERIFIED if scheme == "https" else None).is_healthy()
 
 
-def ask(address, path, body=None, token=None, timeout=20):
+def ask(address, path, body=None, token=None, timeout=START_SECONDS):
     """`(status, response)` of a call as JSON."""
     connection = http.client.HTTPConnection(address, timeout=timeout)
     fields = {"Authorization": token} if token else {}
