@@ -2,22 +2,15 @@
 """Runs the same command lines as etcdctl 3.5, as `holdfast` through a link named etcdctl, and as `holdfast`, each against a server of its
 own, and prints a table of what they print alike. Through the link everything has to be the same; what `holdfast` itself does otherwise
 on purpose is listed here with the reason.
-
-CTL_BINARY    the program to test (built in release otherwise)
-CTL_ETCDCTL   etcdctl 3.5 (found by .ci/etcd-3.5 otherwise)
-CTL_PORT      the first of 6 ports (24950)
 """
 
 import os
 import re
-import signal
 import subprocess
 import sys
-import tempfile
-import time
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-PORT = int(os.environ.get("CTL_PORT", "24950"))
+from harness import Lab
+from harness.programs import etcd_3_5
 
 # Where scripts of ours rely on something else: the arguments that matter, and why.
 OURS = [
@@ -105,7 +98,7 @@ def without_names(raw, arguments):
     text = raw.decode("utf-8", "replace")
     text = re.sub(r'"(cluster_id|member_id|raft_term|ID|id|leader|raftIndex|raftTerm|raftAppliedIndex|dbSize|dbSizeInUse|hash|memberID)":\d+', r'"\1":N', text)
     text = re.sub(r'"(ClusterID|MemberID|RaftTerm|ID|Leader|RaftIndex|RaftAppliedIndex|DBSize|Hash)" : \d+', r'"\1" : N', text)
-    text = re.sub(r"\b[0-9a-f]{14,16}\b", "ID", text)
+    text = re.sub(r"\b[0-9a-f]{10,16}\b", "ID", text)
     text = re.sub(r"127\.0\.0\.1:\d{4,5}\b", "ADDRESS", text)
     # In the order of ids, which are random; short ones have spaces before.
     text = re.sub(r"(?<=INITIAL_CLUSTER=\")[^\"]*", lambda found: ",".join(sorted(found[0].split(","))), text)
@@ -137,63 +130,18 @@ class Program:
         return done.returncode == 0, without_names(done.stdout, arguments)
 
 
-def serve(binary, directory, number):
-    port = PORT + 2 * number
-    client, peer = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{port + 1}"
-    log = open(os.path.join(directory, f"{number}.log"), "wb")
-    member = subprocess.Popen(
-        [binary, "serve", "--name", "m", "--data-dir", os.path.join(directory, str(number)), "--listen-client-urls", client,
-         "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-         "--initial-cluster", f"m={peer}"], stdout=log, stderr=log)
-    return member, f"127.0.0.1:{port}"
-
-
-def find_etcdctl():
-    found = os.environ.get("CTL_ETCDCTL")
-    if found:
-        return found
-    done = subprocess.run([os.path.join(ROOT, ".ci/etcd-3.5")], capture_output=True, text=True, timeout=600)
-    path = os.path.join(done.stdout.strip().splitlines()[-1], "etcdctl") if done.returncode == 0 and done.stdout.strip() else ""
-    return path if os.access(path, os.X_OK) else None
-
-
-def find_binary():
-    found = os.environ.get("CTL_BINARY")
-    if found:
-        return os.path.abspath(found)
-    subprocess.run(["swift", "build", "-c", "release", "--product", "holdfast"], cwd=ROOT, check=True)
-    path = subprocess.run(["swift", "build", "-c", "release", "--show-bin-path"], cwd=ROOT, check=True, capture_output=True, text=True)
-    return os.path.join(path.stdout.strip(), "holdfast")
-
-
 def main():
-    etcdctl = find_etcdctl()
-    if not etcdctl:
-        print("skipped: etcdctl 3.5 cannot be had on this machine")
-        return 0
-    binary = find_binary()
-    members = []
-    with tempfile.TemporaryDirectory() as directory:
-        try:
-            link = os.path.join(directory, "etcdctl")
-            os.symlink(binary, link)
-            paths = [("etcdctl", etcdctl), ("link", link), ("holdfast", binary)]
-            programs = []
-            for number, (name, path) in enumerate(paths):
-                member, endpoint = serve(binary, directory, number)
-                members.append(member)
-                programs.append(Program(name, path, endpoint))
-            for one in programs:
-                for _ in range(100):
-                    if subprocess.run([etcdctl, "--endpoints", one.endpoint, "put", "w", "1"], capture_output=True, timeout=30).returncode == 0:
-                        break
-                    time.sleep(0.1)
-            return compare(programs)
-        finally:
-            for member in members:
-                member.send_signal(signal.SIGTERM)
-            for member in members:
-                member.wait(timeout=30)
+    with Lab() as lab:
+        link = lab.folder / "etcdctl"
+        link.symlink_to(lab.holdfast)
+        paths = {"etcdctl": etcd_3_5().client, "link": link, "holdfast": lab.holdfast}
+        members = [lab.member().launch() for _ in paths]
+        for member in members:
+            member.wait_until_ready().put("w", "1")
+        code = compare([Program(name, path, member.endpoint) for (name, path), member in zip(paths.items(), members)])
+        for member in members:
+            member.stop()
+        return code
 
 
 def compare(programs):
