@@ -4,7 +4,7 @@ After each mistake a valid request must succeed. Then floods: each goes, in turn
 member, while a good client talks to the member. The decoy is a server of the same kind that has nothing to do with the
 cluster, so that the machine is as busy in both turns and only what the flood does to the member makes a difference.
 
-`.ci/attack` starts what it needs.
+suite.py starts what it needs.
 """
 
 import argparse
