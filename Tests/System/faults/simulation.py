@@ -1,0 +1,28 @@
+"""Simulated clusters in a release build: every seed that ever failed, and the first thousand."""
+
+import subprocess
+
+from harness import ROOT, Lab, attempt, expect, programs
+
+SIMULATE = programs.built("simulate")
+
+
+def test_stored_seeds(_: Lab) -> None:
+    lines = (ROOT / "Tests/SimulationTests/Seeds").read_text().splitlines()
+    stored = [line.split(maxsplit=2) for line in lines if line and not line.startswith("#")]
+    failed = [f"seed {seed}, profile {profile}: {cause}" for seed, profile, cause in stored
+              if attempt(SIMULATE, "--seed", seed, "--profile", profile, seconds=3600).returncode != 0]
+    expect(f"none of {len(stored)} stored seeds fails again", failed, [])
+
+
+def run_seeds(seeds: str) -> None:
+    expect(f"the seeds {seeds} pass", subprocess.run([SIMULATE, "--seeds", seeds]).returncode, 0)
+
+
+def test_hundred_seeds(_: Lab) -> None:
+    run_seeds("0..<100")
+
+
+def test_thousand_seeds(_: Lab) -> None:
+    """As one range, because only a campaign of this size is checked for the faults and states that it has reached."""
+    run_seeds("0..<1000")
