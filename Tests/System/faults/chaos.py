@@ -1,0 +1,37 @@
+"""Runs of `chaos`: real processes under real faults. An injected bug must be detected."""
+
+import re
+
+from harness import Lab, attempt, expect, programs
+
+
+def chaos(arguments: str, exit_code: int = 0) -> str:
+    done = attempt(programs.built("chaos"), "run", *arguments.split())
+    print(done.stdout + done.stderr, end="")
+    expect(f"chaos run {arguments} ends with {exit_code}", done.returncode, exit_code)
+    return done.stdout
+
+
+def test_process_faults(lab: Lab) -> None:
+    chaos("register --nemesis kill,pause,power --time 40 --seed 1")
+
+
+def test_network_faults(lab: Lab) -> None:
+    chaos("register --nemesis partition,slow,flap --members 5 --time 40 --seed 2")
+
+
+def test_locks(lab: Lab) -> None:
+    chaos("lock --nemesis kill --time 60 --seed 3")
+
+
+def test_members_and_clients(lab: Lab) -> None:
+    chaos("append --nemesis members,clients --time 30 --seed 5")
+
+
+def test_copied_disks(lab: Lab) -> None:
+    chaos("register --nemesis copy,setback --time 50 --seed 6")
+
+
+def test_missing_fencing_is_detected(lab: Lab) -> None:
+    output = chaos("lock --nemesis none --break fencing --time 40 --seed 4", exit_code=1)
+    expect("the checker names the anomaly", bool(re.search("^(lost update|stale write)", output, re.MULTILINE)))
