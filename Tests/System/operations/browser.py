@@ -5,9 +5,8 @@ import json
 import os
 import select
 import subprocess
-import time
 
-from servers import wait_until
+from harness import Failure, wait_until
 
 
 class Browser:
@@ -49,7 +48,7 @@ class Browser:
     def receive(self):
         while b"\0" not in self.buffer:
             if not select.select([self.process.stdout], [], [], 120)[0] or not (data := self.process.stdout.read(1 << 20)):
-                raise SystemExit("FAILED: Chromium does not respond")
+                raise Failure("Chromium does not respond")
             self.buffer += data
         message, self.buffer = self.buffer.split(b"\0", 1)
         return json.loads(message)
@@ -71,11 +70,10 @@ class Browser:
         return self.evaluate("document.body.innerText") or ""
 
     def wait_for(self, *words):
-        deadline = time.monotonic() + 90
-        while missing := [word for word in words if word not in self.text()]:
-            if time.monotonic() > deadline:
-                raise SystemExit(f"FAILED: the page does not show {missing}:\n{self.text()[:3000]}\n{self.problems}")
-            time.sleep(0.1)
+        try:
+            wait_until(f"the page shows {words}", lambda: all(word in self.text() for word in words))
+        except Failure as error:
+            raise Failure(f"{error}:\n{self.text()[:3000]}\n{self.problems}") from None
 
     def click(self, text):
         """Clicks with the mouse on the link or button with this text."""

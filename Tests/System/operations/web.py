@@ -1,15 +1,13 @@
-"""Usage: web.py HOLDFAST PORT REPOSITORY. Clicks through the web page of a cluster, and kills the member that serves it."""
+"""Clicks through the web page of a cluster, and kills the member that serves it. Screenshots are in .build/screenshots."""
 
 import contextlib
 import http.client
 import json
 import os
-import shutil
-import subprocess
-import sys
 
 from browser import Browser
-from servers import Cluster, Lab, Member, encode, expect, run, skip, wait_until
+from harness import ROOT, encode, expect, run, wait_until
+from harness.certificates import Authority
 
 MARKUP = "<img src=x onerror=document.title=1>\"'&#?%41"
 DOCUMENT = '{"region":"eu","limit":18446744073709551615,"replicas":%d,"zones":["a","b"]}'
@@ -140,13 +138,13 @@ def check_registries(page, member, holdfast):
 
 
 def check_failover(page, cluster, holdfast):
-    number = cluster.leader()
+    number = cluster.members.index(cluster.leader())
     page.open(f"http://{cluster.members[number].endpoint}/")
     look(page, "overview", "Healthy: 3 of 3 members run, and m", f"Connected to m{number}")
     page.resize(2560)
     page.screenshot("overview-2560")
     cluster.members[number].kill()
-    look(page, "leader-killed", "continues on another member", "Working, but needs care: 2 of 3", "unreachable", f"m{cluster.leader()} leads in term")
+    look(page, "leader-killed", "continues on another member", "Working, but needs care: 2 of 3", "unreachable", f"{cluster.leader().name} leads in term")
     expect("holdfast top", json.loads(holdfast("top", "-w", "json"))["members"][number]["role"], "unreachable")
     serving = [member.endpoint for member in cluster.members].index(page.evaluate("location.host"))
     other = 3 - number - serving
@@ -155,7 +153,7 @@ def check_failover(page, cluster, holdfast):
     page.click("Keys")
     page.wait_for("250 keys")
     for stopped in [number, other]:
-        cluster.start_member(stopped)
+        cluster.members[stopped].launch()
     page.wait_for("Healthy: 3 of 3")
 
 
@@ -191,10 +189,11 @@ def check_login(page, member, holdfast):
 
 def check_tls(page, lab):
     """Browsers use HTTP/2 over TLS."""
-    url = f"https://127.0.0.1:{lab.port + 20}"
-    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=secure", "-keyout", "key.pem", "-out", "cert.pem")
-    lab.members.append(Member("secure", [lab.holdfast, "serve", "--cert-file", "cert.pem", "--key-file", "key.pem", "--listen-client-urls", url, "--advertise-client-urls", url,
-                                         "--listen-peer-urls", f"http://127.0.0.1:{lab.port + 1}", *lab.identity("secure")], lab.port + 20))
+    authority = Authority(lab.folder, "authority")
+    certificate = authority.issue("secure")
+    member = lab.cluster(1, tls=authority.client_context())[0]
+    member.name = "secure"
+    url = member.start("--cert-file", certificate.file, "--key-file", certificate.key).url
     put = [lab.holdfast, "put", "--endpoints", url, "--insecure-skip-tls-verify", "--timeout", "60s", "key"]
     run(*put, "first")
     page.send("Security.setIgnoreCertificateErrors", ignore=True)
@@ -207,40 +206,30 @@ def check_tls(page, lab):
     expect("the page works over TLS and HTTP/2", (page.evaluate("performance.getEntriesByType('navigation')[0].nextHopProtocol"), page.problems), ("h2", []))
 
 
-def main():
-    program, port, repository = sys.argv[1:]
-    print("the web page")
-    with Lab(program, None, port) as lab:
-        without = lab.start_holdfast("without", "--web-page=false")
-        expect("--web-page=false", [fetch(without, "GET", path)[0] for path in ["/", "/ui/app.js"]], [404, 404])
-        without.kill()
-        cluster = Cluster(lab, "web", [lab.holdfast, "serve", "--bcrypt-cost", "4"]).start()
-        member, holdfast = cluster.members[0], fill(lab, cluster)
-        check_routes(member)
-        if not shutil.which("chromium"):
-            return skip("web page: there is no chromium")
-        # Traffic for the charts.
-        load = subprocess.Popen([lab.holdfast, "bench", "put", "--endpoints", cluster.endpoints, "--rate", "200", "--time", "400s"],
-                                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        try:
-            with Browser(f"{repository}/.build/screenshots") as page:
-                page.open(f"http://{member.endpoint}/")
-                check_keys(page, member)
-                check_registries(page, member, holdfast)
-                check_failover(page, cluster, holdfast)
-                load.kill()
-                check_login(page, wait_until_ready(cluster), holdfast)
-                cluster.kill()
-                check_tls(page, lab)
-                print(f"  screenshots: {', '.join(sorted(os.listdir(page.screenshots)))} in {page.screenshots}")
-        finally:
-            load.kill()
+def test_without_page(lab):
+    without = lab.member("--web-page=false").start()
+    expect("--web-page=false", [fetch(without, "GET", path)[0] for path in ["/", "/ui/app.js"]], [404, 404])
+
+
+def test_page(lab):
+    cluster = lab.cluster(name="web", flags=["--bcrypt-cost", "4"]).start()
+    member, holdfast = cluster.members[0], fill(lab, cluster)
+    check_routes(member)
+    # Traffic for the charts.
+    load = lab.start("load", lab.holdfast, "bench", "put", "--endpoints", cluster.endpoints, "--rate", "200", "--time", "1200s")
+    with Browser(f"{ROOT}/.build/screenshots") as page:
+        page.open(f"http://{member.endpoint}/")
+        check_keys(page, member)
+        check_registries(page, member, holdfast)
+        check_failover(page, cluster, holdfast)
+        load.kill()
+        check_login(page, wait_until_ready(cluster), holdfast)
+        cluster.kill()
+        check_tls(page, lab)
+        print(f"  screenshots: {', '.join(sorted(os.listdir(page.screenshots)))} in {page.screenshots}")
 
 
 def wait_until_ready(cluster):
     for member in cluster.members:
         member.wait_until_ready()
     return cluster.members[0]
-
-
-main()
