@@ -1,4 +1,4 @@
-"""Usage: backups.py HOLDFAST PORT REPOSITORY. Restores moments between scheduled backups, and takes their disk away."""
+"""Restores moments between scheduled backups, and takes their disk away."""
 
 import contextlib
 import datetime
@@ -8,10 +8,9 @@ import os
 import shutil
 import stat
 import subprocess
-import sys
 import time
 
-from servers import Cluster, Lab, expect, run, skip, small_disk, wait_until
+from harness import expect, run, skip, wait_until
 
 
 def listed(lab, directory):
@@ -20,21 +19,22 @@ def listed(lab, directory):
 
 
 def restored_keys(lab, name, directory, *flags):
-    output = run(lab.holdfast, "snapshot", "restore", directory, *lab.identity(name), "--keep-revisions", *flags)
-    member = lab.start_holdfast(name)
-    keys = member.keys()
+    member = lab.member(name=name)
+    output = member.restore(directory, "--keep-revisions", *flags)
+    keys = member.start().keys()
     member.kill()
     return keys, output
 
 
 def rejected(lab, *arguments):
-    done = subprocess.run([lab.holdfast, "snapshot", "restore", *arguments, *lab.identity("rejected")], capture_output=True, text=True, timeout=60, check=False)
-    return done.stderr if done.returncode and not os.path.exists("rejected") else "accepted"
+    member = lab.member(name="rejected")
+    done = subprocess.run([lab.holdfast, "snapshot", "restore", *arguments, *member.identity()], capture_output=True, text=True, timeout=60, check=False)
+    return done.stderr if done.returncode and not member.directory.exists() else "accepted"
 
 
-def moments(lab):
+def test_moments(lab):
     # One backup at the start, and the next only after a gap: the moments are in the log.
-    cluster = Cluster(lab, "source", [lab.holdfast, "serve", "--backup-directory", "backups", "--backup-interval", "8760h"], offset=10).start()
+    cluster = lab.cluster(name="source", flags=["--backup-directory", "backups", "--backup-interval", "8760h"]).start()
     first = wait_until("the first member has a backup", lambda: listed(lab, "backups"))[0]
     number = int(first["path"].removeprefix("backups/m")[0])
     member = cluster.members[number]
@@ -45,9 +45,7 @@ def moments(lab):
     member.kill()
     cluster.members[number - 1].wait_until_ready()
     cluster.members[number - 1].put("while it was down")
-    cluster.start_member(number)
-    member = cluster.members[number]
-    member.wait_until_ready()
+    member.start()
     member.put("after the restart")
     before = member.keys()
     time.sleep(1.5)
@@ -70,13 +68,13 @@ def moments(lab):
     expect("rejected: a directory without a moment", "--to-time" in rejected(lab, "backups"))
 
 
-def schedule(lab):
+def test_schedule(lab):
     with open("store it", "w", encoding="utf-8") as script:
         script.write('#!/bin/sh\ncp "$1" elsewhere/\n')
     os.chmod("store it", 0o700)
     os.mkdir("elsewhere")
-    member = lab.start_holdfast("often", "--backup-directory", "kept backups", "--backup-interval", "1s", "--backup-keep", "3",
-                                "--backup-command", os.path.abspath("store it"))
+    member = lab.member("--backup-directory", "kept backups", "--backup-interval", "1s", "--backup-keep", "3",
+                        "--backup-command", os.path.abspath("store it")).start()
     wait_until("the command gets five backups", lambda: member.put("key") and len(os.listdir("elsewhere")) >= 5)
     shutil.move("elsewhere", "moved")
     wait_until("a failing command shows", lambda: member.metrics()["holdfast_backup_command_failing"])
@@ -87,11 +85,11 @@ def schedule(lab):
     expect("--backup-command gets whole backups", json.loads(status)["totalKey"], 1)
 
 
-def full_disk(lab):
-    with small_disk("small", "4m") as is_mounted:
+def test_full_disk(lab):
+    with lab.small_disk("small", "4m") as is_mounted:
         if not is_mounted:
             return skip("backups: a small file system cannot be mounted")
-        member = lab.start_holdfast("full", "--backup-directory", "small/backups", "--backup-interval", "1s", "--backup-keep", "2")
+        member = lab.member("--backup-directory", "small/backups", "--backup-interval", "1s", "--backup-keep", "2").start()
         wait_until("there is a backup", lambda: listed(lab, "small/backups"))
         with contextlib.suppress(OSError), open("small/filler", "wb", buffering=0) as filler:
             for _ in range(2000):
@@ -99,7 +97,7 @@ def full_disk(lab):
         # More than deleted backups have made room for.
         member.put("large", "x" * 1_000_000)
         wait_until("the backup is overdue", lambda: member.put("key") and member.metrics()["holdfast_backup_overdue"])
-        check = subprocess.run([lab.holdfast, "check", "--endpoints", member.endpoint], capture_output=True, text=True, timeout=60, check=False)
+        check = subprocess.run([lab.holdfast, "check", "--endpoints", member.endpoint, "--timeout", "60s"], capture_output=True, text=True, timeout=180, check=False)
         expect("a full backup disk stops no write, and `check` names it", (check.returncode, "too old" in check.stdout), (1, True))
         os.remove("small/filler")
         keys, revision = member.keys(), member.revision()
@@ -107,21 +105,11 @@ def full_disk(lab):
         member.stop()
         expect("they continue when there is space", restored_keys(lab, "again", "small/backups", "--to-revision", f"{revision}")[0], keys)
 
-    with small_disk("shared", "400m"):
+    with lab.small_disk("shared", "400m"):
         os.mkdir("shared/data", 0o700)
-        os.symlink("shared/data", "sharing")
-        member = lab.start_holdfast("sharing", "--backup-directory", "shared/backups")
+        member = lab.member("--backup-directory", "shared/backups")
+        member.directory = lab.folder / "shared/data"
+        member.start()
         wait_until("the backup fails", lambda: member.metrics()["holdfast_backup_failures_total"])
         expect("backups leave the last space of the data directory's disk alone", listed(lab, "shared/backups"), [])
         member.kill()
-
-
-def main():
-    print("scheduled backups")
-    with Lab(sys.argv[1], None, sys.argv[2]) as lab:
-        moments(lab)
-        schedule(lab)
-        full_disk(lab)
-
-
-main()
