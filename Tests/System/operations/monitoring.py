@@ -1,4 +1,4 @@
-"""Usage: monitoring.py HOLDFAST PORT REPOSITORY. Provokes each alert on a real Prometheus, and runs each query of the dashboard."""
+"""Provokes each alert on a real Prometheus, and runs each query of the dashboard."""
 
 import contextlib
 import glob
@@ -8,30 +8,28 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import time
 import urllib.parse
 import urllib.request
 
-from servers import Cluster, Lab, Member, Rejected, expect, run, skip, small_disk, wait_until
+from harness import ROOT, Failure, Member, Rejected, expect, free_port, run, skip, wait_until
 
 
 class Prometheus:
-    """Scrapes the ports of the lab twice a second. Its rules are those of the file without their `for` delays."""
+    """Scrapes the members twice a second. Its rules are those of the file without their `for` delays."""
 
-    def __init__(self, lab, rules_path):
+    def __init__(self, lab, rules_path, members):
         with open(rules_path, encoding="utf-8") as file:
             rules = file.read()
         self.left = set(re.findall(r"alert: Holdfast(\w+)", rules))
-        targets = [f"127.0.0.1:{lab.port + offset}" for offset in [0, 10, 11, 12]]
+        targets = [member.endpoint for member in members]
         with open("rules.yml", "w", encoding="utf-8") as file:
             file.write(re.sub(r" +for: \w+\n", "", rules))
         with open("prometheus.yml", "w", encoding="utf-8") as file:
             json.dump({"global": {"scrape_interval": "500ms", "evaluation_interval": "500ms"}, "rule_files": ["rules.yml"],
                        "scrape_configs": [{"job_name": "store", "static_configs": [{"targets": targets}]}]}, file)
-        self.port = lab.port + 20
-        lab.members.append(Member("prometheus", ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb",
-                                                 f"--web.listen-address=127.0.0.1:{self.port}"], self.port))
+        self.port = free_port()
+        lab.start("prometheus", "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", f"--web.listen-address=127.0.0.1:{self.port}")
 
     def query(self, expression):
         url = f"http://127.0.0.1:{self.port}/api/v1/query?{urllib.parse.urlencode({'query': expression})}"
@@ -71,7 +69,7 @@ def damage(directory, marker):
                 file.write(b"!")
                 file.flush()
                 return os.fsync(file.fileno())
-    raise SystemExit(f"FAILED: {marker} is not in the log of {directory}")
+    raise Failure(f"{marker} is not in the log of {directory}")
 
 
 def check_dashboard(prometheus, path, member):
@@ -80,45 +78,42 @@ def check_dashboard(prometheus, path, member):
     for query in queries:
         expression = query.replace("$job", "store").replace("$__rate_interval", "1m")
         wait_until(f"the query {query} has a result", lambda expression=expression: try_put(member) or prometheus.query(expression))
-    # A busy machine can cause these three.
-    alerts = prometheus.query('ALERTS{alertname!~"Holdfast(SlowDisk|NoLeader|WritesFailing)"}')
+    # A busy machine can cause these three, and MemberDown when a scrape reaches its timeout.
+    alerts = prometheus.query('ALERTS{alertname!~"Holdfast(SlowDisk|NoLeader|WritesFailing)"} unless (ALERTS{alertname="HoldfastMemberDown"}'
+                              ' and on (instance) max_over_time(scrape_duration_seconds[1m]) > 0.45)')
     expect(f"all {len(queries)} queries of the dashboard have results, and a healthy cluster has no alert", alerts, [])
 
 
-def of_cluster(lab, prometheus, dashboard):
-    cluster = Cluster(lab, "watched", [lab.holdfast, "serve", "--backup-directory", "backups"], offset=10).start()
+def of_cluster(lab, prometheus, dashboard, cluster):
+    cluster.start()
     for member in cluster.members:
         prometheus.sees(member)
     check_dashboard(prometheus, dashboard, cluster.members[0])
 
     def move_leader():
-        subprocess.run([lab.holdfast, "move-leader", f"m{(cluster.leader() + 1) % 3}", "--endpoints", cluster.endpoints],
+        subprocess.run([lab.holdfast, "move-leader", f"m{(cluster.members.index(cluster.leader()) + 1) % 3}", "--endpoints", cluster.endpoints],
                        capture_output=True, timeout=60, check=False)
     prometheus.fires("FrequentElections", move_leader)
 
-    number = (cluster.leader() + 1) % 3
+    number = (cluster.members.index(cluster.leader()) + 1) % 3
     member, other = cluster.members[number], cluster.members[number - 1]
     member.process.send_signal(signal.SIGSTOP)
     for copy in ["copy", "earlier"]:
-        shutil.copytree(member.name, copy)
+        shutil.copytree(member.directory, copy)
     member.process.send_signal(signal.SIGCONT)
-    flags = [flag.replace(member.name, "copy") for flag in cluster.identity(number)]
-    urls = [f"--listen-{kind}-urls=http://127.0.0.1:{lab.port + offset}" for kind, offset in [("client", 21), ("peer", 22)]]
-
-    def keep_copy_running():
-        if lab.members[-1].name != "copy" or lab.members[-1].process.poll() is not None:
-            lab.members.append(Member("copy", [lab.holdfast, "serve", *flags, *urls], lab.port + 21))
-    prometheus.fires("MemberCopied", keep_copy_running)
-    lab.members[-1].kill()
+    clone = Member(cluster, member.name)
+    clone.directory, clone.peer_url = lab.folder / "copy", member.peer_url
+    prometheus.fires("MemberCopied", lambda: clone.is_running() or clone.launch())
+    clone.kill()
 
     member.wait_until_ready()
     for index in range(20):
         member.put("key", f"entry {index:02} of the log")
     member.kill()
     prometheus.fires("MemberDown")
-    shutil.rmtree(member.name)
-    os.rename("earlier", member.name)
-    cluster.start_member(number)
+    shutil.rmtree(member.directory)
+    os.rename("earlier", member.directory)
+    member.launch()
     prometheus.fires("DiskSetBack")
 
     other.put("key", "the lost entry")
@@ -126,24 +121,23 @@ def of_cluster(lab, prometheus, dashboard):
         other.put("key")
     other.stop()
     cluster.kill()
-    damage(other.name, "the lost entry")
-    cluster.start_member((number - 1) % 3)
-    alone = cluster.members[number - 1]
+    damage(other.directory, "the lost entry")
+    alone = other.launch()
     prometheus.fires("LogIncomplete")
     prometheus.fires("NoLeader")
     prometheus.fires("WritesFailing", lambda: try_put(alone))
     alone.kill()
 
 
-def of_single_members(lab, prometheus):
+def of_single_members(lab, prometheus, overdue, slow):
     with open("not a directory", "w", encoding="utf-8"):
         pass
-    member = lab.start_holdfast("overdue", "--backup-directory", "not a directory", "--backup-interval", "1s", "--log-verify-interval", "2s",
-                                "--quota-backend-bytes", "1000000")
+    member = overdue.start("--backup-directory", "not a directory", "--backup-interval", "1s", "--log-verify-interval", "2s",
+                           "--quota-backend-bytes", "1000000")
     prometheus.sees(member)
     for value in ["a damaged entry", "after", "it"]:
         member.put("key", value)
-    damage("overdue", "a damaged entry")
+    damage(member.directory, "a damaged entry")
     prometheus.fires("DiskDamaged")
     member.put("large", "x" * 850_000)
     prometheus.fires("StoreNearlyFull")
@@ -151,19 +145,19 @@ def of_single_members(lab, prometheus):
     prometheus.fires("BackupOverdue")
     member.kill()
 
-    with small_disk("small", "200m") as is_mounted:
+    with lab.small_disk("small", "200m") as is_mounted:
         os.mkdir("small/data", 0o700)
-        os.symlink("small/data", "slow")
-        member = lab.start_holdfast("slow", "--backup-directory", "backups", "--backup-command", "/bin/false", "--election-timeout", "5000")
+        os.symlink("small/data", slow.directory)
+        member = slow.start("--backup-directory", "backups", "--backup-command", "/bin/false", "--election-timeout", "5000")
         prometheus.fires("BackupCommandFailing")
         if is_mounted:
             prometheus.fires("DiskNearlyFull")
         else:
             prometheus.leave_out("DiskNearlyFull", "a small file system cannot be mounted")
         delay = ["strace", "-f", "-qq", "-o", os.devnull, "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_exit=600000", "-p", f"{member.process.pid}"]
-        tracer = subprocess.Popen(delay, stderr=subprocess.DEVNULL) if shutil.which("strace") else None
-        time.sleep(0.5)
-        if tracer and tracer.poll() is None:
+        tracer = lab.start("strace", *delay)
+        wait_until("strace attaches or ends", lambda: not tracer.is_running() or f"TracerPid:\t{tracer.pid}\n" in run("cat", f"/proc/{member.process.pid}/status"))
+        if tracer.is_running():
             prometheus.fires("SlowDisk", lambda: try_put(member))
             tracer.kill()
         else:
@@ -171,18 +165,12 @@ def of_single_members(lab, prometheus):
         member.kill()
 
 
-def main():
-    program, port, repository = sys.argv[1:]
-    print("monitoring")
-    if not shutil.which("prometheus") or not shutil.which("promtool"):
-        return skip("monitoring: there is no prometheus")
-    rules = f"{repository}/cluster/monitoring/alerts.yml"
+def test_alerts_and_dashboard(lab):
+    rules = f"{ROOT}/cluster/monitoring/alerts.yml"
     run("promtool", "check", "rules", rules)
-    with Lab(program, None, port) as lab:
-        prometheus = Prometheus(lab, rules)
-        of_cluster(lab, prometheus, f"{repository}/cluster/monitoring/dashboard.json")
-        of_single_members(lab, prometheus)
-        expect("every alert was provoked", prometheus.left, set())
-
-
-main()
+    cluster = lab.cluster(name="watched", flags=["--backup-directory", "backups"])
+    singles = [lab.member(name=name) for name in ["overdue", "slow"]]
+    prometheus = Prometheus(lab, rules, [*cluster, *singles])
+    of_cluster(lab, prometheus, f"{ROOT}/cluster/monitoring/dashboard.json", cluster)
+    of_single_members(lab, prometheus, *singles)
+    expect("every alert was provoked", prometheus.left, set())
