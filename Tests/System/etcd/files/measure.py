@@ -1,14 +1,14 @@
-"""Usage: measure.py HOLDFAST ETCD-FOLDER PORT KEYS. Times each step of a move from Holdfast to etcd and back; see ../etcd-files."""
+"""Times each step of a move from Holdfast to etcd 3.5 and back."""
 
+import argparse
 import os
 import subprocess
-import sys
 import threading
 import time
 
-from servers import ALL_KEYS, Cluster, Lab
+from harness import ALL_KEYS, Lab
+from harness.programs import etcd_3_5
 
-VALUE_BYTES = int(os.environ.get("FILES_VALUE_BYTES", "64"))
 QUOTA = ["--quota-backend-bytes", str(8 << 30)]
 
 
@@ -30,17 +30,16 @@ def memory(member, field):
         return next(int(line.split()[1]) >> 10 for line in status if line.startswith(field))
 
 
-def start(step, starter, name, keys):
+def start(step, member, keys):
     began = time.monotonic()
-    member = starter(name, *QUOTA)
-    member.put("first write")
+    member.start().put("first write")
     row(step, time.monotonic() - began, f"{memory(member, 'VmRSS')} MiB")
     if int(member.call("kv/range", count_only=True, **ALL_KEYS)["count"]) < keys:
-        raise SystemExit(f"{name} lacks keys")
+        raise SystemExit(f"{member.cluster.name} lacks keys")
     return member
 
 
-def save(step, lab, member, file):
+def save(step, member, file):
     """Saves a snapshot while another client writes."""
     waits, done = [], threading.Event()
 
@@ -53,7 +52,7 @@ def save(step, lab, member, file):
     before, writer = memory(member, "VmRSS"), threading.Thread(target=write)
     writer.start()
     began = time.monotonic()
-    subprocess.run([lab.etcdctl, "--endpoints", member.endpoint, "snapshot", "save", file], capture_output=True, check=False)
+    subprocess.run([etcd_3_5().client, "--endpoints", member.endpoint, "snapshot", "save", file], capture_output=True, check=False)
     seconds = time.monotonic() - began
     done.set()
     writer.join()
@@ -63,22 +62,28 @@ def save(step, lab, member, file):
 
 
 def main():
-    keys = int(sys.argv[4])
-    with Lab(*sys.argv[1:4]) as lab:
-        print(f"{keys} keys of 16 + {VALUE_BYTES} bytes; etcd {lab.version}")
-        member = lab.start_holdfast("ours", *QUOTA)
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--keys", type=int, default=1_000_000, help="number of keys (default: %(default)s)")
+    parser.add_argument("--value-bytes", type=int, default=64, help="size of each value (default: %(default)s)")
+    options = parser.parse_args()
+    keys, etcd = options.keys, etcd_3_5()
+    with Lab() as lab:
+        print(f"{keys} keys of 16 + {options.value_bytes} bytes; etcd {etcd.version}")
+        member, own, back = (lab.member(*QUOTA, name=name) for name in ["ours", "own", "back"])
+        theirs = lab.member(*QUOTA, name="theirs", server=etcd)
+        member.start()
         for first in range(0, keys, 100):
             # The multiplier scatters the keys, so that their order differs from that of the revisions.
             numbers = range(first, min(first + 100, keys))
-            member.put_all((f"{number * 0x9E3779B97F4A7C15 % 2**64:016x}", "v" * VALUE_BYTES) for number in numbers)
-        save("Holdfast: save", lab, member, "ours.db")
-        timed("Holdfast: restore its own", lab.holdfast, "snapshot", "restore", "ours.db", *lab.identity("own"))
-        timed("etcd: restore", lab.etcdutl, "snapshot", "restore", "ours.db", *lab.identity("theirs"))
-        save("etcd: save", lab, start("etcd: start, first write", lab.start_etcd, "theirs", keys), "theirs.db")
-        timed("Holdfast: restore etcd's", lab.holdfast, "snapshot", "restore", "theirs.db", "--keep-revisions", *lab.identity("back"))
-        start("Holdfast: start, first write", lab.start_holdfast, "back", keys).stop()
-        source = lab.start_etcd("theirs", *QUOTA)
-        target = Cluster(lab, "target", [lab.holdfast, "serve", *QUOTA], offset=10).start()
+            member.put_all((f"{number * 0x9E3779B97F4A7C15 % 2**64:016x}", "v" * options.value_bytes) for number in numbers)
+        save("Holdfast: save", member, "ours.db")
+        timed("Holdfast: restore its own", lab.holdfast, "snapshot", "restore", "ours.db", *own.identity())
+        timed("etcd: restore", etcd.file_tool, "snapshot", "restore", "ours.db", *theirs.identity())
+        save("etcd: save", start("etcd: start, first write", theirs, keys), "theirs.db")
+        timed("Holdfast: restore etcd's", lab.holdfast, "snapshot", "restore", "theirs.db", "--keep-revisions", *back.identity())
+        start("Holdfast: start, first write", back, keys).stop()
+        source = theirs.start()
+        target = lab.cluster(name="target", flags=QUOTA).start()
         timed("migrate to three members", lab.holdfast, "migrate", "--from", source.endpoint, "--to", target.endpoints,
               "--timeout", "60s", output=None)
 
