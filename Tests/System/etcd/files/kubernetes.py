@@ -1,67 +1,41 @@
-"""Usage: kubernetes.py HOLDFAST ETCD-FOLDER PORT KUBE-APISERVER. Follows Sources/Manual/migrate.md while a client creates objects."""
+"""Moves a Kubernetes API server to Holdfast and back as in Sources/Manual/migrate.md, while a client creates objects. Prints what that interrupts."""
 
-import contextlib
-import http.client
 import json
-import pathlib
-import ssl
-import subprocess
-import sys
 import threading
 import time
 
-from servers import Cluster, Lab, Member, run, wait_until
+from harness import Lab, run, wait_until
+from harness.kubernetes import APIServer
+from harness.programs import etcd_3_5, holdfast
 
 OBJECTS = "/api/v1/namespaces/default/configmaps"
 
 
-def move_by_snapshot(store, token, restore, program):
+def start_in_place(store, following):
+    for old, new in zip(store, following):
+        new.port = old.port
+    return following.start()
+
+
+def move_by_snapshot(store, token, server, *flags):
     """The next cluster has the same addresses, so the API server needs no new list."""
     store.members[0].call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
     run(store.lab.holdfast, "snapshot", "save", f"{token}.db", "--endpoints", store.members[0].endpoint)
     store.kill()
-    following = Cluster(store.lab, token, program)
-    for number in range(3):
-        run(*restore, f"{token}.db", *following.identity(number))
-    return following.start()
+    return start_in_place(store, store.lab.cluster(name=token, server=server).restore(f"{token}.db", *flags))
 
 
 def move_live(store):
     """Holdfast starts on other ports, and restarts with the client addresses of etcd."""
     lab = store.lab
-    target = Cluster(lab, "live", [lab.holdfast, "serve"], offset=10).start()
+    target = lab.cluster(name="live").start()
     run(lab.holdfast, "migrate", "--from", store.endpoints, "--to", target.endpoints)
     store.kill()
     target.kill()
-    target.ports = store.ports
-    return target.start()
+    return start_in_place(store, target)
 
 
-class APIServer:
-    def __init__(self, program, store):
-        self.port = store.lab.port + 6
-        run("openssl", "genrsa", "-out", "accounts.key", "2048")
-        pathlib.Path("tokens.csv").write_text("secret,admin,admin,system:masters\n", encoding="ascii")
-        store.lab.members.append(Member("apiserver", [
-            program, f"--etcd-servers={','.join(f'http://127.0.0.1:{port}' for port in store.ports)}", "--service-account-issuer=https://kubernetes.default.svc",
-            "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key",
-            "--service-cluster-ip-range=10.96.0.0/16", f"--secure-port={self.port}", "--bind-address=127.0.0.1",
-            "--advertise-address=10.0.0.1", "--endpoint-reconciler-type=none", "--cert-dir=served",
-            "--token-auth-file=tokens.csv"], self.port))
-        wait_until("the API server is ready", lambda: self.call("GET", "/readyz")[0] == 200)
-
-    def call(self, method, path, body=None):
-        """The status and the body; status 0 if there is no response."""
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        try:
-            with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", self.port, timeout=60, context=context)) as link:
-                link.request(method, path, body, {"Authorization": "Bearer secret", "Content-Type": "application/json"})
-                response = link.getresponse()
-                return response.status, response.read()
-        except (OSError, http.client.HTTPException):
-            return 0, b""
-
+class Server(APIServer):
     def lists(self):
         """How often its caches have read all their objects."""
         lines = self.call("GET", "/metrics")[1].decode().splitlines()
@@ -72,21 +46,21 @@ class APIServer:
 
 
 def main():
-    with Lab(*sys.argv[1:4]) as lab:
-        store = Cluster(lab, "first", [lab.etcd]).start()
-        server = APIServer(sys.argv[4], store)
+    with Lab() as lab:
+        store = lab.cluster(name="first", server=etcd_3_5()).start()
+        server = Server(lab, [member.url for member in store]).start()
         created = {}
 
         def create():
             for number in range(100_000):
-                if server.call("POST", OBJECTS, json.dumps({"metadata": {"name": f"c{number}"}}))[0] == 201:
+                if server.call("POST", OBJECTS, {"metadata": {"name": f"c{number}"}})[0] == 201:
                     created[f"c{number}"] = time.monotonic()
                 time.sleep(0.01)
 
         threading.Thread(target=create, daemon=True).start()
         wait_until("objects are created", lambda: len(created) > 300)
-        to_holdfast = [lab.holdfast, "snapshot", "restore", "--keep-revisions"], [lab.holdfast, "serve"]
-        to_etcd = [lab.etcdutl, "snapshot", "restore", "--bump-revision", "1000000000", "--mark-compacted"], [lab.etcd]
+        to_holdfast = holdfast(), "--keep-revisions"
+        to_etcd = etcd_3_5(), "--bump-revision", "1000000000", "--mark-compacted"
         moves = [
             ("to Holdfast by a snapshot", move_by_snapshot, "ours", *to_holdfast),
             ("back to etcd", move_by_snapshot, "second", *to_etcd), ("to Holdfast with `migrate`", move_live),
