@@ -1,4 +1,4 @@
-"""Usage: cost.py HOLDFAST PORT REPOSITORY. Measures puts with and without open pages, the audit log, backups and a tenant that floods."""
+"""Measures puts with and without open pages, the audit log, backups and a tenant that floods."""
 
 import contextlib
 import http.client
@@ -8,11 +8,10 @@ import select
 import signal
 import statistics
 import subprocess
-import sys
 import threading
 import time
 
-from servers import Cluster, Lab, encode, run, wait_until
+from harness import Lab, encode, run, wait_until
 
 ROUNDS, SECONDS = 5, 2
 FULL_LOAD, STEADY_LOAD = ["-c", "8", "-m", "32"], ["-c", "4", "-m", "8", "--rps", "500"]
@@ -31,7 +30,7 @@ def measure(cluster, load):
     def processor_seconds():
         return sum(member.metrics()["process_cpu_seconds_total"] for member in cluster.members)
 
-    leader = cluster.members[cluster.leader()]
+    leader = cluster.leader()
     before = processor_seconds()
     run(*puts(leader, "load/key", 64, *load, "-D", f"{SECONDS}", "--log-file", "times"))
     used = processor_seconds() - before
@@ -82,8 +81,8 @@ def flood(member):
         yield
 
 
-def start(lab, name, offset, *flags):
-    cluster = Cluster(lab, name, [lab.holdfast, "serve", *flags], offset=offset).start()
+def start(lab, name, *flags):
+    cluster = lab.cluster(name=name, flags=flags).start()
     for first in range(0, 10_000, 100):
         cluster.members[0].put_all((f"stored/{number:04}", "x" * 64) for number in range(first, first + 100))
     return cluster
@@ -91,9 +90,9 @@ def start(lab, name, offset, *flags):
 
 def main():
     print(f"without -> with: medians of {ROUNDS} runs in turn, 10,000 keys stored")
-    with Lab(sys.argv[1], None, sys.argv[2]) as lab:
-        cluster = start(lab, "plain", 0)
-        leader = cluster.members[cluster.leader()]
+    with Lab() as lab:
+        cluster = start(lab, "plain")
+        leader = cluster.leader()
 
         def holdfast(*words):
             run(lab.holdfast, *words, "--endpoints", cluster.endpoints)
@@ -118,7 +117,7 @@ def main():
         holdfast("quota", "set", "prefix", "tenant/", "--writes", "500", "--keys", "1000")
         compare("a flood with --writes 500", alone(STEADY_LOAD), lambda: beside(flood(leader), STEADY_LOAD))
         holdfast("quota", "delete", "prefix", "tenant/")
-        other = start(lab, "saving", 10, "--backup-directory", "backups", "--backup-interval", "6s", "--backup-keep", "2")
+        other = start(lab, "saving", "--backup-directory", "backups", "--backup-interval", "6s", "--backup-keep", "2")
         for member in other.members:
             wait_until("the member has a backup", lambda member=member: member.metrics()["holdfast_backup_last_success_timestamp_seconds"])
 
