@@ -4,15 +4,15 @@ import json
 import threading
 import time
 
-from measure import heading, leader_of, resident_mebibytes, row
-from servers import Rejected, wait_until
+from harness import Rejected, wait_until
+from measure import heading, resident_mebibytes, row
 
 PUTS = ["Puts/s", "p99, ms", "µs of processor time", "Leader's MiB"]
 
 
 def puts(bench, cluster, *arguments, **options):
     """The cells below the titles PUTS. Memory is that before the puts."""
-    memory = resident_mebibytes(leader_of(cluster))
+    memory = resident_mebibytes(cluster.leader())
     result = bench.load(cluster, "put", *arguments, **{"seconds": 2, "keys": 1000} | options)
     return result["rate"], result["p99"], result["cpu"], memory
 
@@ -46,7 +46,7 @@ def watchers(bench):
     heading("Watchers of other keys", *PUTS)
     for count in [10**3, 10**4, 10**5]:
         with bench.cluster() as cluster:
-            with bench.beside(bench.load_program, "hold", f"--watchers={count}", f"--address={leader_of(cluster).endpoint}") as holder:
+            with bench.beside(bench.load_program, "hold", f"--watchers={count}", f"--address={cluster.leader().endpoint}") as holder:
                 holder.stdout.readline()
                 row(count, *puts(bench, cluster))
 
@@ -62,7 +62,7 @@ def connections(bench):
     heading("Connections, with one put at a time", *PUTS[:3], "Leader's MiB afterwards")
     for count in [1, 10, 100, 1000, 10000]:
         with bench.cluster() as cluster:
-            row(count, *puts(bench, cluster, count, 1, seconds=3)[:3], resident_mebibytes(leader_of(cluster)))
+            row(count, *puts(bench, cluster, count, 1, seconds=3)[:3], resident_mebibytes(cluster.leader()))
 
 
 def snapshot(bench):
@@ -70,8 +70,7 @@ def snapshot(bench):
     def taken(cluster):
         counts = []
         for member in cluster.members:
-            with open(f"{member.name}.log", encoding="utf-8") as log:
-                text = log.read()
+            text = member.process.output()
             counts.append((text.count("snapshot started"), text.count("snapshot taken")))
         return counts
 
@@ -95,13 +94,13 @@ def snapshot(bench):
 def follower(bench):
     """A follower misses a million puts, and starts again while more arrive."""
     with bench.cluster() as cluster:
-        leader, number = leader_of(cluster), cluster.leader() - 1
+        leader = cluster.leader()
+        number = cluster.members.index(leader) - 1
         cluster.members[number].kill()
         without = bench.run(leader, "create", 16, 32, total=10**6)
         with bench.beside(*bench.command(leader, "put", seconds=15, keys=10**6)) as load:
             began = time.monotonic()
-            cluster.start_member(number % 3)
-            cluster.members[number].wait_until_ready()
+            cluster.members[number].start()
             # A linearizable read: the follower has applied everything that was acknowledged before.
             cluster.members[number].revision()
             took = time.monotonic() - began
@@ -120,7 +119,7 @@ def overload(bench):
                 renewals.append(False)
 
     with bench.cluster() as cluster:
-        leader, is_over, renewals = leader_of(cluster), threading.Event(), []
+        leader, is_over, renewals = cluster.leader(), threading.Event(), []
         peak = bench.load(cluster, "put", seconds=5, keys=1000)
         term, lease = leader.call("maintenance/status")["raftTerm"], leader.call("lease/grant", TTL=5)["ID"]
         keeper = threading.Thread(target=keep_alive)

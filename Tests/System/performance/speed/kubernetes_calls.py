@@ -1,12 +1,10 @@
 """Does to a real API server what a kubelet and the scheduler do, and prints the calls that each step causes in the store."""
 
 import json
-import ssl
-import subprocess
 import time
-import urllib.request
 
-from servers import run, wait_until
+from harness import Failure, free_port
+from harness.kubernetes import APIServer
 
 NOW = "2026-01-01T00:00:00Z"
 NODE_STATUS = {
@@ -33,70 +31,43 @@ def pod_status(phase):
                                "ready": True, "restartCount": 0, "state": state}]}}
 
 
-def record(lab, load, programs):
-    member = lab.start_holdfast("store")
-    proxy, port = f"127.0.0.1:{lab.port + 2}", lab.port + 3
-    run("openssl", "genrsa", "-out", "accounts.key", "2048")
-    with open("tokens.csv", "w", encoding="utf-8") as tokens:
-        print("secret,admin,admin,system:masters", file=tokens)
+def record(lab, load):
+    member, proxy = lab.member(name="store").start(), f"127.0.0.1:{free_port()}"
+    recorder = lab.start("calls", load, "record", "--listen", proxy, "--address", member.endpoint)
+    server = APIServer(lab, [f"http://{proxy}"]).start("--disable-admission-plugins=ServiceAccount")
 
-    def ask(method, path, body=None):
-        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        request = urllib.request.Request(f"https://127.0.0.1:{port}{path}", body and json.dumps(body).encode(), method=method,
-                                         headers={"Authorization": "Bearer secret", "Content-Type": kind})
-        # The API server has just made its own certificate.
-        with urllib.request.urlopen(request, timeout=30, context=ssl._create_unverified_context()) as response:
-            return response.read()
-
-    def is_ready():
-        try:
-            return ask("GET", "/readyz")
-        except OSError:
-            return False
-
-    with open("calls", "w", encoding="utf-8") as output, open("calls", encoding="utf-8") as calls, open("apiserver.log", "wb") as log:
+    with open(recorder.log, encoding="utf-8") as calls:
         def step(what, *request):
-            response = ask(*request)
+            status, response = server.call(*request)
+            if not 200 <= status < 300:
+                raise Failure(f"{what}: status {status}: {response}")
             time.sleep(0.2)
             print(f"{what}\n" + "".join(f"    {line}" for line in calls.readlines()), end="")
             return json.loads(response)
 
-        started = [subprocess.Popen([load, "record", "--listen", proxy, "--address", member.endpoint], stdout=output)]
-        try:
-            started.append(subprocess.Popen([
-                f"{programs}/kube-apiserver", f"--etcd-servers=http://{proxy}", "--service-account-issuer=https://kubernetes.default.svc",
-                "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key", f"--secure-port={port}",
-                "--bind-address=127.0.0.1", "--advertise-address=10.0.0.1", "--endpoint-reconciler-type=none", "--cert-dir=served",
-                "--service-cluster-ip-range=10.96.0.0/16", "--token-auth-file=tokens.csv", "--disable-admission-plugins=ServiceAccount",
-            ], stdout=log, stderr=log))
-            wait_until("the API server is ready", is_ready)
-            time.sleep(3)
-            start = calls.readlines()
-            watches = [line for line in start if line.startswith("Watch(Create")]
-            print(f"start: {len(start)} calls, {len(watches)} watches; those for pods:\n" + "".join(f"    {line}" for line in start if "/pods/" in line), end="")
-            leases, pods, events = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases", "/api/v1/namespaces/default/pods", "/api/v1/namespaces/default/events"
-            node = step("a node registers", "POST", "/api/v1/nodes", {"metadata": {"name": "node"}, "status": NODE_STATUS})
-            owner = {"apiVersion": "v1", "kind": "Node", "name": "node", "uid": node["metadata"]["uid"]}
-            lease = step("it creates its lease", "POST", leases, {"metadata": {"name": "node", "ownerReferences": [owner]},
-                                                                  "spec": {"holderIdentity": "node", "leaseDurationSeconds": 40}})
-            lease["spec"]["renewTime"] = "2026-01-01T00:00:10.000000Z"
-            step("it renews its lease", "PUT", f"{leases}/node", lease)
-            step("it reports its status", "PATCH", "/api/v1/nodes/node/status", {"status": {"allocatable": {"cpu": "7"}}})
-            step("a pod is created", "POST", pods, POD)
-            step("it is scheduled", "POST", f"{pods}/pod/binding", {"metadata": {"name": "pod"}, "target": {"name": "node"}})
-            step("its kubelet reads it", "GET", f"{pods}/pod")
-            for phase in ["Pending", "Running"]:
-                step(f"it is {phase.lower()}", "PATCH", f"{pods}/pod/status", pod_status(phase))
-            for reason in ["Scheduled", "Started"]:
-                step(f"event {reason}", "POST", events, {
-                    "metadata": {"name": f"pod.{reason.lower()}"}, "reason": reason, "message": f"{reason} container web", "type": "Normal",
-                    "source": {"component": "kubelet", "host": "node"}, "involvedObject": {"kind": "Pod", "namespace": "default", "name": "pod"}})
-            step("pods are listed in pages", "GET", "/api/v1/pods?limit=500")
-            page = step("events are listed in pages", "GET", "/api/v1/events?limit=1")
-            step("their next page", "GET", f"/api/v1/events?limit=1&continue={page['metadata']['continue']}")
-            step("the pod is deleted", "DELETE", f"{pods}/pod")
-            step("its kubelet confirms that", "DELETE", f"{pods}/pod?gracePeriodSeconds=0")
-        finally:
-            for process in started:
-                process.kill()
-                process.wait()
+        time.sleep(3)
+        start = calls.readlines()
+        watches = [line for line in start if line.startswith("Watch(Create")]
+        print(f"start: {len(start)} calls, {len(watches)} watches; those for pods:\n" + "".join(f"    {line}" for line in start if "/pods/" in line), end="")
+        leases, pods, events = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases", "/api/v1/namespaces/default/pods", "/api/v1/namespaces/default/events"
+        node = step("a node registers", "POST", "/api/v1/nodes", {"metadata": {"name": "node"}, "status": NODE_STATUS})
+        owner = {"apiVersion": "v1", "kind": "Node", "name": "node", "uid": node["metadata"]["uid"]}
+        lease = step("it creates its lease", "POST", leases, {"metadata": {"name": "node", "ownerReferences": [owner]},
+                                                              "spec": {"holderIdentity": "node", "leaseDurationSeconds": 40}})
+        lease["spec"]["renewTime"] = "2026-01-01T00:00:10.000000Z"
+        step("it renews its lease", "PUT", f"{leases}/node", lease)
+        step("it reports its status", "PATCH", "/api/v1/nodes/node/status", {"status": {"allocatable": {"cpu": "7"}}})
+        step("a pod is created", "POST", pods, POD)
+        step("it is scheduled", "POST", f"{pods}/pod/binding", {"metadata": {"name": "pod"}, "target": {"name": "node"}})
+        step("its kubelet reads it", "GET", f"{pods}/pod")
+        for phase in ["Pending", "Running"]:
+            step(f"it is {phase.lower()}", "PATCH", f"{pods}/pod/status", pod_status(phase))
+        for reason in ["Scheduled", "Started"]:
+            step(f"event {reason}", "POST", events, {
+                "metadata": {"name": f"pod.{reason.lower()}"}, "reason": reason, "message": f"{reason} container web", "type": "Normal",
+                "source": {"component": "kubelet", "host": "node"}, "involvedObject": {"kind": "Pod", "namespace": "default", "name": "pod"}})
+        step("pods are listed in pages", "GET", "/api/v1/pods?limit=500")
+        page = step("events are listed in pages", "GET", "/api/v1/events?limit=1")
+        step("their next page", "GET", f"/api/v1/events?limit=1&continue={page['metadata']['continue']}")
+        step("the pod is deleted", "DELETE", f"{pods}/pod")
+        step("its kubelet confirms that", "DELETE", f"{pods}/pod?gracePeriodSeconds=0")

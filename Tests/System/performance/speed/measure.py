@@ -8,26 +8,26 @@ import re
 import shutil
 import subprocess
 
-from servers import Cluster, run
+from harness import Server, run
+from harness.programs import etcd_3_5, holdfast
 
 
 class Bench:
-    def __init__(self, lab, root, rounds):
-        self.lab, self.root, self.rounds = lab, root, rounds
-        self.load_program = f"{root}/.build/speed/load"
+    def __init__(self, lab, load_program, options):
+        self.lab, self.load_program, self.options, self.rounds = lab, load_program, options, options.rounds or 5
 
     @contextlib.contextmanager
-    def cluster(self, name="holdfast", size=3, flags=(), program=None):
+    def cluster(self, name="holdfast", size=3, flags=()):
         """A new cluster, whose data is deleted afterwards."""
-        programs = {"holdfast": [self.lab.holdfast, "serve"], "etcd": [self.lab.etcd, "--log-level", "error"]}
-        offset = {"holdfast": 0, "etcd": 14}.get(name, 7)
-        cluster = Cluster(self.lab, name, (program or programs[name]) + ["--quota-backend-bytes", str(8 << 30), *flags], offset, size).start()
+        server = Server(self.options.peer) if name == "peer" else etcd_3_5() if name == "etcd" else holdfast()
+        quiet = ["--log-level", "error"] if server.is_etcd else []
+        cluster = self.lab.cluster(size, name=name, server=server, flags=[*quiet, "--quota-backend-bytes", 8 << 30, *flags]).start()
         try:
             yield cluster
         finally:
             cluster.kill()
             for member in cluster.members:
-                shutil.rmtree(member.name)
+                shutil.rmtree(member.directory)
 
     def command(self, member, method, connections=64, streams=4, total=10**9, seconds=3600, **more):
         options = dict(method=method, connections=connections, streams=streams, total=total, seconds=seconds, address=member.endpoint, **more)
@@ -38,7 +38,7 @@ class Bench:
 
     def load(self, cluster, method, *arguments, **options):
         """Loads the leader. Adds the processor time for a call in µs: of all members, and by role and thread."""
-        leader = leader_of(cluster)
+        leader = cluster.leader()
         before = [thread_times(member) for member in cluster.members]
         result = self.run(leader, method, *arguments, **options)
         if result["refused"]:
@@ -58,10 +58,6 @@ class Bench:
                 yield process
             finally:
                 process.kill()
-
-
-def leader_of(cluster):
-    return cluster.members[cluster.leader()]
 
 
 def thread_times(member):

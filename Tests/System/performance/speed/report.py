@@ -1,5 +1,9 @@
-"""The tables of the manual's page on performance that compare with etcd 3.5, as Markdown. See .ci/speed."""
+"""Measures Holdfast beside etcd, by hand and on a quiet machine. Sources/Manual/performance.md has the figures.
 
+The parts of loads.py share two clusters, and compare with etcd 3.4. The others make their own, compare with etcd 3.5, and print Markdown.
+"""
+
+import argparse
 import collections
 import contextlib
 import json
@@ -8,13 +12,17 @@ import re
 import resource
 import statistics
 import subprocess
-import sys
 import time
+from pathlib import Path
 
 import curves
 import kubernetes_calls
-from measure import Bench, heading, leader_of, resident_mebibytes, row
-from servers import Lab, run
+import loads
+from harness import Lab, run
+from harness.programs import go_program
+from measure import Bench, heading, resident_mebibytes, row
+
+HERE = Path(__file__).resolve().parent
 
 # Name, method, connections, calls at a time on each.
 WORK = [("put", "put", 64, 4), ("put, one at a time", "put", 1, 1), ("linearizable range", "range", 64, 4),
@@ -29,8 +37,8 @@ def table(bench):
     """Throughput and processor time of both sides, in turn."""
     with contextlib.ExitStack() as stack:
         sides = {name: stack.enter_context(bench.cluster(name)) for name in ["holdfast", "etcd"]}
-        if peer := os.environ.get("SPEED_PEER"):
-            sides["peer"] = stack.enter_context(bench.cluster("peer", program=[peer, "serve"]))
+        if bench.options.peer:
+            sides["peer"] = stack.enter_context(bench.cluster("peer"))
         for cluster in sides.values():
             bench.load(cluster, "fill", 1, 1, total=10)
         heading("Work", "Side", "Calls/s", "p50, ms", "µs of processor time", "Holdfast's rate ÷ this", "This time ÷ Holdfast's")
@@ -74,6 +82,7 @@ def client(bench):
 
     # valgrind cannot read the debug information.
     run("strip", "--strip-debug", "-o", "stripped", bench.lab.holdfast)
+    clientv3 = go_program(HERE / "clientv3")
     heading("Puts at a time", "Client", "µs of processor time", "Allocations")
     with bench.cluster(size=1) as cluster:
         endpoint = cluster.members[0].endpoint
@@ -82,7 +91,7 @@ def client(bench):
                 return ["./stripped", "bench", "put", "--endpoints", endpoint, f"--clients={tasks}", f"--total={total}", "--key-size=16", "--value-size=64"]
 
             def theirs(total):
-                return [f"{bench.load_program}-clientv3", endpoint, str(tasks), str(total)]
+                return [clientv3, endpoint, str(tasks), str(total)]
 
             times = {ours: [], theirs: []}
             for _ in range(bench.rounds):
@@ -126,9 +135,9 @@ def restart(bench):
 
 
 def nodes(bench):
-    """More and more Kubernetes nodes, until a cluster does not keep up. SPEED_NODES has other numbers, such as "holdfast:50000 etcd:9000"."""
+    """More and more Kubernetes nodes, until a cluster does not keep up."""
     sizes = [2_500, 5_000, 7_500, 10_000, 15_000, 20_000, 30_000, 40_000, 50_000, 70_000, 100_000, 150_000]
-    given = [word.split(":") for word in os.environ.get("SPEED_NODES", "").split()]
+    given = [word.split(":") for word in bench.options.nodes]
     heading("Side", "Nodes", "Calls/s", "p99 of calls, ms", "p99 of watch events, ms", "Keeps up")
     for name in ["holdfast", "etcd"]:
         for size in [int(size) for side, size in given if side == name] if given else sizes:
@@ -145,15 +154,30 @@ def nodes(bench):
 
 
 def main():
-    holdfast, etcd_folder, port, root, *wanted = sys.argv[1:]
+    shared = {part.__name__: part for part in loads.ALL}
     parts = {part.__name__: [part] for part in [table, threads, client, single, restart, nodes]}
     parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
-    parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program, f"{root}/.build/kubernetes/bin")]
-    if unknown := [name for name in wanted if name not in parts]:
-        raise SystemExit(f"no part {unknown[0]}; use {', '.join(parts)}")
-    for part in [part for name in wanted for part in parts[name]]:
-        with Lab(holdfast, etcd_folder, port) as lab:
-            part(Bench(lab, root, int(os.environ.get("SPEED_ROUNDS", "5"))))
+    parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program)]
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("parts", nargs="*", metavar="PART", default=["fanout", "lag", "keepalive", "puts", "crowd"],
+                        help=f"{', '.join([*shared, *parts])} (default: fanout lag keepalive puts crowd)")
+    parser.add_argument("--rounds", type=int, help="how often each is measured (default: 3 in loads.py, otherwise 5)")
+    parser.add_argument("--only", choices=["ours", "theirs"], help="in loads.py: measure one side alone")
+    parser.add_argument("--peer", type=os.path.abspath, help="another `holdfast`: instead of etcd in loads.py, beside it in `table`")
+    parser.add_argument("--nodes", action="append", default=[], metavar="SIDE:N", help="a size for `nodes`, such as holdfast:50000 or etcd:9000; can be repeated")
+    options = parser.parse_intermixed_args()
+    if unknown := [name for name in options.parts if name not in shared | parts]:
+        parser.error(f"no part {unknown[0]}; use {', '.join(shared | parts)}")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    load_program = go_program(HERE)
+    if wanted := [shared[name] for name in options.parts if name in shared]:
+        with Lab() as lab:
+            sides = loads.Sides(lab, load_program, options.rounds or 3, options.only, options.peer)
+            for part in wanted:
+                part(sides)
+    for part in [part for name in options.parts for part in parts.get(name, [])]:
+        with Lab() as lab:
+            part(Bench(lab, load_program, options))
 
 
 main()
