@@ -12,7 +12,8 @@ import threading
 import time
 from pathlib import Path
 
-from pods import TIMEOUT, Manifest, Node, Release, wait_until
+from harness import wait_until
+from pods import TIMEOUT, Manifest, Node, Release
 
 binary, scratch = sys.argv[1], Path(sys.argv[2])
 password = (scratch / "secrets/root/password").read_text()

@@ -1,4 +1,4 @@
-# The values that no running release of .ci/helm has. Only the API server checks them.
+# The values that no running release of this test has. Only the API server checks them.
 image: {repository: registry.example/holdfast, tag: "1", pullPolicy: Always, pullSecrets: [registry]}
 replicaCount: 7
 fullnameOverride: the-longest-name-has-forty-five-characters-45

@@ -1,7 +1,7 @@
 """Runs the pods of a rendered chart without Kubernetes: the parts of the kubelet, DNS and the controllers that the chart relies on.
 
 A pod is a network namespace with a new address. A container is a process with its own mount and PID namespaces, in a read-only root directory
-that has only holdfast, busybox and their libraries. Start this only in the namespaces that .ci/helm makes.
+that has only holdfast, busybox and their libraries. Start this only in the namespaces that `run` makes.
 """
 
 import http.client
@@ -14,8 +14,9 @@ import shutil
 import signal
 import subprocess
 import threading
-import time
 from pathlib import Path
+
+from harness import wait_until
 
 TIMEOUT = 180
 # In a user namespace with one user, containers cannot run as another one.
@@ -24,14 +25,6 @@ HAS_USERS = Path("/proc/self/uid_map").read_text().split()[2] != "1"
 
 def run(*command, **options):
     return subprocess.run(command, check=True, text=True, stdout=subprocess.PIPE, timeout=TIMEOUT, **options).stdout
-
-
-def wait_until(what, condition):
-    deadline = time.monotonic() + TIMEOUT
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timeout: {what}"
-        time.sleep(0.2)
-    return result
 
 
 def selects(selector, labels):

@@ -1,4 +1,4 @@
-# The release that .ci/helm resizes, damages and backs up.
+# The release that lifecycle.py resizes, damages and backs up.
 tls:
   client: {secretName: server, adminSecretName: admin}
   peer: {secretName: peer}
