@@ -1,4 +1,4 @@
-# Functions for the scripts beside this file, to be sourced. Every wait in them is bounded, and every process that
+# Functions for the system tests in bash, to be sourced. Every wait in them is bounded, and every process that
 # was started is ended by its PID.
 
 started=()
@@ -63,15 +63,4 @@ certificate() {
     openssl x509 -req -in "$1/$2.csr" -CA "$1/$4.crt" -CAkey "$1/$4.key" -set_serial "$6" -days 30 \
         -extfile <(echo "extendedKeyUsage=$5"; echo "subjectAltName=DNS:localhost,IP:127.0.0.1") \
         -out "$1/$2.crt" 2>/dev/null
-}
-
-# install_programs NAME PACKAGE...: installs conda-forge's packages in .build/NAME, once. If they are unavailable, reports that and exits successfully.
-install_programs() {
-    if [[ -e .build/$1/bin ]]; then return; fi
-    if ! command -v micromamba >/dev/null ||
-        ! timeout 600 micromamba create -y -q -p ".build/$1" -c conda-forge "${@:2}" >/dev/null 2>&1; then
-        rm -rf ".build/$1"
-        echo "$1: conda-forge's programs cannot be had on this machine" | tee -a "${SKIPS_FILE:-/dev/null}"
-        exit 0
-    fi
 }
