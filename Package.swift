@@ -95,6 +95,7 @@ let cores: [Target] = [
     module("WebSocket", ["Bytes"]),
     module("Security", ["JSON", "Bytes"]),
     module("YAML").unoptimised,
+    module("Arguments", ["Bytes"]).unoptimised,
     .target(name: "WebPage", resources: webFiles.map { .embedInCode("Files/\($0)") }, swiftSettings: strict)
         .unoptimised,
     module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
@@ -128,6 +129,7 @@ let shells: [Target] = [
             "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
             "WebPage", "BackupArchive",
         ]),
+    module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
     module("LiveMigration", ["Coordination", "MVCC"]).optimisedForSize,
     module(
         "Holdfast",
@@ -140,11 +142,18 @@ let shells: [Target] = [
         "ClientCommands",
         [
             "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-            "EtcdFiles", "LiveMigration", "MVCC", "Observability",
+            "EtcdFiles", "LiveMigration", "MVCC", "Observability", "Arguments",
         ]
     )
     .optimisedForSize,
-    module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf", "TLS"]).optimisedForSize,
+    module(
+        "ServerCommands",
+        [
+            "Arguments", "BackupArchive", "Bytes", "ClientCommands", "Coordination", "EtcdFiles", "Forwarder", "JSON",
+            "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration",
+        ]
+    ).unoptimised,
+    module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf"]).optimisedForSize,
 ]
 
 // MARK: Test support
@@ -181,7 +190,7 @@ let support: [Target] = [
             "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
             "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
             "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
-            "Observability",
+            "Observability", "Forwarder", "ServerCommands",
         ]),
 ]
 
@@ -193,8 +202,7 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
 }
 
 let programs: [Target] = [
-    program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration"])
-        .selfContained,
+    program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"]).selfContained,
     program(
         "cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster",
         exclude: ["helm", "monitoring", "package"]
@@ -246,6 +254,7 @@ let testTargets: [Target] = [
     tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
     tests("JSONTests", ["JSON"]),
     tests("YAMLTests", ["YAML"]),
+    tests("ArgumentsTests", ["Arguments"]),
     tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
     tests("WebSocketTests", ["WebSocket"]),
     tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),
@@ -266,6 +275,7 @@ let testTargets: [Target] = [
             "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft", "Replica",
             "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security", "TLS",
             "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles", "JSON",
+            "Arguments", "Forwarder",
         ]),
     tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
     tests(
@@ -278,7 +288,7 @@ let testTargets: [Target] = [
         "ClientCommandsTests",
         [
             "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS", "TLSTestKit",
-            "TimeTestKit", "ServerConfiguration",
+            "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
         ]),
     // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
     .testTarget(

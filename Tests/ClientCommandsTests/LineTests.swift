@@ -1,5 +1,6 @@
 import Holdfast
 import Server
+import ServerCommands
 import Synchronization
 import Testing
 
@@ -143,8 +144,32 @@ import Testing
         }
     }
 
+    @Test func `serve and gateway get their arguments unchanged, and have their own help`() async throws {
+        let commands = ProgramCommands(program: "holdfast")
+        let parser = ArgumentParser(commands: commands.entries, environment: [:])
+        let flags = ["-name", "snapshot", "--", "--help"]
+        for name in ["serve", "gateway"] {
+            guard case .program(_, let given) = try parser.parse(commands.normalized([name] + flags)) else {
+                throw UsageError(name, "it has no parser of its own")
+            }
+            #expect(given == flags)
+        }
+        #expect(await TestShell().run("help", "serve").output == ServerSettings.usage(of: .holdfast))
+        #expect(await TestShell().run("help", "gateway").output.hasPrefix("Usage: etcd gateway start"))
+    }
+
+    @Test func `the version and the commands depend on the name of the program`() async {
+        #expect(await TestShell().run("--endpoints", "a:1", "version").output == VersionText.text)
+        #expect(await TestShell(dialect: .etcdctl).run("--version").output == Dialect.etcdctlVersion + "\n")
+        #expect(ProgramCommands(program: "holdfast").normalized(["--version"]) == ["serve", "--version"])
+        let etcdutl = ProgramCommands(program: "/usr/bin/etcdutl")
+        #expect(etcdutl.normalized([]) == ["snapshot", "help"])
+        #expect(etcdutl.problem(on: ["put", "k", "v"])?.contains("unknown command put") == true)
+    }
+
     @Test func `help knows every command, and its examples can be read`() async throws {
-        let table = CommandTable(others: [])
+        let snapshot = ProgramCommands(program: "holdfast").entries.filter { $0.name == "snapshot" }
+        let table = CommandTable(others: snapshot)
         let overview = await TestShell().run("help")
         for entry in table.commands {
             #expect(overview.code == 0 && overview.output.contains("\n  \(entry.name) "))
@@ -159,6 +184,7 @@ import Testing
                         !$0.hasPrefix("<") && $0 != ">"
                     }
                     let request = try ArgumentParser(commands: table.commands, environment: [:]).parse(Array(words))
+                    if case .local = request { continue }
                     guard case .run(let make, let parsed) = request else { throw UsageError("", "that is help") }
                     _ = try make(parsed)
                 }

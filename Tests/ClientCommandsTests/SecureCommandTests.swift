@@ -45,6 +45,15 @@ extension ServedCommands {
             #expect(await ann.run("put", "k", "2").code != 0)
         }
 
+        @Test func `a backup is saved over TLS, only from a member that is verified`() async throws {
+            let backups = try TemporaryFolder()
+            let save = ["snapshot", "save", "\(backups.path)/backup"]
+            let sceptic = await shell(.ann, trusting: .stranger).run(save)
+            #expect(sceptic.code == 1 && sceptic.errors.contains("certificate verify failed"))
+            #expect(await shell(.ann).run(save).code == 0)
+            #expect(try backups.names() == ["backup"])
+        }
+
         @Test func `strangers are not served, and not believed`() async throws {
             let mallory = await shell(.mallory).run("get", "k")
             #expect(mallory.code != 0 && mallory.errors.contains("TLS connection to the member failed"))

@@ -1,5 +1,6 @@
 import ClientCommands
 import LinuxSystem
+import ServerCommands
 import Synchronization
 
 /// Runs commands with prepared input and records their output.
@@ -53,10 +54,10 @@ final class TestShell: Sendable {
             write: { bytes, stream in self.write(bytes, to: stream) }, readInput: { self.input },
             isTerminal: { $0 == .output && self.isTerminal }, readSecret: { _ in self.nextSecret() },
             readLine: { self.nextLine() })
-        let others = [OtherCommand("serve", "run a member"), OtherCommand("snapshot", "backups", words: ["save"])]
+        let commands = ProgramCommands(program: dialect == .etcdctl ? "etcdctl" : "holdfast")
         let code = await ClientProgram(
-            console: console, environment: environment, others: others, dialect: dialect
-        ).run(arguments)
+            console: console, environment: environment, others: commands.entries, dialect: dialect
+        ).run(commands.normalized(arguments))
         return papers.withLock { papers in
             defer { papers = Papers(secrets: papers.secrets, lines: papers.lines) }
             return Result(

@@ -32,8 +32,8 @@ struct CompletionRow {
         case .group(let commands):
             [CompletionRow(path: path, commands: commands.map(choice), flags: [])]
                 + commands.flatMap { rows(of: $0, after: path) }
-        case .elsewhere(let words):
-            [CompletionRow(path: path, commands: words.map { Choice(name: $0, meaning: "") }, flags: [])]
+        case .local, .program:
+            [CompletionRow(path: path, commands: choices(entry.words.first ?? ""), flags: entry.flags)]
         }
     }
 

@@ -4,11 +4,18 @@
 struct ArgumentParser: Sendable {
     enum Request {
         case run(Make, ParsedArguments)
+        case local(any LocalCommand)
+        /// Run a command that has its own parser, with these arguments.
+        case program(CommandEntry.Program, [String])
         /// Print help about a command, or about the program if the path is empty.
         case help([CommandEntry])
     }
 
     typealias Make = @Sendable (ParsedArguments) throws(UsageError) -> any ClientCommand
+
+    private static let syntax = FlagSyntax(
+        repetition: .rejected, switchesTakeValues: true, acceptsEmptyValues: true,
+        unknownFlagHint: "; put -- before a word that begins with -")
 
     let commands: [CommandEntry]
     /// Variables that set the common flags if these are not given.
@@ -16,7 +23,7 @@ struct ArgumentParser: Sendable {
     var dialect = Dialect.holdfast
 
     func parse(_ arguments: [String]) throws(UsageError) -> Request {
-        var line = ParsedArguments(command: "")
+        var line = ParsedArguments()
         var path: [CommandEntry] = []
         var rest = arguments[...]
         var isHelp = false
@@ -29,29 +36,39 @@ struct ArgumentParser: Sendable {
             }
             if argument == "--help" || argument == "-h" || (argument == "help" && !isLeaf) {
                 isHelp = true
-            } else if argument.hasPrefix("-"), argument != "-" {
+            } else if FlagSyntax.isFlag(argument) {
                 try takeFlag(argument, &rest, into: &line, of: entry)
             } else if isLeaf {
                 line.words.append(argument)
             } else {
                 path.append(try command(argument, after: path))
-                line.command = path.map(\.name).joined(separator: " ")
+                line.given.command = path.map(\.name).joined(separator: " ")
+                if case .program = path.last?.content { break }
             }
         }
         guard !isHelp, let entry = path.last else { return .help(path) }
-        let make: Make
         switch entry.content {
-        case .command(let known): make = known
+        case .command(let make):
+            try checkWords(&line, of: entry)
+            try addOptions(to: &line, of: entry)
+            return .run(make, line)
+        case .local(let make):
+            try checkWords(&line, of: entry)
+            return .local(try make(line.given))
+        case .program(_, let run):
+            guard line.flags.isEmpty else { throw line.problem("put the flags after the command") }
+            return .program(run, Array(rest))
         case .group(let commands):
             throw line.problem("missing subcommand; use \(commands.map(\.name).joined(separator: ", "))")
-        case .elsewhere: throw line.problem("put the flags after the command")
         }
-        try checkWords(&line, of: entry)
-        var variables = VariableReader(environment)
+    }
+
+    private func addOptions(to line: inout ParsedArguments, of entry: CommandEntry) throws(UsageError) {
+        var variables = VariableReader(environment.filter { !entry.ignoredVariables.contains($0.key) })
         try variables.add(to: &line)
         line.notes = variables.notes
+        try entry.adjust(&line.given)
         line.options = try ClientOptions(line)
-        return .run(make, line)
     }
 
     private func command(_ name: String, after path: [CommandEntry]) throws(UsageError) -> CommandEntry {
@@ -71,41 +88,13 @@ struct ArgumentParser: Sendable {
     private func takeFlag(
         _ argument: String, _ rest: inout ArraySlice<String>, into line: inout ParsedArguments, of entry: CommandEntry?
     ) throws(UsageError) {
+        var argument = argument
+        let (spelling, value) = FlagSyntax.split(argument)
+        if dialect == .etcdctl, spelling == "--\(ClientOptions.hex.name)" {
+            argument = "--\(ClientOptions.printsHex.name)" + (value.map { "=\($0)" } ?? "")
+        }
         let known = (entry?.flags ?? []) + ClientOptions.flags
-        var parts = Self.parts(of: argument, known)
-        if dialect == .etcdctl, parts[0] == "--\(ClientOptions.hex.name)" {
-            parts[0] = "--\(ClientOptions.printsHex.name)"
-        }
-        guard let flag = known.first(where: { $0.spellings.contains(parts[0]) }) else {
-            let suggestion = Suggestion.text(for: parts[0], among: known.flatMap(\.spellings))
-            let hint = suggestion.isEmpty ? "; put -- before a word that begins with -" : suggestion
-            throw line.problem("unknown flag \(parts[0])\(hint)")
-        }
-        let text: String
-        if parts.count == 2 {
-            text = parts[1]
-        } else if flag.isSwitch {
-            text = "true"
-        } else {
-            guard let next = rest.popFirst() else { throw line.problem("\(parts[0]) requires a value") }
-            text = next
-        }
-        let given = ParsedArguments.Given(text: text, origin: parts[0])
-        guard let before = line.flags.updateValue(given, forKey: flag.name) else { return }
-        guard flag.name == ClientOptions.endpoints.name else {
-            throw line.problem("--\(flag.name) is given twice")
-        }
-        line.flags[flag.name]?.text = "\(before.text),\(text)"
-    }
-
-    /// The flag, and its value if both are in one argument: `--limit=3`, `-w=json`, `-wjson`.
-    private static func parts(of argument: String, _ known: [any FlagDescription]) -> [String] {
-        let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-        let letter = String(argument.prefix(2))
-        guard !argument.hasPrefix("--"), parts[0].count > 2,
-            known.contains(where: { !$0.isSwitch && $0.spellings.contains(letter) })
-        else { return parts }
-        return [letter, String(argument.dropFirst(2))]
+        try line.given.takeFlag(argument, from: &rest, among: known, syntax: Self.syntax)
     }
 
     private func checkWords(_ line: inout ParsedArguments, of entry: CommandEntry) throws(UsageError) {
@@ -161,7 +150,7 @@ struct VariableReader {
     }
 
     private mutating func compare(
-        _ given: ParsedArguments.Given?, _ found: [(name: String, text: String)], _ flag: any FlagDescription
+        _ given: GivenArguments.Value?, _ found: [(name: String, text: String)], _ flag: any FlagDescription
     ) {
         var all = found.map { (name: $0.name, text: $0.text) }
         if let given, !Self.harmless.contains(flag.name) { all.insert((given.origin, given.text), at: 0) }

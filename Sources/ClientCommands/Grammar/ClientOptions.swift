@@ -21,7 +21,7 @@ struct ClientOptions: Hashable, Sendable {
 
     static let endpoints = Flag(
         "endpoints", .endpoints, "client addresses of all members, for failover (default: 127.0.0.1:2379)"
-    ).known()
+    ).known().repeatable
     static let timeout = Flag(
         "timeout", .duration, "time limit for a request, including retries, such as 500ms, 10s or 1m30s (default: 5s)"
     ).known(toEtcdctlAs: "command-timeout")
@@ -159,5 +159,12 @@ struct ClientOptions: Hashable, Sendable {
             configuration.keepAliveTimeout = keepAliveTimeout ?? configuration.keepAliveTimeout
             return configuration
         }
+    }
+}
+
+extension FlagValueType where Value == [String] {
+    static let endpoints = Self(placeholder: "HOST:PORT,…", allowed: "a list such as 10.0.0.1:2379,10.0.0.2:2379") {
+        let endpoints = $0.split(separator: ",").map { String($0.filter { $0 != " " }) }
+        return endpoints.isEmpty || endpoints.contains("") ? nil : endpoints
     }
 }

@@ -1,5 +1,5 @@
 /// The description of a command, from which command lines are parsed and help and completion are generated.
-struct CommandEntry: Sendable {
+package struct CommandEntry: Sendable {
     /// Whether the command can start a user's program.
     enum Child: Sendable {
         case never
@@ -9,11 +9,11 @@ struct CommandEntry: Sendable {
         case words
     }
 
-    struct Example: Sendable {
+    package struct Example: Sendable {
         var line: String
         var meaning: String
 
-        init(_ line: String, _ meaning: String) {
+        package init(_ line: String, _ meaning: String) {
             self.line = line
             self.meaning = meaning
         }
@@ -23,9 +23,12 @@ struct CommandEntry: Sendable {
         /// Creates the command from the parsed arguments.
         case command(@Sendable (ParsedArguments) throws(UsageError) -> any ClientCommand)
         case group([CommandEntry])
-        /// Another part of the program parses the command. The strings are its possible next words.
-        case elsewhere([String])
+        case local(@Sendable (GivenArguments) throws(UsageError) -> any LocalCommand)
+        case program(help: @Sendable () -> String, run: Program)
     }
+
+    /// Runs a command with the arguments after its name and the environment. Returns the exit code.
+    package typealias Program = @Sendable ([String], [String: String]) -> Int32
 
     let name: String
     /// The arguments, such as `KEY`. Optional ones are in brackets.
@@ -35,9 +38,13 @@ struct CommandEntry: Sendable {
     let summary: String
     /// Further help, printed only for the command itself.
     let details: String
-    let flags: [any FlagDescription]
+    package let flags: [any FlagDescription]
     let examples: [Example]
     let content: Content
+    /// Variables of the common flags that this command does not read.
+    var ignoredVariables: Set<String> = []
+    /// Changes the common flags before they are parsed, for a command in which they have other defaults or forms.
+    var adjust: @Sendable (inout GivenArguments) throws(UsageError) -> Void = { _ in }
 
     init(
         _ name: String, _ words: [String] = [], child: Child = .never, _ summary: String, details: String = "",
@@ -57,7 +64,7 @@ struct CommandEntry: Sendable {
     /// A group of commands under one name.
     ///
     /// - Parameter flags: flags that all commands of the group have. They may also precede the subcommand.
-    init(
+    package init(
         group name: String, _ summary: String, details: String = "", flags: [any FlagDescription] = [],
         _ commands: [CommandEntry]
     ) {
@@ -69,11 +76,27 @@ struct CommandEntry: Sendable {
         content = .group(commands)
     }
 
-    /// A command that another part of the program handles. Listed here for help, completion and suggestions.
-    init(elsewhere command: OtherCommand) {
-        (name, summary) = (command.name, command.summary)
-        (words, child, details, flags, examples) = ([], .never, "", [], [])
-        content = .elsewhere(command.words)
+    /// A command that uses no cluster. It reads no variables. The flags of all commands are accepted, and have no effect.
+    package init(
+        local name: String, _ words: [String], _ summary: String, details: String = "",
+        flags: [any FlagDescription] = [], examples: [Example] = [],
+        _ make: @escaping @Sendable (GivenArguments) throws(UsageError) -> any LocalCommand
+    ) {
+        (self.name, self.words, self.summary, self.details) = (name, words, summary, details)
+        (child, self.flags, self.examples) = (.never, flags, examples)
+        content = .local(make)
+    }
+
+    /// A command with its own parser and help text. It runs on the first thread, and handles signals itself.
+    ///
+    /// - Parameter words: its arguments, for completion.
+    package init(
+        program name: String, _ words: [String], _ summary: String, help: @escaping @Sendable () -> String,
+        run: @escaping Program
+    ) {
+        (self.name, self.words, self.summary) = (name, words, summary)
+        (child, details, flags, examples) = (.never, "", [], [])
+        content = .program(help: help, run: run)
     }
 
     var commands: [CommandEntry] {

@@ -1,33 +1,30 @@
-/// A command line split into its parts. The commands interpret these.
+/// The command line of a client command, split into its parts. The commands interpret these.
 struct ParsedArguments: Sendable {
-    /// The value of a flag as text, and its origin: the flag itself or an environment variable.
-    struct Given: Sendable {
-        var text: String
-        var origin: String
-        var isVariable = false
-    }
-
-    /// The command, such as `lease grant`.
-    var command: String
-    /// The positional arguments, in order. Their number has been checked against the command table.
-    var words: [String] = []
-    var flags: [String: Given] = [:]
+    /// The words and flags. The number of words has been checked against the command table.
+    var given = GivenArguments()
     /// The program after `--`, with its arguments.
     var child: [String] = []
     var options = ClientOptions()
     /// Warnings about conflicting or unknown settings.
     var notes: [String] = []
 
-    /// The value of a flag; nil if it is not given.
-    func value<Value>(of flag: Flag<Value>) throws(UsageError) -> Value? {
-        guard let given = flags[flag.name] else { return nil }
-        guard let value = flag.kind.read(given.text) else {
-            throw problem("\(given.origin) \(UsageError.quoted(given.text)): use \(flag.kind.allowed)")
-        }
-        return value
+    /// The command, such as `lease grant`.
+    var command: String { given.command }
+
+    var words: [String] {
+        get { given.words }
+        set { given.words = newValue }
     }
 
-    func has(_ flag: Flag<Bool>) throws(UsageError) -> Bool { try value(of: flag) ?? false }
+    var flags: [String: GivenArguments.Value] {
+        get { given.flags }
+        set { given.flags = newValue }
+    }
+
+    /// The value of a flag; nil if it is not given.
+    func value<Value>(of flag: Flag<Value>) throws(UsageError) -> Value? { try given.value(of: flag) }
+
+    func has(_ flag: Flag<Bool>) throws(UsageError) -> Bool { try given.has(flag) }
 
     func word(_ position: Int) -> String? { position < words.count ? words[position] : nil }
 
@@ -48,12 +45,16 @@ struct ParsedArguments: Sendable {
         }
     }
 
-    func problem(_ text: String) -> UsageError { UsageError(command, text) }
+    func problem(_ text: String) -> UsageError { given.problem(text) }
 
     /// Throws if more than one of these flags is given.
-    func reject(_ flags: [any FlagDescription]) throws(UsageError) {
-        let given = flags.filter { self.flags[$0.name] != nil }.map { "--\($0.name)" }
-        guard given.count > 1 else { return }
-        throw problem("\(given.joined(separator: " and ")) cannot be used together")
+    func reject(_ flags: [any FlagDescription]) throws(UsageError) { try given.reject(flags) }
+}
+
+extension UsageError {
+    /// The error as `holdfast` prints it, with the command for its help.
+    var message: String {
+        let name = command.isEmpty ? "holdfast" : "holdfast \(command)"
+        return "\(name): \(problem)\nTry: \(command.isEmpty ? "holdfast help" : "holdfast help \(command)")"
     }
 }

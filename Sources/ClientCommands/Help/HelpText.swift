@@ -10,7 +10,11 @@ struct HelpText {
         }
         let name = "holdfast " + path.map(\.name).joined(separator: " ")
         switch entry.content {
-        case .command: addCommand(entry, name)
+        case .command:
+            addCommand(entry, name)
+            add("\nFlags of all commands:")
+            list(ClientOptions.flags.map { (Self.spelling($0), $0.summary) })
+        case .local: addCommand(entry, name)
         case .group(let commands):
             add("\(name): \(entry.summary)\n")
             list(commands.map { (Self.usage($0), $0.summary) })
@@ -19,9 +23,7 @@ struct HelpText {
                 addParagraphs(entry.details)
             }
             add("\n`holdfast help \(path.map(\.name).joined(separator: " ")) COMMAND` explains one of them.")
-        case .elsewhere(let words):
-            add("\(name): \(entry.summary)")
-            if !words.isEmpty { add("\nSubcommands: \(words.joined(separator: ", "))") }
+        case .program(let help, _): text = help()
         }
     }
 
@@ -79,8 +81,6 @@ struct HelpText {
         }
         if !entry.examples.isEmpty { add("\nExamples:") }
         for example in entry.examples { add("  # \(example.meaning)\n  holdfast \(example.line)") }
-        add("\nFlags of all commands:")
-        list(ClientOptions.flags.map { (Self.spelling($0), $0.summary) })
     }
 
     private static func usage(_ entry: CommandEntry) -> String {

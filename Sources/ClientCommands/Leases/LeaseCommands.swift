@@ -103,8 +103,8 @@ struct LeaseGrantCommand: ResponseCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         let text = line.words[0]
-        let kind = FlagValueType<Duration>.duration
-        guard let time = kind.read(text) ?? kind.read("\(text)s") else {
+        let kind = FlagValueType<Duration>.durationOrSeconds
+        guard let time = kind.read(text) else {
             throw line.problem("TTL \(UsageError.quoted(text)): use \(kind.allowed)")
         }
         let (seconds, attoseconds) = time.components

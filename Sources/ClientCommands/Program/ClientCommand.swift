@@ -20,6 +20,12 @@ extension ResponseCommand {
     var formats: [OutputFormat] { OutputFormat.allCases }
 }
 
+/// A parsed command that uses no cluster, such as `snapshot status`.
+package protocol LocalCommand: Sendable {
+    /// Returns the text for standard output. The description of an error must be a complete message.
+    func run() throws -> String
+}
+
 /// The exit code of the program.
 struct ExitCode: RawRepresentable, Hashable, Sendable {
     var rawValue: Int32

@@ -8,15 +8,21 @@ extension ClientProgram {
     /// If the command has something to clean up, such as a lock, it receives the signals that would end the program. Otherwise the process ends.
     public func main(_ arguments: [String]) -> Int32 {
         Signal.ignoreBrokenPipe()
+        let interruption = SignalHandler()
         do throws(SystemError) {
-            return try runToEnd(arguments)
+            switch start(arguments, interruption) {
+            case .ended(let code): return code.rawValue
+            case .pending(let work): return try runToEnd(work, interruption)
+            }
         } catch {
             _ = Console.standard.write(Array("holdfast: \(error)\n".utf8), .error)
             return ExitCode.failed.rawValue
         }
     }
 
-    private func runToEnd(_ arguments: [String]) throws(SystemError) -> Int32 {
+    private func runToEnd(
+        _ work: @escaping @Sendable () async -> ExitCode, _ interruption: SignalHandler
+    ) throws(SystemError) -> Int32 {
         // Must be first, because new threads inherit the mask that blocks these signals.
         let signals = try SignalDescriptor([.interrupt, .terminate, .hangup])
         let end = CommandEnd(bell: try EventCounter(.nonBlocking))
@@ -24,9 +30,8 @@ extension ClientProgram {
         try signals.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 0) }
         try end.bell.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 1) }
 
-        let interruption = SignalHandler()
         Task {
-            let code = await run(arguments, interruption)
+            let code = await work()
             end.code.store(code.rawValue, ordering: .releasing)
             end.bell.ring()
         }

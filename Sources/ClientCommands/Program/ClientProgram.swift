@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Holdfast
 internal import LinuxSystem
 
@@ -5,28 +6,45 @@ internal import LinuxSystem
 public struct ClientProgram: Sendable {
     private let console: Console
     private let environment: [String: String]
-    private let table: CommandTable
+    private let others: [CommandEntry]
     private let dialect: Dialect
+
+    /// What remains to be done after a command line was parsed.
+    enum Start {
+        /// Nothing: the line was invalid, or its command uses no cluster and has run.
+        case ended(ExitCode)
+        case pending(@Sendable () async -> ExitCode)
+    }
 
     /// - Parameters:
     ///   - environment: variables that set flags. Child processes inherit them.
-    ///   - others: further commands of the same program, for the help text.
-    public init(
-        console: Console, environment: [String: String], others: [OtherCommand] = [], dialect: Dialect = .holdfast
+    ///   - others: the commands that the program adds to the table.
+    package init(
+        console: Console, environment: [String: String], others: [CommandEntry] = [], dialect: Dialect = .holdfast
     ) {
         self.console = console
         self.dialect = dialect
         self.environment = environment
-        table = CommandTable(others: others)
+        self.others = others
     }
 
     /// Returns the exit code; see ``ExitCode``.
     public func run(_ arguments: [String]) async -> Int32 { await run(arguments, SignalHandler()).rawValue }
 
     func run(_ arguments: [String], _ interruption: SignalHandler) async -> ExitCode {
+        switch start(arguments, interruption) {
+        case .ended(let code): code
+        case .pending(let work): await work()
+        }
+    }
+
+    /// Parses the command line. A command that uses no cluster runs immediately, on this thread.
+    func start(_ arguments: [String], _ interruption: SignalHandler) -> Start {
         do throws(UsageError) {
-            switch try parser.parse(arguments) {
-            case .help(let path): return help(path)
+            switch try parser(for: arguments).parse(arguments) {
+            case .help(let path): return .ended(help(path))
+            case .program(let run, let arguments): return .ended(ExitCode(rawValue: run(arguments, environment)))
+            case .local(let command): return .ended(carryOut(command))
             case .run(let make, let line):
                 let command = try make(line)
                 guard command.formats.contains(line.options.format) else {
@@ -36,22 +54,37 @@ public struct ClientProgram: Sendable {
                 let context = try CommandContext(line, console, environment, interruption, dialect)
                 for note in line.notes { context.note("warning: \(note)") }
                 if try line.has(ClientOptions.isVerbose) { for setting in line.settings { context.note(setting) } }
-                return await carryOut(command, line, context)
+                return .pending { await carryOut(command, line, context) }
             }
         } catch {
-            let bytes = Array("\(error)\n".utf8)
+            let bytes = Array("\(error.message)\n".utf8)
             _ = console.write(console.isTerminal(.error) ? VisibleText.harmless(bytes) : bytes, .error)
-            return .usage
+            return .ended(.usage)
         }
     }
 
-    private var parser: ArgumentParser {
-        ArgumentParser(commands: table.commands, environment: environment, dialect: dialect)
+    private func parser(for arguments: [String]) -> ArgumentParser {
+        // A member should not load the code and the texts of all client commands into its memory.
+        let isOther = others.contains { entry in
+            if case .program = entry.content { entry.name == arguments.first } else { false }
+        }
+        let commands = isOther ? others : CommandTable(others: others).commands
+        return ArgumentParser(commands: commands, environment: environment, dialect: dialect)
     }
 
     private func help(_ path: [CommandEntry]) -> ExitCode {
-        _ = console.write(Array(HelpText(table, path).text.utf8), .output)
+        _ = console.write(Array(HelpText(CommandTable(others: others), path).text.utf8), .output)
         return .done
+    }
+
+    private func carryOut(_ command: any LocalCommand) -> ExitCode {
+        do {
+            _ = console.write(Array(try command.run().utf8), .output)
+            return .done
+        } catch {
+            _ = console.write(Array(("holdfast: \(error)".printable + "\n").utf8), .error)
+            return .failed
+        }
     }
 
     private func carryOut(_ command: any ClientCommand, _ line: ParsedArguments, _ context: CommandContext) async
@@ -66,7 +99,7 @@ public struct ClientProgram: Sendable {
         } catch let end as Interrupted {
             return end.exitCode
         } catch let error as UsageError {
-            context.note("\(error)")
+            context.note(error.message)
             return .usage
         } catch let error as HoldfastError {
             context.note("holdfast \(line.command): \(ErrorText(error, changesData: command.changesData))")
@@ -81,13 +114,15 @@ public struct ClientProgram: Sendable {
 }
 
 extension ClientProgram {
+    /// The flags of all commands.
+    package static var commonFlags: [any FlagDescription] { ClientOptions.flags }
+
     /// Splits a command line into the common flags that precede the command, and the rest.
     public static func splitAtCommand(_ arguments: [String]) -> (flags: [String], rest: [String]) {
         var rest = arguments[...]
-        while let argument = rest.first, argument.hasPrefix("-"), argument != "-", argument != "--" {
+        while let argument = rest.first, FlagSyntax.isFlag(argument), argument != "--" {
             rest.removeFirst()
-            let flag = ClientOptions.flags.first { $0.spellings.contains(argument) }
-            if let flag, !flag.isSwitch { rest = rest.dropFirst() }
+            if ClientOptions.flags.first(spelled: argument)?.isSwitch == false { rest = rest.dropFirst() }
         }
         return (Array(arguments[..<rest.startIndex]), Array(rest))
     }

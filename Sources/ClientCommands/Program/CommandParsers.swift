@@ -2,20 +2,22 @@ internal import Protobuf
 
 /// Parsers of command lines and scripts, for the fuzz targets. No command is run.
 package enum CommandParsers {
-    private static let table = CommandTable(others: [])
+    private static let commands = CommandTable(others: []).commands
 
     /// Parses a command line as the program does. Returns the error message as it would appear on a terminal; nil if there is no error.
-    package static func problem(on arguments: [String], isEtcdctl: Bool) -> String? {
+    ///
+    /// - Parameter others: the commands that the program adds to the table.
+    package static func problem(on arguments: [String], others: [CommandEntry], dialect: Dialect) -> String? {
         do throws(UsageError) {
-            let parser = ArgumentParser(
-                commands: table.commands, environment: [:], dialect: isEtcdctl ? .etcdctl : .holdfast)
+            let parser = ArgumentParser(commands: commands + others, environment: [:], dialect: dialect)
             switch try parser.parse(arguments) {
-            case .help(let path): return HelpText(table, path).text.isEmpty ? "" : nil
+            case .help(let path): return HelpText(CommandTable(others: others), path).text.isEmpty ? "" : nil
             case .run(let make, let line): _ = try make(line)
+            case .local, .program: break
             }
             return nil
         } catch {
-            return String(decoding: VisibleText.harmless(Array("\(error)".utf8)), as: UTF8.self)
+            return String(decoding: VisibleText.harmless(Array(error.message.utf8)), as: UTF8.self)
         }
     }
 

@@ -4,7 +4,8 @@ struct CommandTable: Sendable {
 
     var commands: [CommandEntry] { sections.flatMap(\.commands) }
 
-    init(others: [OtherCommand]) {
+    /// - Parameter others: the commands that the program adds.
+    init(others: [CommandEntry]) {
         sections = [
             (
                 "Keys",
@@ -34,12 +35,7 @@ struct CommandTable: Sendable {
                 "Users and permissions",
                 [AuthCommand.group, UserCommands.group, RoleCommands.group, AuditCommand.entry, QuotaCommands.group]
             ),
-            (
-                "Program",
-                others.map(CommandEntry.init(elsewhere:)) + [
-                    CompletionCommand.entry { CommandTable(others: others) }
-                ]
-            ),
+            ("Program", others + [CompletionCommand.entry { CommandTable(others: others) }]),
         ]
     }
 }

@@ -31,6 +31,8 @@ extension HoldfastClient {
         public var hooks = Hooks()
         /// Whether watches and caches that begin while no member is reachable wait for one. Commands fail after the timeout instead.
         package var waitsForMembers = true
+        /// If false, a call is sent only once, and fails when an attempt to connect fails. For callers that try the members in their own order.
+        package var retries = true
 
         public struct User: Hashable, Sendable {
             public var name: String
@@ -67,12 +69,12 @@ extension HoldfastClient {
 
         /// Whether to use TLS for this endpoint. If another one has `https`, an endpoint without a scheme uses TLS too:
         /// a password must not be sent to it in plain text.
-        func isSecure(_ endpoint: String) -> Bool {
+        package func isSecure(_ endpoint: String) -> Bool {
             schemes[endpoint] ?? (tls != TLSSettings() || schemes.values.contains(true))
         }
 
         /// The name or address that the certificate of this endpoint must have.
-        func certificateName(of endpoint: String) -> String {
+        package func certificateName(of endpoint: String) -> String {
             tls.serverName
                 ?? endpoint[..<(endpoint.lastIndex(of: ":") ?? endpoint.endIndex)].filter { !"[]".contains($0) }
         }

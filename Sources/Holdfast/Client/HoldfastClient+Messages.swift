@@ -27,8 +27,8 @@ extension HoldfastClient {
 }
 
 extension HoldfastClient {
-    /// Downloads a snapshot from one member.
-    package func downloadSnapshot(_ receive: ([UInt8]) -> Void) async throws {
+    /// Downloads a snapshot from one member. The request timeout applies only until the download starts.
+    package func downloadSnapshot(_ receive: ([UInt8]) throws -> Void) async throws {
         let time = try await runtime.awaitRun(within: configuration.requestTimeout)
         let inbox = StreamInbox()
         let ticket = runtime.open(CallRequest(method: .snapshot, message: [], timeout: time), into: inbox)
@@ -39,7 +39,7 @@ extension HoldfastClient {
             let next = try await inbox.next()
             if next.mayResume { runtime.resume(ticket) }
             let response = try SnapshotResponse(decoding: next.message, limits: .response)
-            receive(response.blob)
+            try receive(response.blob)
             if response.remainingBytes == 0 { ends += 1 }
         }
     }

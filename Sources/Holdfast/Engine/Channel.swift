@@ -44,7 +44,9 @@ final class Channel: ConnectionHandler {
         limits.assembledBytesMax = Int(Int32.max)
         limits.transport.streamWindowBytes = 1 << 20
         limits.transport.connectionWindowBytes = 16 << 20
-        limits.transport.handshakeNanoseconds = 3_000_000_000
+        // Without retries this is the only attempt, so the caller decides how long it may take.
+        limits.transport.handshakeNanoseconds =
+            engine.configuration.retries ? 3_000_000_000 : engine.configuration.connectTimeout.nanoseconds
         // Closes the connection to a member that no longer responds. Its watches would otherwise wait forever.
         limits.transport.keepAliveNanoseconds = engine.configuration.keepAliveInterval.nanoseconds
         limits.transport.keepAliveTimeoutNanoseconds = engine.configuration.keepAliveTimeout.nanoseconds

@@ -43,7 +43,8 @@ extension Engine {
         let request = call.request
         let plan = CallPolicy(
             aim: request.isWrite ? .leader : .anyone, isRepeatable: request.isRepeatable || call.hasID,
-            isStream: call.inbox != nil, attemptFor: request.attemptFor, deadline: call.deadline)
+            isStream: call.inbox != nil || !configuration.retries, attemptFor: request.attemptFor,
+            deadline: call.deadline)
         feed(.call(call.ticket, plan))
     }
 
@@ -141,6 +142,15 @@ extension Engine {
             reasons.isEmpty ? text : "\(text) (\(reasons.joined(separator: "; ")))")
         error.request = call.id.map { RequestID(text: $0.text) }
         end(call, .failure(error))
+    }
+
+    /// Ends the calls that wait for a connection or for the login.
+    func expireWaitingCalls() {
+        for ticket in calls.filter({ $0.value.place == nil }).keys {
+            login.remove(ticket)
+            feed(.withdrawn(ticket))
+            expire(ticket, mayBeApplied: false)
+        }
     }
 
     func end(_ call: PendingCall, _ result: CallResult) {

@@ -15,6 +15,7 @@ extension Engine {
         var next = 0
         while next < inputs.count {
             for effect in router.step(inputs[next], at: loop.readClock()) { carryOut(effect) }
+            if !configuration.retries, case .disconnected = inputs[next] { expireWaitingCalls() }
             next += 1
         }
         inputs.removeAll(keepingCapacity: true)

@@ -1,7 +1,6 @@
 internal import GRPC
 internal import HTTP2
 internal import LinuxSystem
-internal import TLS
 
 /// One connection of a ``UnaryClient``: the socket, and the gRPC state machine that uses it.
 struct ClientLink: ~Copyable {
@@ -14,15 +13,10 @@ struct ClientLink: ~Copyable {
     private struct Current {
         var id: CallID
         var result: [UInt8]?
-        /// Receives each message of a stream as it arrives. `result` is then the last message.
-        var take: ((UnsafeRawBufferPointer) -> Void)?
         var end: (status: Status, trailers: Metadata, reach: ClientEvent.Reach)?
     }
 
     private let socket: Socket
-    private let tls: TLSSession?
-    /// Encrypted bytes that have not been sent yet.
-    private var sealed: [UInt8] = []
     private var connection: ClientConnection
     private var methods: [String: ClientConnection.MethodID] = [:]
     private var buffer = [UInt8](repeating: 0, count: 65_536)
@@ -31,17 +25,14 @@ struct ClientLink: ~Copyable {
     private var loss: String?
 
     /// Connects, and blocks until the connection is established or has failed.
-    init(
-        to address: SocketAddress, tls: TLSSession? = nil, limits: UnaryClient.Limits, until deadline: Deadline
-    ) throws(CallError) {
+    init(to address: SocketAddress, limits: UnaryClient.Limits, until deadline: Deadline) throws(CallError) {
         socket = try Self.connect(to: address, until: deadline)
-        self.tls = tls
         var bounds = GRPC.Limits()
         bounds.messageBytesMax = limits.responseBytesMax
         bounds.largeMessageBytesMax = limits.responseBytesMax
         bounds.assembledBytesMax = limits.responseBytesMax
         connection = ClientConnection(
-            authority: address.description, isSecure: tls != nil, limits: bounds, now: Clocks.monotonic())
+            authority: address.description, isSecure: false, limits: bounds, now: Clocks.monotonic())
     }
 
     private static func connect(to address: SocketAddress, until deadline: Deadline) throws(CallError) -> Socket {
@@ -75,8 +66,7 @@ struct ClientLink: ~Copyable {
 
     /// Makes one call and blocks until it has ended.
     mutating func perform(
-        _ path: String, _ message: [UInt8], metadata: Metadata, until deadline: Deadline,
-        take: ((UnsafeRawBufferPointer) -> Void)? = nil
+        _ path: String, _ message: [UInt8], metadata: Metadata, until deadline: Deadline
     ) -> Outcome {
         let start = Clocks.monotonic()
         let method = methods[path] ?? connection.method(path)
@@ -85,7 +75,7 @@ struct ClientLink: ~Copyable {
         let timeout = deadline.nanoseconds > start ? deadline.nanoseconds - start : 1
         guard let id = connection.call(method, message, metadata: metadata, timeoutNanoseconds: timeout, now: start)
         else { return .failed(CallError(.disconnected("it accepts no further requests"), reach: .notProcessed)) }
-        current = Current(id: id, take: take)
+        current = Current(id: id)
         drain(now: start)
         while true {
             if let outcome = takeOutcome(deadline) { return outcome }
@@ -130,66 +120,18 @@ struct ClientLink: ~Copyable {
 
     // MARK: I/O
 
-    /// Whether there are bytes to send now. Calls wait until the TLS handshake is complete.
-    private var hasOutput: Bool {
-        !sealed.isEmpty || (connection.pendingOutputBytes > 0 && tls?.isEstablished != false)
-    }
+    private var hasOutput: Bool { connection.pendingOutputBytes > 0 }
 
     private mutating func send(now: UInt64) {
-        seal(now: now)
         while loss == nil, hasOutput {
-            let result =
-                if tls == nil {
-                    connection.withOutput { output in Result { () throws(SystemError) in try socket.write(output) } }
-                } else {
-                    sealed.withUnsafeBytes { bytes in Result { () throws(SystemError) in try socket.write(bytes) } }
-                }
-            switch result {
+            switch connection.withOutput({ output in Result { () throws(SystemError) in try socket.write(output) } }) {
             case .success(.done(let count)):
-                if tls == nil {
-                    connection.markWritten(count, now: now)
-                    drain(now: now)
-                } else {
-                    sealed.removeFirst(count)
-                    seal(now: now)
-                }
+                connection.markWritten(count, now: now)
+                drain(now: now)
             case .success(.wouldBlock): return
             case .failure(let error): lose("\(error)", now: now)
             }
         }
-    }
-
-    /// Encrypts pending output, and adds the TLS session's own messages.
-    private mutating func seal(now: UInt64) {
-        guard let tls, sealed.isEmpty else { return }
-        let count = tls.isEstablished ? connection.pendingOutputBytes : 0
-        if count > 0 {
-            let result = connection.withOutput { output in Result { () throws(TLSError) in try tls.seal(output) } }
-            if case .failure(let failure) = result { return lose("\(failure)", now: now) }
-            connection.markWritten(count, now: now)
-            drain(now: now)
-        }
-        tls.takeOutput(into: &sealed)
-    }
-
-    /// Decrypts and processes received bytes.
-    private mutating func open(_ bytes: UnsafeRawBufferPointer, by tls: TLSSession, now: UInt64) {
-        do throws(TLSError) {
-            try tls.receive(bytes)
-            var words = [UInt8](repeating: 0, count: 65_536)
-            while case let count = try Self.read(tls, into: &words), count > 0 {
-                words.withUnsafeBytes { drain(.init(rebasing: $0[..<count]), now: now) }
-            }
-            if tls.hasPeerFinished { lose("by the member", now: now) }
-        } catch {
-            lose("TLS connection to the member failed: \(error)", now: now)
-        }
-    }
-
-    private static func read(_ tls: TLSSession, into words: inout [UInt8]) throws(TLSError) -> Int {
-        try words.withUnsafeMutableBytes { space in
-            Result { () throws(TLSError) in try tls.read(into: space) }
-        }.get()
     }
 
     /// Reads from the socket once; returns false when no input is available.
@@ -203,10 +145,7 @@ struct ClientLink: ~Copyable {
         switch result {
         case .success(.done(0)): lose("by the member", now: now)
         case .success(.done(let count)):
-            bytes.withUnsafeBytes { space in
-                let words = UnsafeRawBufferPointer(rebasing: space[..<count])
-                if let tls { open(words, by: tls, now: now) } else { drain(words, now: now) }
-            }
+            bytes.withUnsafeBytes { drain(UnsafeRawBufferPointer(rebasing: $0[..<count]), now: now) }
         case .success(.wouldBlock): return false
         case .failure(let error): lose("\(error)", now: now)
         }
@@ -222,7 +161,6 @@ struct ClientLink: ~Copyable {
             switch event {
             case .message(let id, let message):
                 guard current?.id == id else { continue }
-                current?.take?(message)
                 current?.result = [UInt8](message)
             case .finished(let id, let status, let reach):
                 if current?.id == id { current?.end = (status, connection.received, reach) }

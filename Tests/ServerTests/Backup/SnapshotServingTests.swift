@@ -99,24 +99,6 @@ import TimeTestKit
         }
     }
 
-    @Test("a saved backup is what the member sent; a file that stands there stays when saving fails")
-    func saving() throws {
-        try ServedMember.withDirectory { directory in
-            _ = try Directory.create(directory)
-            let file = "\(directory)/backup"
-            try ServedMember.with { member in
-                try fill(UnaryClient(address: member.address), keys: 10, bytes: 50_000)
-                try BackupDownload(member.address, seconds: 10).save(to: file)
-            }
-            let backup = try StoredBackup(file).contents
-            #expect(backup.state.view.keyCount == 10)
-            let nobody = try #require(SocketAddress("127.0.0.1:1"))
-            #expect(throws: CommandError.self) { try BackupDownload(nobody, seconds: 5).save(to: file) }
-            #expect(try StoredBackup(file).contents.digest == backup.digest)
-            #expect(try Directory.open(directory).items().map(\.name) == ["backup"])
-        }
-    }
-
     @Test("a member starts from a restored directory as one of a new cluster, with its keys and above its revision")
     func restoring() throws {
         try ServedMember.withDirectory { directory in
@@ -131,7 +113,10 @@ import TimeTestKit
                 var put = PutRequest(key: Array("leased".utf8), value: [1])
                 put.lease = lease.id
                 revision = try client.put(put, timeout: Self.timeLimit).header?.revision ?? 0
-                try BackupDownload(member.address, seconds: 10).save(to: file)
+                var caller = try Caller(member.address)
+                let pieces = try caller.end(of: try caller.begin(.snapshot, SnapshotRequest())).messages
+                let bytes = try pieces.flatMap { try SnapshotResponse(decoding: $0, limits: .response).blob }
+                try File.open(file, .create).write(bytes, at: 0)
             }
             let backup = try StoredBackup(file).contents
             let settings = ServedMember.settings("\(directory)/new", token: "another")

@@ -1,3 +1,4 @@
+import Arguments
 import Determinism
 import EtcdAPI
 import LinuxSystem
@@ -7,43 +8,57 @@ import Synchronization
 import Testing
 import TimeTestKit
 
+@testable import Forwarder
 @testable import LocalCluster
 @testable import Server
 
 @Suite("etcd gateway", .ownTime(.seconds(60))) struct ForwardingTests {
-    private func parsed(_ arguments: String...) -> ForwardingSettings.Parsed { ForwardingSettings.read(arguments) }
+    private func parsed(_ arguments: String...) throws -> ForwardingSettings? { try ForwardingSettings.read(arguments) }
 
     @Test("a flag that is not understood cannot control the terminal")
     func controlCharacters() throws {
-        guard case .rejected(let error) = ForwardingSettings.read(["start", "--\u{1B}[2J=a"]) else {
-            Issue.record("it was understood")
-            return
-        }
-        #expect(!"\(error)".unicodeScalars.contains { $0.value < 0x20 })
+        let problem = try #require(ForwardingProgram.problem(on: ["start", "--\u{1B}[2J=a"]))
+        #expect(!problem.unicodeScalars.contains { $0.value < 0x20 })
     }
 
-    @Test("the flags are etcd's, before or after the command")
-    func flags() {
-        #expect(parsed("start") == .run(ForwardingSettings()))
+    @Test("the flags are etcd's, before or after the command, and the last value counts")
+    func flags() throws {
+        #expect(try parsed("start") == ForwardingSettings())
         var settings = ForwardingSettings()
         settings.endpoints = ["10.0.0.1:2379", "b:1", "[::1]:2"]
-        settings.retryMilliseconds = 10_000
+        settings.retryDelay = .seconds(10)
         settings.takesInsecureRecords = true
         #expect(
-            parsed(
-                "--endpoints=http://10.0.0.1:2379, b:1,[::1]:2,b:1", "start", "--retry-delay", "10s",
+            try parsed(
+                "--endpoints=http://10.0.0.1:2379, b:1,[::1]:2,b:1", "--retry-delay=0", "start", "--retry-delay", "10s",
                 "--insecure-discovery")
-                == .run(settings))
-        #expect(parsed() == .usage && parsed("start", "--help") == .usage)
+                == settings)
+        #expect(try parsed() == nil && parsed("start", "--help") == nil)
         for wrong in [
             ["stop"], ["start", "start"], ["--endpoints=a", "start"], ["--endpoints="], ["--x=1"],
-            ["start", "--listen-addr"],
+            ["start", "--listen-addr"], ["start", "--retry-delay=25h"],
         ] {
-            guard case .rejected = ForwardingSettings.read(wrong) else {
-                Issue.record("\(wrong) is accepted")
-                continue
-            }
+            #expect(throws: UsageError.self, "\(wrong)") { try ForwardingSettings.read(wrong) }
         }
+    }
+
+    @Test("members are found by SRV records")
+    func discovery() throws {
+        func urls(_ domain: String, service: String = "", acceptsInsecure: Bool = true) throws -> [String] {
+            try ServiceRecord.clientURLs(in: domain, service: service, acceptsInsecure: acceptsInsecure) { name in
+                switch name {
+                case "_etcd-client-ssl._tcp.a.test": .success([ServiceRecord(host: "m1.a.test", port: 1)])
+                case "_etcd-client._tcp.a.test": .success([ServiceRecord(host: "m2.a.test", port: 2)])
+                case "_etcd-client-x._tcp.a.test": .success([ServiceRecord(host: "m3.a.test", port: 3)])
+                default: .failure(ResolveError(name, "unknown"))
+                }
+            }.get()
+        }
+        #expect(try urls("a.test") == ["https://m1.a.test:1", "http://m2.a.test:2"])
+        #expect(try urls("a.test", acceptsInsecure: false) == ["https://m1.a.test:1"])
+        #expect(try urls("a.test", service: "x") == ["http://m3.a.test:3"])
+        #expect(throws: ResolveError.self) { try urls("b.test") }
+        #expect(throws: ResolveError.self) { try urls("a.test", service: "x", acceptsInsecure: false) }
     }
 
     @Test("each member has its turn, and one that could not be reached comes last until its time is over")
@@ -70,7 +85,7 @@ import TimeTestKit
 
         init(_ places: [String]) throws {
             let loop = try EventLoop()
-            let forwarder = Forwarder(
+            let forwarder = TCPProxy(
                 places, avoidedFor: .seconds(60), on: loop, log: Logger(component: "test", now: { 0 }, sink: { _ in }))
             address = try forwarder.listen(on: .loopback(port: 0))
             handle = loop.handle

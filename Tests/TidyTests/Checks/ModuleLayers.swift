@@ -4,7 +4,7 @@ enum ModuleLayers {
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
         "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "Gateway", "Linearizability", "Security", "YAML",
-        "WebSocket", "Identifiers", "EtcdFiles",
+        "WebSocket", "Identifiers", "EtcdFiles", "Arguments",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -42,6 +42,7 @@ enum ModuleLayers {
         "Linearizability": [],
         "Security": ["JSON", "Bytes"],
         "YAML": [],
+        "Arguments": ["Bytes"],
         "COpenSSL": [],
         "CZlib": [],
         "TLS": ["COpenSSL", "LinuxSystem", "Bytes"],

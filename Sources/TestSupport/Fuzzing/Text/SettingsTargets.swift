@@ -1,6 +1,7 @@
 internal import ClientCommands
+internal import Forwarder
 internal import LocalCluster
-internal import Server
+internal import ServerCommands
 internal import ServerConfiguration
 internal import YAML
 
@@ -77,6 +78,9 @@ enum SettingsTargets {
 
     // MARK: Command lines
 
+    private static let holdfast = ProgramCommands(program: "holdfast")
+    private static let etcdctl = ProgramCommands(program: "etcdctl")
+
     @Sendable
     private static func checkLine(_ input: [UInt8]) throws {
         guard let first = input.first else { return }
@@ -89,8 +93,8 @@ enum SettingsTargets {
             } else {
                 problem = nil
             }
-        case 1: problem = SettingsParsers.problem(onGateway: arguments)
-        case 2: problem = SettingsParsers.problem(onSnapshot: arguments)
+        case 1: problem = ForwardingProgram.problem(on: arguments)
+        case 2: problem = holdfast.problem(on: ["snapshot"] + arguments)
         case 3:
             do {
                 _ = try ClusterCommand(arguments)
@@ -98,7 +102,7 @@ enum SettingsTargets {
             } catch {
                 problem = error.description
             }
-        default: problem = CommandParsers.problem(on: arguments, isEtcdctl: first % 6 == 5)
+        default: problem = (first % 6 == 5 ? etcdctl : holdfast).problem(on: arguments)
         }
         if let problem { try requirePlainText(problem) }
     }

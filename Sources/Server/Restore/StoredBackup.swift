@@ -1,0 +1,121 @@
+package import BackupArchive
+package import EtcdFiles
+internal import LinuxSystem
+
+/// What a path of `snapshot status` or `snapshot restore` holds: a backup, a snapshot of etcd, or the data of a stopped etcd member.
+package struct StoredBackup {
+    package let contents: BackupFile
+    /// The end of the member's log, if the path is in a data directory of etcd.
+    package private(set) var log: WALTail?
+    /// How the contents were rebuilt, if they are a moment of scheduled backups.
+    package private(set) var point: RecoveryPoint?
+
+    private static let databasePath = "member/snap/db"
+
+    /// Rebuilds a moment from a directory of scheduled backups.
+    package init(_ directory: String, at target: RecoveryPoint.Target) throws(SnapshotError) {
+        do throws(ArchiveError) {
+            let point = try RecoveryPoint.rebuild(target, from: directory)
+            (contents, self.point) = (BackupFile(point.state, clusterID: point.clusterID, digest: point.digest), point)
+        } catch {
+            throw SnapshotError(error.message)
+        }
+    }
+
+    /// Reads the whole file. Error messages begin with its path.
+    ///
+    /// - Parameter path: a file, a data directory of etcd, or the file `member/snap/db` in one.
+    package init(_ path: String, _ options: BackupFile.Options = BackupFile.Options()) throws(SnapshotError) {
+        let isDirectory = (try? Directory.open(path)) != nil
+        let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path
+        if isDirectory, (try? Directory.open("\(path)/member/snap")) == nil {
+            guard (try? ArchiveFolder.all(at: path).isEmpty) != false else {
+                throw SnapshotError(
+                    "\(path): it is a directory of scheduled backups. Name one of its files, or restore with --to-time or --to-revision"
+                )
+            }
+            throw SnapshotError(
+                "\(path): it is a directory, and not the data directory of an etcd member: it has no member/snap")
+        }
+        let file = try OpenFile(filePath)
+        // etcd holds the exclusive lock while it runs, and reuses pages while we would read them.
+        guard file.lockShared() else {
+            throw SnapshotError(
+                "\(filePath): an etcd that is running uses it. Stop that member, or restore a file from `holdfast snapshot save`"
+            )
+        }
+        let logPath = String(filePath.dropLast("snap/db".count)) + "wal"
+        let hasLog = filePath.hasSuffix("snap/db") && (try? Directory.open(logPath)) != nil
+        var reading = options
+        if hasLog, options.hash == .required { reading.hash = .verifiedIfPresent }
+        let result = try file.withContents { contents in
+            Result { () throws(BackupFileError) in try BackupFile(contents, reading) }
+        }
+        switch result {
+        case .success(let backup): contents = backup
+        case .failure(let error): throw SnapshotError("\(filePath): \(error.message)")
+        }
+        guard hasLog else { return }
+        log = try Self.readLog(in: logPath)
+        guard options.hash == .required else { return }
+        guard let log else {
+            throw SnapshotError(
+                "\(logPath): the end of the log is missing or damaged, so the database may lack acknowledged writes. \(Self.remedy)"
+            )
+        }
+        guard !lacksEntries else {
+            throw SnapshotError(
+                "\(filePath): it has the entries up to \(contents.consistentIndex), but the member's log has them up to "
+                    + "\(log.lastIndexWithData), so it may lack acknowledged writes. \(Self.remedy)")
+        }
+    }
+
+    /// etcd writes its database up to 100 ms after it has acknowledged a write.
+    package var lacksEntries: Bool { log.map { $0.lastIndexWithData > contents.consistentIndex } ?? false }
+
+    private static let remedy =
+        "Start etcd on a copy of the data directory with --force-new-cluster, save a snapshot and restore that. "
+        + "--skip-hash-check accepts the database as it is"
+
+    private static func readLog(in path: String) throws(SnapshotError) -> WALTail? {
+        let items = try SnapshotError.translating { () throws(SystemError) in try Directory.open(path).items() }
+        let files = items.compactMap { item in WALTail.firstIndex(ofFileNamed: item.name).map { (item.name, $0) } }
+        guard let (name, firstIndex) = files.max(by: { $0.0 < $1.0 }) else { return nil }
+        return try OpenFile("\(path)/\(name)").withContents { WALTail($0, firstIndex: firstIndex) }
+    }
+}
+
+/// A file that a pure reader reads. The reader sees a failed read as the end of the file, and this type reports its cause.
+private final class OpenFile {
+    private let file: File
+    private var failure: SystemError?
+
+    init(_ path: String) throws(SnapshotError) {
+        file = try SnapshotError.translating { () throws(SystemError) in try File.openFollowingLinks(path) }
+    }
+
+    func lockShared() -> Bool {
+        // Some network file systems have no locks. No etcd runs on those.
+        (try? file.lockShared()) ?? true
+    }
+
+    func withContents<Value>(_ body: (FileContents) -> Value) throws(SnapshotError) -> Value {
+        let size = try SnapshotError.translating { () throws(SystemError) in try file.size() }
+        guard size > 0 || (try? file.read(1, at: 0)) != nil else {
+            throw SnapshotError(
+                "\(file.path): it is not a regular file. If it is a pipe, write its data to a file first")
+        }
+        let value = body(FileContents(size: size, read: read))
+        if let failure { throw SnapshotError("\(failure)") }
+        return value
+    }
+
+    private func read(_ count: Int, at offset: Int) -> [UInt8] {
+        do throws(SystemError) {
+            return try file.read(count, at: offset)
+        } catch {
+            failure = failure ?? error
+            return []
+        }
+    }
+}

@@ -1,0 +1,41 @@
+internal import BackupArchive
+internal import Bytes
+internal import JSON
+internal import Observability
+internal import Server
+
+/// The output of `snapshot list`.
+struct BackupList {
+    let ranges: [RestorableRange]
+
+    var table: String {
+        BackupSummary.table(
+            ["BACKUP", "REVISION", "SIZE", "LOG UP TO"],
+            ranges.map { range in
+                let end = "\(Self.time(range.lastUnixMilliseconds - 1)), revision \(range.lastRevision ?? 0)"
+                let hasLog =
+                    range.lastUnixMilliseconds > range.backup.unixSeconds * 1_000
+                    || range.lastRevision != range.revision
+                return [
+                    range.path.split(separator: "/").suffix(2).joined(separator: "/").printable,
+                    range.revision.map(String.init) ?? "damaged", SizeText.decimal(range.backup.bytes),
+                    range.reachesNext ? "the next backup" : hasLog ? end : "none",
+                ]
+            })
+    }
+
+    var json: String {
+        let objects: [JSONValue] = ranges.map { range in
+            .members([
+                "path": .text(range.path), "time": .text(Self.time(range.backup.unixSeconds * 1_000)),
+                "revision": range.revision.map { .number($0) }, "bytes": .number(range.backup.bytes),
+                "last_time": .text(Self.time(range.lastUnixMilliseconds - 1)),
+                "last_revision": range.lastRevision.map { .number($0) },
+                "reaches_next": .flag(range.reachesNext),
+            ])
+        }
+        return String(decoding: JSONValue.array(objects).encoded, as: UTF8.self) + "\n"
+    }
+
+    private static func time(_ milliseconds: Int64) -> String { Timestamp(millisecondsSince1970: milliseconds).text }
+}

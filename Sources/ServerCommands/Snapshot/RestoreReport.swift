@@ -1,0 +1,62 @@
+internal import BackupArchive
+internal import Coordination
+internal import EtcdFiles
+internal import MVCC
+internal import Server
+
+/// What `snapshot restore` did with revisions, leases and registries.
+struct RestoreReport {
+    let stored: StoredBackup
+    let restored: CoordinationState
+    let options: SnapshotRestoreCommand
+
+    /// The end of the first line.
+    var summary: String {
+        let revision = stored.contents.revision.number
+        let revisions =
+            options.keepsRevisions
+            ? "revision \(revision) and its history are kept"
+            : "revision \(revision) was raised to \(restored.revision.number)"
+        let leases =
+            options.keepsLeases(of: stored.contents.source)
+            ? "leases start with their full TTL (\(restored.leases.count) of them)" : "leases have expired"
+        return "\(revisions); \(leases); request IDs that were used after the backup may be used again"
+    }
+
+    /// Further lines, about things that the operator has to check.
+    var notes: [String] {
+        var notes: [String] = []
+        if let point = stored.point {
+            notes.append(
+                "rebuilt from \(point.backup) and \(point.entries) log entries; the hashes of the state match the member's"
+            )
+        }
+        let registries = "topics, unique names, partitions, fenced locks and request IDs"
+        switch stored.contents.source {
+        case .holdfast, .etcd(.none), .etcd(.current): break
+        case .etcd(.dropped(let revision)):
+            notes.append(
+                "the file has \(registries) as of revision \(revision.number), and etcd has written since, so they were left out; "
+                    + "--keep-registries restores them")
+        case .etcd(.outdated(let revision)):
+            notes.append("\(registries) are as of revision \(revision.number); etcd has written since")
+        }
+        if stored.contents.detachedKeys > 0 {
+            notes.append(
+                "keys whose lease does not exist: \(stored.contents.detachedKeys); they have no lease now, and do not expire, as in etcd"
+            )
+        }
+        if let log = stored.log {
+            notes.append(
+                "the member's log ends at index \(log.lastIndex)\(log.lastTerm > 0 ? " of term \(log.lastTerm)" : ""); "
+                    + "of several members, only the one with the highest term, then index, is sure to have all acknowledged writes"
+            )
+            if stored.lacksEntries {
+                notes.append(
+                    "the database ends at entry \(stored.contents.consistentIndex): the writes of later entries are lost"
+                )
+            }
+        }
+        return notes
+    }
+}

@@ -1,0 +1,178 @@
+internal import Arguments
+internal import BackupArchive
+internal import ClientCommands
+internal import Coordination
+internal import EtcdFiles
+internal import Observability
+internal import Raft
+internal import Server
+internal import ServerConfiguration
+
+/// `snapshot restore`: creates the data directory of one member of a new cluster from a backup.
+struct SnapshotRestoreCommand: LocalCommand, Equatable {
+    private enum Flags {
+        static let name = Flag("name", .text("NAME"), "name of the member, as for serve")
+        static let directory = Flag(
+            "data-dir", .text("DIRECTORY"), "the directory to create; it may exist if it is empty")
+        static let cluster = Flag("initial-cluster", .text("NAME=URL,…"), "all members of the new cluster")
+        static let token = Flag(
+            "initial-cluster-token", .text("TOKEN"), "must differ from the token of the cluster that was backed up")
+        static let peerURLs = Flag(
+            "initial-advertise-peer-urls", .text("URL,…"), "this member's URLs in --initial-cluster")
+        static let isSingle = Flag("single-member", "replaces --initial-cluster for a cluster of one member")
+        static let time = Flag(
+            "to-time",
+            FlagValueType(
+                placeholder: "MOMENT",
+                allowed: "a date, a time and a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00:00+01:00"
+            ) { Timestamp($0)?.millisecondsSince1970 },
+            "FILE is a --backup-directory: restore this moment, such as 2026-03-01T12:00:00Z")
+        static let revision = Flag<Int64>(
+            "to-revision", .number(in: 1...Int64.max),
+            "the same for the moment directly after the write with revision N")
+        static let raise = Flag<Int64>(
+            "bump-revision", .number(in: 0...(1 << 61)), "raise revisions by N, if that is more")
+        static let keepsRevisions = Flag(
+            "keep-revisions",
+            "keep revisions, history and leases. Only if the old cluster took no write after the backup")
+        static let expiresLeases = Flag("expire-leases", "delete the leases of an etcd snapshot too, with their keys")
+        static let keepsRegistries = Flag(
+            "keep-registries", "keep topics, unique names, partitions and fenced locks, although etcd has written since"
+        )
+        static let skipsHash = Flag(
+            "skip-hash-check", "accept a wrong or missing SHA-256, or an etcd database that is behind its log")
+        static let marksCompacted = Flag(
+            "mark-compacted", "no effect: raising revisions always compacts the older ones")
+        static let mapSize = Flag("initial-memory-map-size", .text("N"), "no effect: there is no memory map")
+        static let logDirectory = Flag("wal-dir", .text("DIRECTORY"), "not supported: the log is always in --data-dir")
+
+        /// The flags of `serve` that identify the member and its directory.
+        static let ofServe = [name, directory, cluster, token, peerURLs]
+    }
+
+    static let flags: [any FlagDescription] =
+        Flags.ofServe + [
+            Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions, Flags.expiresLeases,
+            Flags.keepsRegistries, Flags.skipsHash, Flags.marksCompacted, Flags.mapSize, Flags.logDirectory,
+        ]
+
+    static func entry(hasEtcdDefaults: Bool) -> CommandEntry {
+        CommandEntry(
+            local: "restore", ["FILE"], "create the data directory of one member of a new cluster",
+            details: """
+                Run it for each member with the same FILE, flags and --initial-cluster, and start each member with
+                `holdfast serve` and the same --name, --data-dir and --initial-… flags.
+
+                Revisions rise by 2^40, so that clients never see a lower revision than before, and older ones are compacted.
+                Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
+                Request IDs that were used after the backup may be used again.
+                """,
+            flags: flags,
+            examples: [
+                .init(
+                    "snapshot restore backup.db --name m1 --single-member --initial-cluster-token second",
+                    "restore a cluster of one member")
+            ]
+        ) { given throws(UsageError) in try Self(given, hasEtcdDefaults: hasEtcdDefaults) }
+    }
+
+    let file: String
+    let settings: ServerSettings
+    private let member: MemberID
+    /// By how much to raise revisions, if that is more than the default.
+    let raise: Int64
+    let checksHash: Bool
+    let keepsRevisions: Bool
+    private let keepsRegistries: Bool
+    private let expiresLeases: Bool
+    /// The moment to restore, if `file` is a directory of scheduled backups.
+    private let target: RecoveryPoint.Target?
+
+    private init(_ given: GivenArguments, hasEtcdDefaults: Bool) throws(UsageError) {
+        file = try SnapshotPath.read(given)
+        guard !given.contains(Flags.logDirectory) else {
+            throw given.problem("--wal-dir is not supported: the log is always in --data-dir. Remove the flag.")
+        }
+        // Without this check, the command could create three clusters with the same ID if it runs on three machines.
+        let hasCluster = given.contains(Flags.cluster)
+        guard try hasCluster != (given.has(Flags.isSingle) || (hasEtcdDefaults && !hasCluster)) else {
+            throw given.problem(
+                hasCluster
+                    ? "--single-member cannot be used with --initial-cluster"
+                    : "restore requires --initial-cluster NAME=URL,… with all members of the new cluster, the same for each. For a cluster of one member, use --single-member."
+            )
+        }
+        raise = try given.value(of: Flags.raise) ?? 0
+        checksHash = try !given.has(Flags.skipsHash)
+        keepsRevisions = try given.has(Flags.keepsRevisions)
+        keepsRegistries = try given.has(Flags.keepsRegistries)
+        expiresLeases = try given.has(Flags.expiresLeases)
+        if keepsRevisions, raise > 0 || expiresLeases {
+            throw given.problem("--keep-revisions cannot be used with --bump-revision or --expire-leases")
+        }
+        try given.reject([Flags.time, Flags.revision])
+        let (time, revision) = (try given.value(of: Flags.time), try given.value(of: Flags.revision))
+        target = time.map { .time($0) } ?? revision.map { .revision($0) }
+        settings = try Self.settings(given, hasEtcdDefaults: hasEtcdDefaults)
+        guard let member = settings.memberID else {
+            throw given.problem("--initial-cluster does not contain --name \(settings.name)")
+        }
+        self.member = member
+    }
+
+    /// Parses the flags as `serve` does, so that both mean the same member.
+    private static func settings(_ given: GivenArguments, hasEtcdDefaults: Bool) throws(UsageError) -> ServerSettings {
+        var arguments = Flags.ofServe.flatMap { flag in
+            given.flags[flag.name].map { ["--\(flag.name)", $0.text] } ?? []
+        }
+        if hasEtcdDefaults, !given.contains(Flags.directory) {
+            arguments += ["--data-dir", "\(try given.value(of: Flags.name) ?? "default").etcd"]
+        }
+        switch ServerSettings.parse(arguments: arguments) {
+        case .run(let settings, _): return settings
+        case .rejected(let error): throw given.problem("\(error)")
+        case .usage, .version: throw given.problem("restore makes a data directory")
+        }
+    }
+
+    /// etcd's restore keeps leases, and its users rely on that. Ours ends them, because a lock may have changed hands since.
+    func keepsLeases(of source: BackupFile.Source) -> Bool {
+        keepsRevisions || (source != .holdfast && !expiresLeases)
+    }
+
+    func run() throws -> String {
+        try RestoredDirectory.checkIsFree(settings.dataDirectory)
+        let reading = BackupFile.Options(
+            hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
+        let stored = if let target { try StoredBackup(file, at: target) } else { try StoredBackup(file, reading) }
+        // Members of the old and the new cluster recognize each other only by the cluster ID.
+        guard stored.contents.clusterID != settings.initialCluster.clusterID else {
+            throw SnapshotError(
+                "--initial-cluster and --initial-cluster-token are the same as in the cluster that was backed up; use another --initial-cluster-token"
+            )
+        }
+        let state = try restoredState(of: stored.contents)
+        do throws(SnapshotError) {
+            try RestoredDirectory.make(at: settings.dataDirectory, with: state, member: member, settings: settings)
+        } catch {
+            throw SnapshotError("\(file) cannot be restored: \(error.message)")
+        }
+        let report = RestoreReport(stored: stored, restored: state, options: self)
+        return """
+            restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \
+            \(String(settings.initialCluster.clusterID, radix: 16)) into \(settings.dataDirectory): \(report.summary)
+
+            """ + report.notes.map { "note: \($0)\n" }.joined()
+    }
+
+    private func restoredState(of backup: BackupFile) throws(SnapshotError) -> CoordinationState {
+        do throws(CoordinationState.RestoreError) {
+            return keepsRevisions
+                ? try backup.state.restoredAtSameRevision(from: backup.stateDigest)
+                : try backup.state.restored(
+                    from: backup.stateDigest, raisedBy: raise, keepingLeases: keepsLeases(of: backup.source))
+        } catch {
+            throw SnapshotError("\(file): its revision cannot be raised by that much")
+        }
+    }
+}

@@ -1,0 +1,34 @@
+import Arguments
+import Testing
+
+@Suite struct DurationTextTests {
+    @Test(arguments: [
+        ("5s", 5_000), ("1m30s", 90_000), ("1.5h", 5_400_000), ("250ms", 250), ("1d", 86_400_000), ("0s", 0),
+        ("5", nil), ("", nil), ("s", nil), ("-5s", nil), ("5 s", nil), ("5x", nil), ("999999999h", nil),
+        ("1.2.3s", nil),
+    ])
+    func `a time has a unit`(_ text: String, _ milliseconds: Int?) {
+        #expect(DurationText.read(text) == milliseconds.map { .milliseconds($0) })
+    }
+
+    @Test(arguments: [
+        (Duration.microseconds(1_237), "1.24ms"), (.seconds(5), "5s"), (.seconds(100), "100s"),
+        (.nanoseconds(7), "7ns"), (.milliseconds(250), "250ms"), (.zero, "0ns"), (.microseconds(10_049), "10ms"),
+    ])
+    func `a time is written with three digits`(_ duration: Duration, _ text: String) {
+        #expect(DurationText.write(duration) == text)
+    }
+
+    @Test func `a value that was set in a large unit is printed in it`() {
+        for text in ["7d", "36h", "90s", "250ms"] {
+            #expect(DurationText.read(text).map(DurationText.exact) == text)
+        }
+    }
+
+    @Test(arguments: [("1500", 1_500), ("1.5s", 1_500), ("-2", -2), ("1d", 86_400_000), ("1.5ms", nil), ("1.5", nil)])
+    func `a count is a number of its unit, or a duration that is a whole multiple of it`(
+        _ text: String, _ count: Int64?
+    ) {
+        #expect(DurationText.count(text, of: .milliseconds) == count)
+    }
+}

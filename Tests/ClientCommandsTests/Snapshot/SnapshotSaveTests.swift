@@ -1,0 +1,82 @@
+import Bytes
+import Coordination
+import EtcdFiles
+import Holdfast
+import HoldfastTestKit
+import LinuxSystem
+import MVCC
+import Server
+import Testing
+
+@testable import ClientCommands
+
+extension ServedCommands {
+    @Suite struct SnapshotSaveTests {
+        private let folder: TemporaryFolder
+        private var file: String { "\(folder.path)/backup" }
+
+        init() throws { folder = try TemporaryFolder() }
+
+        @Test func `a backup is what the member sent, and it stays when a later save fails`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                for key in 0..<10 { _ = await shell.run("put", "key\(key)", String(repeating: "v", count: 50_000)) }
+                #expect(
+                    await shell.run("snapshot", "save", file) == .init(code: 0, output: "Snapshot saved at \(file)\n"))
+            }
+            let backup = try StoredBackup(file).contents
+            #expect(backup.state.view.keyCount == 10)
+            let failed = await TestShell(endpoint: "127.0.0.1:1").run("snapshot", "save", file)
+            #expect(failed.code == 1 && failed.errors.contains("127.0.0.1:1: connection refused"))
+            #expect(try StoredBackup(file).contents.digest == backup.digest)
+            #expect(try folder.names() == ["backup"])
+        }
+
+        @Test func `a backup with a wrong hash replaces nothing`() async throws {
+            let hash = SHA256.of([1, 2, 3]).bytes
+            try await BackupOutput.write(to: file) { for piece in [[1, 2], [3], hash] { try $0(piece) } }
+            await #expect(throws: HoldfastError.self) {
+                try await BackupOutput.write(to: file) { for piece in [[1, 2], [4], hash] { try $0(piece) } }
+            }
+            #expect(try File.contents(of: file, bytesMax: 100) == [1, 2, 3] + hash)
+            #expect(try folder.names() == ["backup"])
+        }
+
+        @Test func `a user without a password is asked for it`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint, secrets: ["wrong", "secret"])
+                for line in ["user add root:x", "user add ann:secret", "user grant-role ann root", "auth enable"] {
+                    #expect(await shell.run(line.split(separator: " ").map(String.init)).code == 0)
+                }
+                #expect(await shell.run("snapshot", "save", file, "--user", "ann").code == 1)
+                let names = try folder.names()
+                #expect(names == [])
+                #expect(await shell.run("snapshot", "save", file, "--user", "ann").code == 0)
+                let withoutTerminal = await shell.run("snapshot", "save", file, "--user", "ann")
+                #expect(withoutTerminal.code == 2 && withoutTerminal.errors.contains("missing password of ann"))
+            }
+        }
+
+        @Test func `the next endpoint is tried if one is down, or silent for the dial timeout`() async throws {
+            let silent = try Socket.listen(on: .loopback(port: 0))
+            let address = try silent.localAddress()
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: "127.0.0.1:1,\(address),\(server.endpoint)")
+                // Longer than the default, so that the lower bound shows that the flag counts.
+                let start = ContinuousClock.now
+                #expect(await shell.run("snapshot", "save", file, "--dial-timeout=6s").code == 0)
+                #expect(start.duration(to: .now) >= .seconds(6))
+            }
+            _ = consume silent
+        }
+
+        @Test func `the timeout ends a download that does not complete`() async throws {
+            let silent = try Socket.listen(on: .loopback(port: 0))
+            let shell = TestShell(endpoint: "\(try silent.localAddress())")
+            let result = await shell.run("snapshot", "save", file, "--timeout=1s", "--dial-timeout=1h")
+            #expect(result.code == 1 && result.output.isEmpty)
+            #expect(try folder.names() == [])
+            _ = consume silent
+        }
+    }
+}
