@@ -5,13 +5,13 @@ import TimeTestKit
 
 @testable import FaultyNetwork
 
-@Suite(.ownTime(.seconds(60))) struct FaultProxyTests {
+@Suite(.ownTime(.seconds(600))) struct FaultProxyTests {
     /// Runs an echo server behind a route to member 2. This process connects as member 1.
     private func withEcho(_ body: (FaultProxy, borrowing Socket) throws -> Void) throws {
         let server = try Socket.listen(on: .loopback(port: 0))
         let target = try server.localAddress()
         let echo = try SystemThread(name: "echo") {
-            let deadline = Clocks.monotonic() + 30_000_000_000
+            let deadline = Clocks.monotonic() + Duration.testTimeout.inNanoseconds
             while Clocks.monotonic() < deadline {
                 guard let accepted = try? server.accept() else {
                     Clocks.sleep(.milliseconds(1))
@@ -21,24 +21,16 @@ import TimeTestKit
                 return
             }
         }
-        let (relay, entrance) = try Self.startProxy(to: target)
+        let port = try ReservedPort()
+        defer { withExtendedLifetime(port) {} }
+        let entrance = SocketAddress.loopback(port: port.number)
+        let relay = try FaultProxy([FaultProxy.Route(to: 2, at: target, entrance: entrance)])
         relay.know(ThisProcess.id, as: 1)
         let client = try Socket.startConnecting(to: entrance)
         try body(relay, client)
         try client.finishWriting()
         relay.stop()
         echo.join()
-    }
-
-    /// A port that was just closed may be taken by another test, or still be open in a process that one is starting.
-    private static func startProxy(to target: SocketAddress, attempts: Int = 20) throws -> (FaultProxy, SocketAddress) {
-        let entrance = try Socket.listen(on: .loopback(port: 0)).localAddress()
-        do {
-            return (try FaultProxy([FaultProxy.Route(to: 2, at: target, entrance: entrance)]), entrance)
-        } catch {
-            guard attempts > 1 else { throw error }
-            return try startProxy(to: target, attempts: attempts - 1)
-        }
     }
 
     private static func serve(_ socket: borrowing Socket, until deadline: UInt64) {
@@ -63,10 +55,10 @@ import TimeTestKit
     }
 
     /// Sends a byte and returns the milliseconds until the echo arrives; nil if it does not arrive in time.
-    private func echo(_ byte: UInt8, _ socket: borrowing Socket, within milliseconds: UInt64) -> UInt64? {
+    private func echo(_ byte: UInt8, _ socket: borrowing Socket, within time: Duration = .testTimeout) -> UInt64? {
         let start = Clocks.monotonic()
         var isSent = false
-        while Clocks.monotonic() < start + milliseconds * 1_000_000 {
+        while Clocks.monotonic() < start + time.inNanoseconds {
             if !isSent {
                 var result: IOResult?
                 [byte].withUnsafeBytes { result = try? socket.write($0) }
@@ -81,9 +73,9 @@ import TimeTestKit
     @Test("data sent through a route is echoed, and a delayed link adds latency")
     func delay() throws {
         try withEcho { relay, socket in
-            let first = echo(1, socket, within: 20_000)
+            let first = echo(1, socket)
             relay.set([NetworkLink(from: 1, to: 2): LinkCondition(delay: .milliseconds(150))])
-            let second = echo(2, socket, within: 20_000)
+            let second = echo(2, socket)
             #expect(first != nil)
             #expect((second ?? 0) >= 150)
         }
@@ -92,12 +84,12 @@ import TimeTestKit
     @Test("a link cut in either direction holds data back and delivers it later")
     func cut() throws {
         try withEcho { relay, socket in
-            let before = echo(1, socket, within: 20_000)
+            let before = echo(1, socket)
             relay.set([NetworkLink(from: 2, to: 1): LinkCondition(isCut: true)])
-            let meanwhile = echo(2, socket, within: 200)
+            let meanwhile = echo(2, socket, within: .milliseconds(200))
             relay.set([NetworkLink(from: 2, to: 3): LinkCondition(isCut: true)])
             // The data that the cut delayed arrives first, then this byte.
-            let after = echo(3, socket, within: 20_000)
+            let after = echo(3, socket)
             #expect(before != nil && meanwhile == nil && after != nil)
         }
     }

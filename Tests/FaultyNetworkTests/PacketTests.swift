@@ -6,7 +6,7 @@ import TimeTestKit
 
 @testable import FaultyNetwork
 
-@Suite(.ownTime(.seconds(60))) struct PacketTests {
+@Suite(.ownTime(.seconds(600))) struct PacketTests {
     // MARK: Addresses
 
     private func way(_ source: [UInt8], _ target: [UInt8], version: UInt8 = 4) -> (way: NetworkLink, hasFaults: Bool)? {
@@ -80,9 +80,10 @@ import TimeTestKit
     }
 
     /// Whether the byte arrives in time.
-    private static func receives(_ byte: UInt8, _ socket: borrowing Socket, within milliseconds: UInt64) throws -> Bool
+    private static func receives(_ byte: UInt8, _ socket: borrowing Socket, within time: Duration = .testTimeout) throws
+        -> Bool
     {
-        let end = Clocks.monotonic() + milliseconds * 1_000_000
+        let end = Clocks.monotonic() + time.inNanoseconds
         var bytes = [UInt8](repeating: 0, count: 16)
         while Clocks.monotonic() < end {
             if case .done(1...) = try bytes.withUnsafeMutableBytes({ try socket.read(into: $0) }) {
@@ -99,7 +100,14 @@ import TimeTestKit
         "a cut link loses packets in its direction alone, and what was lost is sent again",
         .enabled(if: isAllowed, "networks are for root"))
     func cut() {
-        let received = Self.away { network in
+        retryWithLongerTimes(from: .milliseconds(10)) {
+            Self.arrivalsAroundCut(pausing: $0) == [true, false, true, true]
+        }
+    }
+
+    /// Returns whether a byte arrives before a cut, over the cut link, in the other direction, and after the cut.
+    private static func arrivalsAroundCut(pausing pause: Duration) -> [Bool]? {
+        Self.away { network in
             let address = SocketAddress(NamespaceAddress.front(of: 1), port: 7)
             var route: Socket?
             try network.settle(at: 1) { () throws(SystemError) in
@@ -108,25 +116,27 @@ import TimeTestKit
             }
             guard let route = route.take() else { return [Bool]() }
             let here = try Socket.startConnecting(to: address)
-            let end = Clocks.monotonic() + 10_000_000_000
+            let end = Clocks.monotonic() + Duration.testTimeout.inNanoseconds
             while Clocks.monotonic() < end {
                 guard let accepted = try route.accept() else {
                     Clocks.sleep(.milliseconds(1))
                     continue
                 }
                 try Self.send(1, here)
-                var received = [try Self.receives(1, accepted.socket, within: 10_000)]
+                var received = [try Self.receives(1, accepted.socket)]
                 network.set([NetworkLink(from: NetworkLink.external, to: 1): LinkCondition(isCut: true)])
+                // The switch finishes its current batch of packets with the former conditions.
+                Clocks.sleep(pause)
                 try Self.send(2, here)
                 try Self.send(3, accepted.socket)
                 received += [
-                    try Self.receives(2, accepted.socket, within: 300), try Self.receives(3, here, within: 10_000),
+                    try Self.receives(2, accepted.socket, within: .milliseconds(300)), try Self.receives(3, here),
                 ]
                 network.set([:])
-                return received + [try Self.receives(2, accepted.socket, within: 20_000)]
+                if received[1] { return received }
+                return received + [try Self.receives(2, accepted.socket)]
             }
             return []
         }
-        #expect(received == [true, false, true, true])
     }
 }

@@ -2,8 +2,9 @@ import Glibc
 import LinuxSystem
 import Synchronization
 import Testing
+import TimeTestKit
 
-@Suite struct FileTests {
+@Suite(.ownTime(.seconds(600))) struct FileTests {
     @Test("what is written is read back, flushed or not, at any offset")
     func roundTrip() throws {
         try withTemporaryDirectory { directory in

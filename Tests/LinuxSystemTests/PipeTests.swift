@@ -2,7 +2,7 @@ import LinuxSystem
 import Testing
 import TimeTestKit
 
-@Suite(.ownTime(.seconds(60))) struct PipeTests {
+@Suite(.ownTime(.seconds(600))) struct PipeTests {
     @Test("what a child writes arrives, then the end of it")
     func child() throws {
         var pipe = try Pipe()
@@ -14,7 +14,7 @@ import TimeTestKit
         #expect(try child.wait() == .exited(code: 0))
         #expect(try read(pipe) == (.done(6), "hello\n"))
         // A process that another test is starting has a copy of each descriptor until it calls exec.
-        for _ in 0..<1_000 where try read(pipe).0 == .wouldBlock { Clocks.sleep(.milliseconds(10)) }
+        #expect(try waitUntil { try read(pipe).0 != .wouldBlock })
         #expect(try read(pipe) == (.done(0), ""))
     }
 
@@ -31,7 +31,7 @@ import TimeTestKit
         try pipe.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 7) }
         #expect(try poll.wait(milliseconds: 0) == 0)
         pipe.closeWriteEnd()
-        #expect(try poll.wait(milliseconds: 1_000) == 1)
+        #expect(try poll.wait(milliseconds: Int32(Duration.testTimeout.inMilliseconds)) == 1)
         #expect(poll.event(0).data == 7)
         #expect(poll.event(0).events.contains(.hangup))
         #expect(pipe.withWriteEnd { $0 } == -1)

@@ -2,7 +2,7 @@ import LinuxSystem
 import Testing
 import TimeTestKit
 
-@Suite(.ownTime(.seconds(60))) struct ProcessTests {
+@Suite(.ownTime(.seconds(600))) struct ProcessTests {
     @Test("a child gets its arguments, environment, directory and streams, and its exit code comes back")
     func child() throws {
         let (text, ending) = try run(["-c", "echo \"$1 $NAME $(pwd)\"; exit 7", "sh", "argument"], ["NAME=value"])
@@ -33,7 +33,7 @@ import TimeTestKit
 
     @Test("a killed child reports the signal, and is not signalled again")
     func killed() throws {
-        let child = try ChildProcess(path: "/bin/sleep", arguments: ["sleep", "30"], environment: [], ownGroup: true)
+        let child = try ChildProcess(path: "/bin/sleep", arguments: ["sleep", "600"], environment: [], ownGroup: true)
         #expect(try child.poll() == nil)
         let statistics = try ProcessStatistics(pid: child.pid)
         #expect(statistics.threads == 1)
@@ -49,7 +49,7 @@ import TimeTestKit
     func killOnExit(isCancelled: Bool) throws {
         let killOnExit = try KillOnExit()
         let child = try ChildProcess(
-            path: "/bin/sleep", arguments: ["sleep", isCancelled ? "1" : "50"], environment: [], ownGroup: true)
+            path: "/bin/sleep", arguments: ["sleep", isCancelled ? "1" : "300"], environment: [], ownGroup: true)
         killOnExit.apply(to: child.pid, toGroup: true)
         if isCancelled { killOnExit.cancel() }
         _ = consume killOnExit
@@ -71,11 +71,12 @@ import TimeTestKit
         let before = try ProcessStatistics(pid: ThisProcess.id)
         #expect(before.residentBytes > 1 << 20)
         #expect(before.startedAt < Clocks.boottime())
-        var sum: UInt64 = 0
-        let end = Clocks.monotonic() + 60_000_000
-        while Clocks.monotonic() < end { sum &+= 1 }
-        #expect(try ProcessStatistics(pid: ThisProcess.id).processorNanoseconds > before.processorNanoseconds)
-        #expect(sum > 0)
+        let hasGrown = try waitUntil {
+            let end = Clocks.monotonic() + 20_000_000
+            while Clocks.monotonic() < end {}
+            return try ProcessStatistics(pid: ThisProcess.id).processorNanoseconds > before.processorNanoseconds
+        }
+        #expect(hasGrown)
         #expect(ThisProcess.processorCount >= 1)
         #expect(ThisProcess.pageBytes >= 4096)
         #expect(try ThisProcess.raiseDescriptorLimit() >= 256)

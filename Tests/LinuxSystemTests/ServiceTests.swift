@@ -1,8 +1,9 @@
 import Testing
+import TimeTestKit
 
 @testable import LinuxSystem
 
-@Suite struct ServiceTests {
+@Suite(.ownTime(.seconds(600))) struct ServiceTests {
     /// A response with a question, a CNAME, and two SRV records whose names point back into the message.
     private static let result: [UInt8] =
         [0x12, 0x34, 0x81, 0x80, 0, 1, 0, 3, 0, 0, 0, 0]

@@ -1,7 +1,8 @@
 import LinuxSystem
 import Testing
+import TimeTestKit
 
-@Suite struct SocketTests {
+@Suite(.ownTime(.seconds(600))) struct SocketTests {
     @Test(
         "an address is read and printed alike",
         arguments: ["127.0.0.1:2379", "0.0.0.0:0", "255.255.255.255:65535", "[::1]:2380", "[2001:db8::7]:1"])
@@ -44,23 +45,22 @@ import Testing
         #expect(try accepts(listener) == false)
         let client = try Socket.startConnecting(to: address)
         let local = try client.localAddress()
-        switch try listener.accept() {
-        case .some(let arrived): #expect(arrived.peer == local)
-        case .none: Issue.record("nothing to accept")
+        var peer: SocketAddress?
+        let isAccepted = try waitUntil {
+            guard let arrived = try listener.accept() else { return false }
+            peer = arrived.peer
+            return true
         }
+        #expect(isAccepted && peer == local)
         #expect(client.takeError() == nil)
         #expect(try client.peerAddress() == address)
         try client.setUserTimeout(milliseconds: 1000)
         try client.setKeepAlive(idleSeconds: 5, intervalSeconds: 1, count: 3)
         // The accepted socket was closed above, so the client reads the end of the stream.
         var buffer = [UInt8](repeating: 0, count: 16)
-        var result = try buffer.withUnsafeMutableBytes { try client.read(into: $0) }
         // A process that another test is starting has a copy of each descriptor until it calls exec.
-        for _ in 0..<1_000 where result == .wouldBlock {
-            Clocks.sleep(.milliseconds(10))
-            result = try buffer.withUnsafeMutableBytes { try client.read(into: $0) }
-        }
-        #expect(result == .done(0))
+        let hasEnded = try waitUntil { try buffer.withUnsafeMutableBytes { try client.read(into: $0) } == .done(0) }
+        #expect(hasEnded)
     }
 
     @Test("a second listener on a port fails because the address is in use")

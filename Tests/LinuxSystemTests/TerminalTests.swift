@@ -1,8 +1,9 @@
 import Foundation
 import LinuxSystem
 import Testing
+import TimeTestKit
 
-@Suite struct TerminalTests {
+@Suite(.ownTime(.seconds(600))) struct TerminalTests {
     /// Runs the body with both ends of a pseudoterminal.
     private func withTerminal(_ body: (FileHandle, String) throws -> Void) throws {
         // TIOCSPTLCK and TIOCGPTN, which Swift cannot import from C.

@@ -4,7 +4,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 
-@Suite(.ownTime(.seconds(60))) struct ChildProgramTests {
+@Suite(.ownTime(.seconds(600))) struct ChildProgramTests {
     private func withShell(_ script: String, _ body: (ChildProgram, ChildProgram.Launch) throws -> Void) throws {
         try withTemporaryPath { path in
             _ = try Directory.create(path)
@@ -21,12 +21,12 @@ import TimeTestKit
     @Test("a member's output goes to the end of its log, and only what this run wrote is shown of it")
     func log() throws {
         try withShell("echo $GREETING; echo error >&2; exit 3") { process, launch in
-            let ending = try process.waitForEnd(within: .seconds(20))
+            let ending = try process.waitForEnd(within: .testTimeout)
             #expect(ending == .exited(code: 3))
             #expect(process.lastLogLines() == ["hi", "error"])
             #expect(process.lastLogLines(1) == ["error"])
             let next = try ChildProgram(name: "m1", launch)
-            #expect(try next.waitForEnd(within: .seconds(20)) == .exited(code: 3))
+            #expect(try next.waitForEnd(within: .testTimeout) == .exited(code: 3))
             #expect(next.lastLogLines() == ["hi", "error"])
             #expect(LogTail.lines(of: launch.logPath, linesMax: 10) == ["hi", "error", "hi", "error"])
         }
@@ -34,7 +34,7 @@ import TimeTestKit
 
     @Test("a member is in a process group of its own, which the terminal's Ctrl-C does not reach")
     func group() throws {
-        try withShell("exec sleep 30") { process, _ in
+        try withShell("exec sleep 600") { process, _ in
             let text = String(
                 decoding: try File.open("/proc/\(process.pid)/stat", .read).readAll(bytesMax: 4096), as: UTF8.self)
             // The fields after the name: state, parent, group.
@@ -45,7 +45,7 @@ import TimeTestKit
 
     @Test("a paused member is detected, can be resumed, and can be stopped while paused")
     func pausing() throws {
-        try withShell("exec sleep 30") { process, _ in
+        try withShell("exec sleep 600") { process, _ in
             #expect(process.mark.isAlive)
             #expect(!process.isPaused)
             try process.pause()
@@ -54,7 +54,7 @@ import TimeTestKit
             #expect(waitUntil { !process.isPaused })
             try process.pause()
             #expect(waitUntil { process.isPaused })
-            let stopped = try process.stop(within: .seconds(20))
+            let stopped = try process.stop(within: .testTimeout)
             #expect(stopped == .init(ending: .killed(by: .terminate), wasForced: false))
             #expect(!process.mark.isAlive)
             #expect(process.statistics == nil)
@@ -72,7 +72,7 @@ import TimeTestKit
 
     @Test("several members are stopped together; one that ends badly, or has to be killed, is not a clean stop")
     func stopTogether() throws {
-        try withShell("exec sleep 30") { first, _ in
+        try withShell("exec sleep 600") { first, _ in
             try withShell("trap 'exit 0' TERM; echo ready; while :; do sleep 0.05; done") { second, _ in
                 #expect(waitUntil { second.lastLogLines() == ["ready"] })
                 #expect(MemberStop([first, second]).run(screen: Screen()) { false })

@@ -1,9 +1,10 @@
 import LinuxSystem
 import Testing
+import TimeTestKit
 
 @testable import LocalCluster
 
-@Suite struct StateTests {
+@Suite(.ownTime(.seconds(600))) struct StateTests {
     private func sample() throws -> ClusterState {
         var state = ClusterState(
             layout: try ClusterLayout(memberCount: 3, clientPortBase: 4000),
@@ -81,7 +82,7 @@ import Testing
         let mark = try #require(ProcessIdentity(of: ThisProcess.id))
         #expect(mark.isAlive)
         #expect(!ProcessIdentity(pid: mark.pid, startedAt: mark.startedAt + 10_000_000).isAlive)
-        let child = try ChildProcess(path: "/bin/sleep", arguments: ["sleep", "30"], environment: [], ownGroup: true)
+        let child = try ChildProcess(path: "/bin/sleep", arguments: ["sleep", "600"], environment: [], ownGroup: true)
         let childMark = try #require(ProcessIdentity(of: child.pid))
         #expect(childMark.isAlive)
         ProcessIdentity(pid: child.pid, startedAt: childMark.startedAt + 10_000_000).kill()

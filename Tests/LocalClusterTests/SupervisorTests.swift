@@ -5,7 +5,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 
-@Suite(.serialized, .ownTime(.seconds(60))) struct SupervisorTests {
+@Suite(.serialized, .ownTime(.seconds(600))) struct SupervisorTests {
     /// Runs a cluster on another thread while the body runs. Its members are shell scripts.
     private func supervise(
         _ script: String, members: Int, _ body: (_ path: String) throws -> Void
@@ -58,7 +58,7 @@ import TimeTestKit
 
     @Test("members are killed, started, paused and resumed from elsewhere, each only where their state allows it")
     func commands() throws {
-        let (code, state) = try supervise("exec sleep 60", members: 2) { path in
+        let (code, state) = try supervise("exec sleep 600", members: 2) { path in
             func mark(_ number: Int) throws -> ProcessIdentity? {
                 let state = try ClusterDirectory.create(path).readState()
                 return state?.processes[number - 1]

@@ -21,6 +21,7 @@ final class TestServer {
         let listener: Socket
         let isStopped = Mutex(false)
         let connections = Mutex(0)
+        let closedConnections = Mutex(0)
 
         init() throws { listener = try Socket.listen(on: .loopback(port: 0)) }
     }
@@ -46,12 +47,18 @@ final class TestServer {
                 else { continue }
                 shared.connections.withLock { $0 += 1 }
                 try? Self.serve(accepted.socket, shared, behaviour)
+                // Unlike closing, this also works while a process that another test is starting has a copy of the socket.
+                try? accepted.socket.finishWriting()
+                shared.closedConnections.withLock { $0 += 1 }
             }
         }
     }
 
     /// The number of connections so far.
     var connectionCount: Int { shared.connections.withLock { $0 } }
+
+    /// The number of connections that the server has ended.
+    var closedCount: Int { shared.closedConnections.withLock { $0 } }
 
     func stop() {
         shared.isStopped.withLock { $0 = true }

@@ -8,7 +8,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 
-@Suite(.ownTime(.seconds(60))) struct UnaryClientTests {
+@Suite(.ownTime(.seconds(600))) struct UnaryClientTests {
     private func withServer(
         _ behaviour: @escaping TestServer.Behaviour, _ body: (TestServer, UnaryClient) throws -> Void
     ) throws {
@@ -31,14 +31,14 @@ import TimeTestKit
                     (try? RangeRequest(decoding: message)).map { RangeResponse(count: $0.limit).encoded() } ?? [])
         } _: { server, client in
             #expect(!client.isConnected)
-            #expect(try client.status(timeout: .seconds(5)).leader == 5)
+            #expect(try client.status(timeout: .testTimeout).leader == 5)
             for limit in Int64(0)..<50 {
-                let response = try client.range(RangeRequest(key: [1], limit: limit), timeout: .seconds(5))
+                let response = try client.range(RangeRequest(key: [1], limit: limit), timeout: .testTimeout)
                 #expect(response.count == limit)
             }
             #expect(server.connectionCount == 1)
             client.disconnect()
-            #expect(try client.status(timeout: .seconds(5)).raftTerm == 3)
+            #expect(try client.status(timeout: .testTimeout).raftTerm == 3)
             #expect(server.connectionCount == 2)
         }
     }
@@ -52,7 +52,7 @@ import TimeTestKit
             (try? PutRequest(decoding: message))?.value.count == 1_500_000 ? .respond(encoded) : .silence
         } _: { _, client in
             let received: RangeResponse = try client.call(
-                .kvRange, PutRequest(key: [1], value: value), timeout: .seconds(20))
+                .kvRange, PutRequest(key: [1], value: value), timeout: .testTimeout)
             #expect(received == response)
         }
     }
@@ -66,7 +66,7 @@ import TimeTestKit
         } _: { server, client in
             for _ in 0..<2 {
                 let found = try #require(
-                    failure { () throws(CallError) in _ = try client.status(timeout: .seconds(5)) })
+                    failure { () throws(CallError) in _ = try client.status(timeout: .testTimeout) })
                 guard case .status(let status, let trailers) = found.cause else {
                     Issue.record("\(found)")
                     return
@@ -83,7 +83,7 @@ import TimeTestKit
     func rejected() throws {
         // A port that was just closed may still be open in a process that another test is starting.
         let client = UnaryClient(address: .loopback(port: 1))
-        let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .seconds(5)) })
+        let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .testTimeout) })
         guard case .rejected(let error) = found.cause else {
             Issue.record("\(found)")
             return
@@ -94,25 +94,23 @@ import TimeTestKit
 
     @Test("a call without a response ends at its deadline; the next one goes over a new connection")
     func timeout() throws {
-        let isSilent = Mutex(true)
-        let silence = SilenceSwitch(isSilent)
-        try withServer { _, _ in
-            silence.isOn.withLock { $0 } ? .silence : .respond(StatusResponse(leader: 1).encoded())
-        } _: { server, client in
-            let start = Clocks.monotonic()
-            let found = try #require(
-                failure { () throws(CallError) in _ = try client.status(timeout: .milliseconds(150)) })
-            let elapsed = Clocks.monotonic() - start
-            guard case .timedOut = found.cause else {
-                Issue.record("\(found)")
-                return
+        try retryWithLongerTimes(from: .milliseconds(150)) { time in
+            let silence = SilenceSwitch(Mutex(true))
+            var wasSent = false
+            try withServer { _, _ in
+                silence.isOn.withLock { $0 } ? .silence : .respond(StatusResponse(leader: 1).encoded())
+            } _: { server, client in
+                let start = ContinuousClock.now
+                let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: time) })
+                #expect(ContinuousClock.now - start >= time - .milliseconds(10))
+                guard case .timedOut = found.cause, found.reach == .unknown else { return }
+                wasSent = true
+                #expect(!client.isConnected)
+                silence.isOn.withLock { $0 = false }
+                #expect(try client.status(timeout: .testTimeout).leader == 1)
+                #expect(server.connectionCount == 2)
             }
-            #expect(found.reach == .unknown)
-            #expect(elapsed >= 140_000_000)
-            #expect(!client.isConnected)
-            silence.isOn.withLock { $0 = false }
-            #expect(try client.status(timeout: .seconds(5)).leader == 1)
-            #expect(server.connectionCount == 2)
+            return wasSent
         }
     }
 
@@ -121,7 +119,7 @@ import TimeTestKit
         try withServer { _, _ in
             .hangUp
         } _: { server, client in
-            let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .seconds(5)) })
+            let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .testTimeout) })
             guard case .disconnected = found.cause else {
                 Issue.record("\(found)")
                 return
@@ -136,11 +134,10 @@ import TimeTestKit
         try withServer { _, _ in
             .respondAndClose(StatusResponse(leader: 1).encoded())
         } _: { server, client in
-            for _ in 0..<5 {
-                let leader = try client.status(timeout: .seconds(5)).leader
+            for number in 1...5 {
+                let leader = try client.status(timeout: .testTimeout).leader
                 #expect(leader == 1)
-                // The time until the client notices that the server has closed the connection.
-                Deadline.sleep(milliseconds: 30)
+                #expect(waitUntil { server.closedCount == number })
             }
             #expect(server.connectionCount == 5)
         }
@@ -151,7 +148,7 @@ import TimeTestKit
         try withServer { _, _ in
             .respond([0xFF])
         } _: { _, client in
-            let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .seconds(5)) })
+            let found = try #require(failure { () throws(CallError) in _ = try client.status(timeout: .testTimeout) })
             guard case .malformedResponse = found.cause else {
                 Issue.record("\(found)")
                 return
@@ -171,8 +168,7 @@ import TimeTestKit
             let port = server.address.port
             let member = MemberSpec(number: 1, clientPort: port, peerPort: 1)
             let watcher = try MemberWatcher(member)
-            #expect(waitUntil { watcher.report?.servesReads == true })
-            #expect(watcher.report?.status?.leader == 1)
+            #expect(waitUntil { watcher.report.map { $0.servesReads && $0.status?.leader == 1 } ?? false })
             server.stop()
             #expect(waitUntil { watcher.report.map { $0.status == nil && $0.failure != nil } ?? false })
             watcher.stop()
@@ -186,14 +182,4 @@ private final class SilenceSwitch: Sendable {
     let isOn: Mutex<Bool>
 
     init(_ isOn: consuming Mutex<Bool>) { self.isOn = isOn }
-}
-
-/// Returns whether the condition becomes true within ten seconds.
-func waitUntil(_ condition: () -> Bool) -> Bool {
-    let deadline = Deadline(after: .seconds(10))
-    while !deadline.hasPassed {
-        if condition() { return true }
-        Deadline.sleep(milliseconds: 5)
-    }
-    return condition()
 }

@@ -4,7 +4,7 @@ import Reactor
 import Testing
 import TimeTestKit
 
-@Suite(.ownTime(.seconds(60))) struct AcceptTests {
+@Suite(.ownTime(.seconds(600))) struct AcceptTests {
     @Test("many connections at once are all accepted, a bounded number in a turn")
     func manyAtOnce() throws {
         var limits = LoopLimits()
@@ -22,7 +22,7 @@ import TimeTestKit
             before = accepted
         }
         for _ in 0..<20 {
-            loop.connect(to: listener.address, within: .seconds(5)) { outcome in
+            loop.connect(to: listener.address, within: .forever) { outcome in
                 if case .connected(let connection) = outcome { connection.handler = Recorder() }
             }
         }
@@ -37,7 +37,7 @@ import TimeTestKit
         let loopback = try #require(SocketAddress("[::1]:0"))
         guard let listener = try? loop.listen(on: loopback, { $0.handler = Recorder() }) else { return }
         var peer: SocketAddress?
-        loop.connect(to: listener.address, within: .seconds(5)) { outcome in
+        loop.connect(to: listener.address, within: .forever) { outcome in
             guard case .connected(let connection) = outcome else { return }
             connection.handler = Recorder()
             peer = connection.peer

@@ -4,14 +4,14 @@ import Reactor
 import Testing
 import TimeTestKit
 
-@Suite(.ownTime(.seconds(60))) struct ConnectTests {
+@Suite(.ownTime(.seconds(600))) struct ConnectTests {
     @Test("a closed port gives connection refused")
     func refused() throws {
         let loop = try EventLoop()
-        let listener = try loop.listen(on: .loopback(port: 0)) { _ in }
-        listener.close()
+        let port = try ReservedPort()
+        defer { withExtendedLifetime(port) {} }
         var outcomes: [String] = []
-        loop.connect(to: listener.address, within: .seconds(5)) { outcomes.append("\($0)") }
+        loop.connect(to: .loopback(port: port.number), within: .forever) { outcomes.append("\($0)") }
         #expect(outcomes.isEmpty)
         #expect(try loop.turn { !outcomes.isEmpty })
         #expect(outcomes == ["refused"])
@@ -22,7 +22,7 @@ import TimeTestKit
         let loop = try EventLoop()
         var unreachable: SystemError?
         // Connecting to a broadcast address always fails.
-        loop.connect(to: try #require(SocketAddress("255.255.255.255:9")), within: .seconds(5)) { outcome in
+        loop.connect(to: try #require(SocketAddress("255.255.255.255:9")), within: .forever) { outcome in
             if case .unreachable(let error) = outcome { unreachable = error }
         }
         #expect(unreachable == nil)
@@ -66,7 +66,7 @@ import TimeTestKit
         let loop = try EventLoop()
         let listener = try loop.listen(on: .loopback(port: 0)) { _ in }
         let recorder = Recorder()
-        loop.connect(to: listener.address, within: .seconds(5)) { outcome in
+        loop.connect(to: listener.address, within: .forever) { outcome in
             if case .connected(let connection) = outcome { connection.handler = recorder }
         }
         #expect(try loop.turn { !recorder.reasons.isEmpty })
@@ -79,7 +79,7 @@ import TimeTestKit
         var pair: Pair? = try Pair(on: try #require(loop))
         let (client, listener) = try (#require(pair).client, #require(pair).listener)
         let recorder = try #require(pair).clientSide
-        let attempt = loop?.connect(to: .loopback(port: 1), within: .seconds(5)) { _ in }
+        let attempt = loop?.connect(to: .loopback(port: 1), within: .forever) { _ in }
         pair = nil
         loop = nil
         #expect(!client.isOpen && client.handler == nil)
@@ -100,9 +100,12 @@ import TimeTestKit
         try loop.turn(waitingAtMost: .zero)
         #expect(pair.clientSide.reasons == [.local])
         #expect(pair.serverSide.reasons == [.local])
-        var outcomes: [String] = []
-        loop.connect(to: pair.listener.address, within: .seconds(5)) { outcomes.append("\($0)") }
-        #expect(try loop.turn { !outcomes.isEmpty })
-        #expect(outcomes == ["refused"])
+        // A process that another test is starting has a copy of the listener until it calls exec.
+        let isRefused = try waitUntil {
+            var outcomes: [String] = []
+            loop.connect(to: pair.listener.address, within: .forever) { outcomes.append("\($0)") }
+            return try loop.turn { !outcomes.isEmpty } && outcomes == ["refused"]
+        }
+        #expect(isRefused)
     }
 }

@@ -4,7 +4,7 @@ import Reactor
 import Testing
 import TimeTestKit
 
-@Suite(.ownTime(.seconds(60))) struct ConnectionTests {
+@Suite(.ownTime(.seconds(600))) struct ConnectionTests {
     @Test("bytes written on one side arrive on the other, in order, whatever the sizes")
     func echo() throws {
         let loop = try EventLoop()
@@ -91,7 +91,8 @@ import TimeTestKit
 
     @Test("a lingering connection is sent the reason, is not read, and closes after its timeout")
     func resting() throws {
-        let loop = try EventLoop()
+        let clock = ManualClock()
+        let loop = try EventLoop(clock: .hand(clock))
         var limits = ConnectionLimits()
         limits.restFor = .milliseconds(60)
         let pair = try Pair(on: loop, serverLimits: limits)
@@ -101,10 +102,12 @@ import TimeTestKit
         }
         pair.client.write([1])
         #expect(try loop.turn { pair.clientSide.bytes == [7, 7] })
-        let began = loop.readClock()
         pair.client.write([2])
+        clock.advance(by: .milliseconds(59))
+        for _ in 0..<3 { try loop.turn(waitingAtMost: .milliseconds(5)) }
+        #expect(pair.serverSide.reasons.isEmpty)
+        clock.advance(by: .milliseconds(1))
         #expect(try loop.turn { !pair.serverSide.reasons.isEmpty })
-        #expect(loop.readClock().nanoseconds - began.nanoseconds >= 30_000_000)
         #expect(pair.serverSide.bytes == [1])
         #expect(pair.serverSide.reasons == [.local])
         #expect(try loop.turn { !pair.clientSide.reasons.isEmpty })
@@ -116,7 +119,7 @@ import TimeTestKit
         limits.restingMax = 1
         let loop = try EventLoop(limits: limits)
         var rest = ConnectionLimits()
-        rest.restFor = .seconds(30)
+        rest.restFor = .forever
         let (first, second) = (try Pair(on: loop, serverLimits: rest), try Pair(on: loop, serverLimits: rest))
         first.server.closeAfterLinger()
         second.server.closeAfterLinger()
@@ -192,7 +195,10 @@ import TimeTestKit
         pair.client.write([UInt8](repeating: 3, count: 100))
         try loop.turn(waitingAtMost: .zero)
         #expect(pair.clientSide.writables == 1)
-        #expect(try ContinuousClock().measure { try loop.turn(waitingAtMost: .seconds(30)) } < .seconds(4))
+        var hasWaited = false
+        loop.schedule(after: .testTimeout) { hasWaited = true }
+        try loop.turn()
+        #expect(!hasWaited)
     }
 
     @Test("a loop with a paused reader whose peer is gone does not spin, and reports it")
@@ -242,7 +248,7 @@ import TimeTestKit
                 for other in pairs where other.server !== connection { other.server.close() }
                 for _ in 0..<7 {
                     attempts += 1
-                    loop.connect(to: elsewhere.address, within: .seconds(5)) { outcome in
+                    loop.connect(to: elsewhere.address, within: .forever) { outcome in
                         guard case .connected(let connection) = outcome else { return }
                         connection.handler = Recorder()
                     }

@@ -5,7 +5,7 @@ import TimeTestKit
 
 @testable import Reactor
 
-@Suite(.ownTime(.seconds(60))) struct DestinationTests {
+@Suite(.ownTime(.seconds(600))) struct DestinationTests {
     /// Host names with their addresses, and the number of lookups.
     private final class Names: Sendable {
         let table: Mutex<[String: [SocketAddress.Host]]>
@@ -25,7 +25,7 @@ import TimeTestKit
     private func connect(
         _ loop: EventLoop, to destination: Destination, _ change: (inout DestinationAttempt.Options) -> Void = { _ in }
     ) throws -> Result<SocketAddress, DestinationError> {
-        var options = DestinationAttempt.Options(within: .seconds(10))
+        var options = DestinationAttempt.Options(within: .forever)
         change(&options)
         var result: Result<SocketAddress, DestinationError>?
         loop.connect(to: destination, options) { result = $0.map(\.peer) }
@@ -52,7 +52,7 @@ import TimeTestKit
         let full = try Socket.listen(on: silent, backlog: 0)
         var connected = 0
         for _ in 0..<8 {
-            loop.connect(to: silent, within: .seconds(60)) {
+            loop.connect(to: silent, within: .forever) {
                 guard case .connected(let connection) = $0 else { return }
                 connection.handler = Recorder()
                 connected += 1
@@ -116,7 +116,7 @@ import TimeTestKit
         let port = listener.address.port
         var slow = 0
         for _ in 0..<5 {
-            loop.connect(to: .name("slow", port: port), .init(within: .seconds(60))) {
+            loop.connect(to: .name("slow", port: port), .init(within: .forever)) {
                 if case .success(let connection) = $0 { connection.handler = Recorder() }
                 slow += 1
             }
@@ -157,7 +157,7 @@ import TimeTestKit
         var isCalled = false
         let attempt = loop?.connect(to: .name("m", port: 1), .init(within: .milliseconds(20))) { _ in isCalled = true }
         attempt?.cancel()
-        _ = loop?.connect(to: .name("n", port: 1), .init(within: .seconds(60))) { _ in isCalled = true }
+        _ = loop?.connect(to: .name("n", port: 1), .init(within: .forever)) { _ in isCalled = true }
         for _ in 0..<10 { try loop?.turn(waitingAtMost: .milliseconds(5)) }
         loop = nil
         gate.open()

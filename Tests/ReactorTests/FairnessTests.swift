@@ -56,7 +56,7 @@ private struct Crowd {
     }
 }
 
-@Suite("Fair shares of a turn", .ownTime(.seconds(60))) struct FairnessTests {
+@Suite("Fair shares of a turn", .ownTime(.seconds(600))) struct FairnessTests {
     @Test("when a turn's time is over, the connections left are read in the next turns, each once before any twice")
     func everyoneInTurn() throws {
         let crowd = try Crowd(4)
@@ -166,7 +166,7 @@ private struct Crowd {
         crowd.pairs[0].client.write([UInt8](repeating: 1, count: 64 * 1024))
         try crowd.loop.turn(waitingAtMost: .zero)
         for _ in 0..<5 {
-            crowd.loop.connect(to: listener.address, within: .seconds(1_000)) { outcome in
+            crowd.loop.connect(to: listener.address, within: .forever) { outcome in
                 if case .connected(let connection) = outcome { connection.handler = Recorder() }
             }
         }

@@ -2,6 +2,7 @@ import LinuxSystem
 import Reactor
 import TLS
 import Testing
+import TimeTestKit
 
 /// A handler that records events and can react to them.
 final class Recorder: ConnectionHandler {
@@ -35,7 +36,7 @@ final class Recorder: ConnectionHandler {
 
 extension EventLoop {
     /// Runs turns until the condition is true. Returns false if that takes longer than `limit`.
-    func turn(within limit: Duration = .seconds(5), until condition: () -> Bool) throws -> Bool {
+    func turn(within limit: Duration = .testTimeout, until condition: () -> Bool) throws -> Bool {
         let clock = ContinuousClock()
         let end = clock.now + limit
         while !condition() {
@@ -43,6 +44,15 @@ extension EventLoop {
             try turn(waitingAtMost: .milliseconds(5))
         }
         return true
+    }
+}
+
+extension ConnectionLimits {
+    /// A closing connection waits for its peer without a timeout, so the reason for its end does not depend on time.
+    static var lingeringForever: ConnectionLimits {
+        var limits = ConnectionLimits()
+        limits.lingerFor = .forever
+        return limits
     }
 }
 
@@ -56,8 +66,8 @@ struct Pair {
     let serverSide = Recorder()
 
     init(
-        on loop: EventLoop, clientLimits: ConnectionLimits = ConnectionLimits(),
-        serverLimits: ConnectionLimits = ConnectionLimits(), serverTLS: TLSContext? = nil, clientTLS: TLSSession? = nil
+        on loop: EventLoop, clientLimits: ConnectionLimits = .lingeringForever,
+        serverLimits: ConnectionLimits = .lingeringForever, serverTLS: TLSContext? = nil, clientTLS: TLSSession? = nil
     ) throws {
         self.loop = loop
         var accepted: Connection?
@@ -67,7 +77,7 @@ struct Pair {
             $0.handler = serverSide
             accepted = $0
         }
-        loop.connect(to: listener.address, within: .seconds(5), limits: clientLimits, tls: clientTLS) { outcome in
+        loop.connect(to: listener.address, within: .forever, limits: clientLimits, tls: clientTLS) { outcome in
             guard case .connected(let connection) = outcome else { return }
             connection.handler = clientSide
             connected = connection
@@ -87,7 +97,7 @@ struct Pair {
             client.write(bytes)
         }
         // Ends the test here, because Swift Testing would need many minutes to print the difference between two such arrays.
-        let isComplete = try loop.turn(within: .seconds(20)) { clientSide.bytes.count >= sent.count }
+        let isComplete = try loop.turn { clientSide.bytes.count >= sent.count }
         try #require(isComplete)
         return sent
     }

@@ -2,13 +2,16 @@ import LinuxSystem
 import Identifiers
 import Reactor
 import Testing
+import TimeTestKit
 
 @testable import Transport
 
-@Suite struct ClusterInfoRequestTests {
-    private func ask(_ address: SocketAddress, on loop: EventLoop) throws -> ClusterInfoRequest.Outcome? {
+@Suite(.ownTime(.seconds(600))) struct ClusterInfoRequestTests {
+    private func ask(_ address: SocketAddress, on loop: EventLoop, limits: TransportLimits = .quick) throws
+        -> ClusterInfoRequest.Outcome?
+    {
         var outcome: ClusterInfoRequest.Outcome?
-        let infoRequest = ClusterInfoRequest(of: PeerEndpoint(address), on: loop, limits: .quick) { outcome = $0 }
+        let infoRequest = ClusterInfoRequest(of: PeerEndpoint(address), on: loop, limits: limits) { outcome = $0 }
         _ = try loop.turn { outcome != nil }
         infoRequest.cancel()
         return outcome
@@ -39,10 +42,13 @@ import Testing
         let loop = try EventLoop()
         let silent = Script()
         let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = silent }
-        #expect(try ask(listener.address, on: loop) == .failed("no response"))
-        let address = listener.address
+        var limits = TransportLimits.quick
+        limits.greetWithin = .milliseconds(50)
+        #expect(try ask(listener.address, on: loop, limits: limits) == .failed("no response"))
         listener.close()
-        #expect(try ask(address, on: loop) == .failed("connection refused"))
+        let closed = try ReservedPort()
+        defer { withExtendedLifetime(closed) {} }
+        #expect(try ask(.loopback(port: closed.number), on: loop) == .failed("connection refused"))
     }
 
     @Test("a cancelled request reports nothing")

@@ -8,7 +8,7 @@ import TimeTestKit
 @testable import Transport
 
 /// Peers with host names instead of addresses.
-@Suite(.ownTime(.seconds(60))) struct HostNameTests {
+@Suite(.ownTime(.seconds(600))) struct HostNameTests {
     private final class Names: Sendable {
         private let table = Mutex<[String: [SocketAddress.Host]]>([:])
 

@@ -7,7 +7,7 @@ import TimeTestKit
 
 @testable import Transport
 
-@Suite(.ownTime(.seconds(60))) struct LongFrameTests {
+@Suite(.ownTime(.seconds(600))) struct LongFrameTests {
     private func linkedPair(on loop: EventLoop) throws -> (TestMember, TestMember) {
         let one = try TestMember(1, on: loop)
         let two = try TestMember(2, on: loop)
@@ -32,7 +32,7 @@ import TimeTestKit
         #expect(one.links.send(payload(9, 200_000), kind: .test, group: 3, to: MemberID(2)))
         #expect(one.links.send(kind: .test, group: 4, to: MemberID(2), .overtaking) { $0.append(4) })
         #expect(one.links.pendingBytes(to: MemberID(2)) > 33 << 20)
-        #expect(try loop.turn(within: .seconds(30)) { two.frames.count == 4 })
+        #expect(try loop.turn { two.frames.count == 4 })
         #expect(two.frames.map(\.group) == [4, 1, 2, 3])
         #expect(two.frames[1].bytes == long)
         #expect(two.frames[3].bytes == payload(9, 200_000))

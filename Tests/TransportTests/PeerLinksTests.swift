@@ -1,3 +1,4 @@
+import Determinism
 import LinuxSystem
 import Identifiers
 import Reactor
@@ -6,7 +7,7 @@ import TimeTestKit
 
 @testable import Transport
 
-@Suite(.ownTime(.seconds(60))) struct PeerLinksTests {
+@Suite(.ownTime(.seconds(600))) struct PeerLinksTests {
     @Test("two members dial each other and frames arrive whole, in order, with their sender's identity")
     func exchange() throws {
         let loop = try EventLoop()
@@ -55,13 +56,12 @@ import TimeTestKit
     func comesLater() throws {
         let loop = try EventLoop()
         let one = try TestMember(1, on: loop)
-        let place = try loop.listen(on: .loopback(port: 0)) { _ in }
-        place.close()
-        one.links.setPeer(MemberID(2), at: place.address)
+        let port = try ReservedPort()
+        one.links.setPeer(MemberID(2), at: SocketAddress.loopback(port: port.number))
         #expect(try loop.turn { one.attemptsFailed >= 2 })
         #expect(one.events == [])
         let two = try TestMember(2, on: loop, listening: false)
-        try two.links.listen(on: place.address)
+        try two.links.listen(on: .loopback(port: port.number))
         #expect(try loop.turn { one.events == ["linked 2"] })
     }
 
@@ -206,11 +206,14 @@ import TimeTestKit
 
     @Test("silent inbound connections time out, and those over the limit are rejected as busy")
     func silentDiallers() throws {
-        let loop = try EventLoop()
+        let clock = ManualClock()
+        let loop = try EventLoop(clock: .hand(clock))
         var limits = TransportLimits.quick
         limits.greetingsMax = 3
         let two = try TestMember(2, on: loop, limits: limits)
         let scripts = try (0..<5).map { _ in try dial(two, on: loop) { _ in } }
+        #expect(try loop.turn { scripts.count(where: \.isClosed) == 2 })
+        clock.advance(by: limits.greetWithin)
         #expect(try loop.turn { scripts.allSatisfy(\.isClosed) })
         #expect(scripts.filter { $0.items.last == .frame(kind: 3, group: 0, payload: [8]) }.count == 2)
         #expect(scripts.filter { $0.items.isEmpty }.count == 3)
@@ -298,11 +301,12 @@ import TimeTestKit
     @Test("of several addresses each is tried until one responds, and a lost link is made again where it was")
     func severalAddresses() throws {
         let loop = try EventLoop()
-        let nobody = try TestMember(3, on: loop)
-        nobody.links.close()
+        let nobody = try ReservedPort()
+        defer { withExtendedLifetime(nobody) {} }
         let one = try TestMember(1, on: loop)
         let two = try TestMember(2, on: loop)
-        one.links.setPeer(MemberID(2), at: [PeerEndpoint(nobody.address), PeerEndpoint(two.address)])
+        one.links.setPeer(
+            MemberID(2), at: [PeerEndpoint(SocketAddress.loopback(port: nobody.number)), PeerEndpoint(two.address)])
         #expect(try loop.turn { one.events == ["linked 2"] })
         two.links.dropIncoming(from: MemberID(1))
         #expect(try loop.turn { one.events.count == 3 })
@@ -340,7 +344,7 @@ import TimeTestKit
     ) throws -> Script {
         let script = Script()
         var isConnected = false
-        loop.connect(to: member.address, within: .seconds(5)) { outcome in
+        loop.connect(to: member.address, within: .forever) { outcome in
             guard case .connected(let connection) = outcome else { return }
             connection.handler = script
             begin(connection)

@@ -2,6 +2,7 @@ import LinuxSystem
 import Identifiers
 import Reactor
 import Testing
+import TimeTestKit
 
 @testable import Transport
 
@@ -47,12 +48,15 @@ final class TestMember: PeerLinksHandler {
 }
 
 extension TransportLimits {
-    /// Short timeouts, and connections that count as stable immediately.
+    /// Quick retries, no timeouts, and connections that count as stable immediately.
     static var quick: TransportLimits {
         var limits = TransportLimits()
         limits.stableAfter = .zero
         limits.backoffLast = .milliseconds(40)
-        limits.greetWithin = .milliseconds(300)
+        limits.connectWithin = .forever
+        limits.greetWithin = .forever
+        limits.refusedMeansDownWithin = .forever
+        limits.unacknowledgedFor = .forever
         return limits
     }
 }
@@ -62,7 +66,7 @@ extension FrameKind {
 }
 
 extension EventLoop {
-    func turn(within limit: Duration = .seconds(5), until condition: () -> Bool) throws -> Bool {
+    func turn(within limit: Duration = .testTimeout, until condition: () -> Bool) throws -> Bool {
         let clock = ContinuousClock()
         let end = clock.now + limit
         while !condition() {
