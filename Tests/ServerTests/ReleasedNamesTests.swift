@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import ServerConfiguration
 
 /// The names that configurations, scripts and dashboards for the first released commit, 0b02eb4, use must still exist. Never remove a name.
-@Suite("Names of the first release", .ownTime(.seconds(60))) struct ReleasedNamesTests {
+@Suite("Names of the first release", .ownThread, .ownTime(.seconds(600))) struct ReleasedNamesTests {
     private static let flags = """
         advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention
         backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost

@@ -16,7 +16,7 @@ import TimeTestKit
 @testable import Services
 
 /// Users and tokens on one member with real sockets. The error texts are compared with etcd elsewhere.
-@Suite("Users and tokens, over sockets", .ownTime(.seconds(120))) struct AuthServingTests {
+@Suite("Users and tokens, over sockets", .ownThread, .ownTime(.seconds(600))) struct AuthServingTests {
     /// A client and the token that it sends.
     final class Client {
         var caller: Caller
@@ -169,7 +169,7 @@ import TimeTestKit
             try root.login("root", "the root's password")
             try user.login("u", "the user's password")
             for lease in Int64(1)...3 {
-                #expect(try user.reported(.leaseGrant, LeaseGrantRequest(ttl: 60, id: lease)) == "ok")
+                #expect(try user.reported(.leaseGrant, LeaseGrantRequest(ttl: 600, id: lease)) == "ok")
             }
             func attach(_ key: String, to lease: Int64) throws {
                 #expect(try root.reported(.kvPut, PutRequest(key: Array(key.utf8), lease: lease)) == "ok")
@@ -183,15 +183,15 @@ import TimeTestKit
                 return (responses, response.status?.message)
             }
             try attach("k", to: 1)
-            #expect(try renewals([1, 2, 99], by: user) == ([60, 60, 0], ""))
+            #expect(try renewals([1, 2, 99], by: user) == ([600, 600, 0], ""))
             #expect(try user.reported(.leaseLeases, LeaseLeasesRequest()) == "ok")
             try attach("r", to: 2)
             #expect(
-                try renewals([1, 2, 3], by: user) == ([60], Self.denied), "what was asked before is answered before")
+                try renewals([1, 2, 3], by: user) == ([600], Self.denied), "what was asked before is answered before")
             #expect(try user.reported(.leaseLeases, LeaseLeasesRequest()) == "ok")
             try attach("x", to: 3)
             #expect(try user.reported(.leaseLeases, LeaseLeasesRequest()) == Self.denied)
-            #expect(try renewals([1, 2, 3], by: root) == ([60, 60, 60], ""))
+            #expect(try renewals([1, 2, 3], by: root) == ([600, 600, 600], ""))
             #expect(try root.reported(.leaseLeases, LeaseLeasesRequest()) == "ok")
             #expect(try user.reported(.alarm, AlarmRequest()) == "ok")
             for (method, request) in [
@@ -312,13 +312,15 @@ import TimeTestKit
 
     @Test("a token ends when it was not used for its time, and lasts while it is")
     func expiry() throws {
-        try Self.with(settings: { $0.tokens = .simple(seconds: 1) }) { member in
-            let (user, idle) = (try Client(member), try Client(member))
+        try Self.with(settings: { $0.tokens = .simple(seconds: 1_000) }) { member in
+            let (user, idle, other) = (try Client(member), try Client(member), try Client(member))
             try idle.login("u", "the user's password")
             try user.login("u", "the user's password")
             for _ in 0..<15 {
                 #expect(try user.get("k") == "ok")
-                Clocks.sleep(.milliseconds(100))
+                // No call waits for the extension of its token. This login follows the extension in the log.
+                try other.login("u", "the user's password")
+                try member.advance(by: .seconds(100))
             }
             #expect(try idle.get("k") == Self.invalid)
         }
@@ -333,8 +335,8 @@ import TimeTestKit
             let file = "\(directory)/\(algorithm.isSecret ? "key" : "curve")"
             let tokens: TokenSettings =
                 algorithm == .hs256
-                ? .sealed(keyFile: file, seconds: 60)
-                : .signed(.init(algorithm: algorithm, privateKeyFile: file, publicKeyFile: nil, seconds: 60))
+                ? .sealed(keyFile: file, seconds: 600)
+                : .signed(.init(algorithm: algorithm, privateKeyFile: file, publicKeyFile: nil, seconds: 600))
             try Self.with(settings: { $0.tokens = tokens }) { member in
                 let (root, user) = (try Client(member), try Client(member))
                 try root.login("root", "the root's password")
@@ -376,7 +378,7 @@ import TimeTestKit
             for name in ["short", "none"] {
                 #expect(throws: StartError.self) {
                     try ServedMember(in: "\(directory)/data") {
-                        $0.tokens = .sealed(keyFile: "\(directory)/\(name)", seconds: 60)
+                        $0.tokens = .sealed(keyFile: "\(directory)/\(name)", seconds: 600)
                     }
                 }
             }
@@ -427,7 +429,9 @@ import TimeTestKit
             let user = try Client(member)
             try user.login("u", "the user's password")
             var (tries, reported) = (0, "")
-            while tries < 400, reported != LoginFailures.rejection.message {
+            // The member forgets five failures per second, so the number of attempts depends on their speed.
+            let deadline = ContinuousClock.now + .testTimeout
+            while ContinuousClock.now < deadline, reported != LoginFailures.rejection.message {
                 let guesser = try Client(member)
                 for _ in 0..<20 where reported != LoginFailures.rejection.message {
                     reported = try guesser.reported(

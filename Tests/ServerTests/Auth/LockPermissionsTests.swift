@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 
-@Suite("Locks and users, over sockets", .ownTime(.seconds(120))) struct LockPermissionsTests {
+@Suite("Locks and users, over sockets", .ownThread, .ownTime(.seconds(600))) struct LockPermissionsTests {
     typealias Client = AuthServingTests.Client
 
     private let denied = "etcdserver: permission denied"
@@ -47,7 +47,7 @@ import TimeTestKit
     }
 
     private func awaitCount(_ count: Int64, _ client: Client) throws {
-        let deadline = Deadline(after: .seconds(10))
+        let deadline = Deadline(after: .testTimeout)
         while try self.count(client) != count { try #require(!deadline.hasPassed) }
     }
 

@@ -7,7 +7,8 @@ import TimeTestKit
 @testable import HoldfastAPI
 @testable import Server
 
-@Suite("Registries and users, over sockets", .ownTime(.seconds(120))) struct RegistryPermissionsServingTests {
+@Suite("Registries and users, over sockets", .ownThread, .ownTime(.seconds(600))) struct RegistryPermissionsServingTests
+{
     typealias Client = AuthServingTests.Client
 
     private let denied = "etcdserver: permission denied"

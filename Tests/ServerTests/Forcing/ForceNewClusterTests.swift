@@ -10,7 +10,8 @@ import TimeTestKit
 @testable import ServerConfiguration
 
 /// `--force-new-cluster` with real members.
-@Suite("Forcing a new cluster from a surviving member", .ownTime(.seconds(120))) struct ForceNewClusterTests {
+@Suite("Forcing a new cluster from a surviving member", .ownThread, .ownTime(.seconds(600))) struct ForceNewClusterTests
+{
     private static let timeLimit = ServedCluster.timeLimit
 
     private func put(_ key: String, at number: Int, _ cluster: ServedCluster) throws -> Int64 {

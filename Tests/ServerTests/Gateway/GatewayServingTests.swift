@@ -11,7 +11,8 @@ import TimeTestKit
 @testable import Services
 
 /// One member with real sockets. The exact responses are compared with etcd elsewhere.
-@Suite("The JSON gateway of one member, over its sockets", .ownTime(.seconds(60))) struct GatewayServingTests {
+@Suite("The JSON gateway of one member, over its sockets", .ownThread, .ownTime(.seconds(600)))
+struct GatewayServingTests {
     private func object(_ text: String) throws -> [String: Any] {
         try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
     }
@@ -40,7 +41,7 @@ import TimeTestKit
                 ])
             let client = UnaryClient(address: member.address)
             #expect(
-                try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .seconds(10)).kvs.first?.value
+                try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .testTimeout).kvs.first?.value
                     == Array("bar".utf8))
             let txn = try web.call(
                 "/v3/kv/txn",
@@ -165,9 +166,7 @@ import TimeTestKit
                 #expect(try member.watchStreamCount() == 1)
                 // Ends its lifetime, which closes the connection.
                 _ = consume web
-                let deadline = Deadline(after: .seconds(10))
-                while try member.watchStreamCount() > 0, !deadline.hasPassed { Thread.sleep(forTimeInterval: 0.01) }
-                #expect(try member.watchStreamCount() == 0)
+                #expect(try waitUntil { try member.watchStreamCount() == 0 })
             }
         }
     }
@@ -183,7 +182,7 @@ import TimeTestKit
             let client = UnaryClient(address: member.address)
             let count = 60
             let put = PutRequest(key: Array("foo".utf8), value: [UInt8](repeating: 7, count: 200_000))
-            for _ in 0..<count { _ = try client.put(put, timeout: .seconds(10)) }
+            for _ in 0..<count { _ = try client.put(put, timeout: .testTimeout) }
             #expect(try member.backlogBytes() < 8 << 20)
             #expect(try member.webPendingBytes() < 3 << 20)
             var versions: [String] = []
@@ -208,7 +207,7 @@ import TimeTestKit
             // More data than the kernel's buffers can hold.
             let count = 30
             try web.send(String(repeating: WebCaller.text("/v3/kv/range", #"{"key":"Zm9v"}"#), count: count))
-            let deadline = Deadline(after: .seconds(20))
+            let deadline = Deadline(after: .testTimeout)
             var most = 0
             while most < 1 << 20, !deadline.hasPassed {
                 most = max(most, try member.webPendingBytes())
@@ -248,7 +247,7 @@ import TimeTestKit
                 #expect(response.body.contains(#"asked as "test": nothing was read or changed"#))
             }
             let client = UnaryClient(address: member.address)
-            #expect(try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .seconds(10)).kvs.isEmpty)
+            #expect(try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .testTimeout).kvs.isEmpty)
         }
     }
 

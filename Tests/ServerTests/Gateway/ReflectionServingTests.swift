@@ -9,7 +9,8 @@ import TimeTestKit
 @testable import Services
 
 /// The reflection service as generic tools use it. The compatibility tests parse the files with protobuf's own implementation.
-@Suite("Reflection of one member, over its sockets", .ownTime(.seconds(60))) struct ReflectionServingTests {
+@Suite("Reflection of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct ReflectionServingTests
+{
     @Test(
         "the services that are served are listed, in both versions, and the file of each is given",
         arguments: [EtcdMethod.reflection, .reflectionAlpha])

@@ -1,6 +1,7 @@
 import Foundation
 import LinuxSystem
 import Testing
+import TimeTestKit
 
 @testable import LocalCluster
 
@@ -20,7 +21,8 @@ struct WebCaller: ~Copyable {
 
     private static func connect(_ address: SocketAddress) throws -> Socket {
         let socket = try Socket.startConnecting(to: address)
-        guard socket.wait(for: .writable, nanosecondsMax: 5_000_000_000), socket.takeError() == nil else {
+        guard socket.wait(for: .writable, nanosecondsMax: Duration.testTimeout.inNanoseconds), socket.takeError() == nil
+        else {
             throw SystemError(.connectionRefused, call: "connect", subject: address.description)
         }
         return socket
@@ -42,7 +44,7 @@ struct WebCaller: ~Copyable {
 
     mutating func send(_ bytes: [UInt8]) throws {
         var sent = 0
-        let deadline = Deadline(after: .seconds(10))
+        let deadline = Deadline(after: .testTimeout)
         while sent < bytes.count {
             guard !deadline.hasPassed, socket.wait(for: .writable, nanosecondsMax: deadline.remaining) else {
                 throw SystemError(.timedOut, call: "write")
@@ -125,7 +127,7 @@ struct WebCaller: ~Copyable {
     }
 
     private mutating func read() throws {
-        guard socket.wait(for: .readable, nanosecondsMax: 10_000_000_000) else {
+        guard socket.wait(for: .readable, nanosecondsMax: Duration.testTimeout.inNanoseconds) else {
             throw SystemError(.timedOut, call: "read")
         }
         var bytes = [UInt8](repeating: 0, count: 65_536)

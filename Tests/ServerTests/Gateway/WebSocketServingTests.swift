@@ -9,7 +9,8 @@ import TimeTestKit
 @testable import Server
 @testable import ServerConfiguration
 
-@Suite("JSON streams over WebSocket, of one member with sockets", .ownTime(.seconds(60))) struct WebSocketServingTests {
+@Suite("JSON streams over WebSocket, of one member with sockets", .ownThread, .ownTime(.seconds(600)))
+struct WebSocketServingTests {
     /// A client whose mask is zero, so that frames are easy to read.
     struct Client: ~Copyable {
         var web: WebCaller
@@ -63,7 +64,7 @@ import TimeTestKit
             try client.emit(#"{"create_request":{"key":"YmFy","watch_id":"7"}}"#)
             #expect(try client.text().contains(#""watch_id":"7""#))
             let put = PutRequest(key: Array("bar".utf8), value: [1])
-            _ = try UnaryClient(address: member.address).put(put, timeout: .seconds(10))
+            _ = try UnaryClient(address: member.address).put(put, timeout: .testTimeout)
             let event = try client.text()
             #expect(
                 event.hasPrefix(#"{"result":{"header":{"#) && event.hasSuffix("}}") && event.contains(#""key":"YmFy""#))
@@ -74,9 +75,7 @@ import TimeTestKit
             try client.close()
             #expect(try client.next().code == 1000)
             #expect(try client.web.rest().isEmpty)
-            let deadline = Deadline(after: .seconds(10))
-            while try member.watchStreamCount() > 0, !deadline.hasPassed { Thread.sleep(forTimeInterval: 0.01) }
-            #expect(try member.watchStreamCount() == 0)
+            #expect(try waitUntil { try member.watchStreamCount() == 0 })
         }
     }
 

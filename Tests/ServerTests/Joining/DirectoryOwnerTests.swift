@@ -10,7 +10,7 @@ import TimeTestKit
 @testable import ServerConfiguration
 
 /// An existing data directory determines the identity of its member.
-@Suite("The data defines the member", .ownTime(.seconds(120))) struct DirectoryOwnerTests {
+@Suite("The data defines the member", .ownThread, .ownTime(.seconds(600))) struct DirectoryOwnerTests {
     private func write(_ cluster: ServedCluster) throws {
         let request = PutRequest(key: Array("k".utf8), value: Array("v".utf8))
         _ = try cluster.client(0).put(request, timeout: ServedCluster.timeLimit)

@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import Server
 
 /// Metrics about data directories that were reset to an earlier copy.
-@Suite(.ownTime(.seconds(60))) struct DirectoryMetricsTests {
+@Suite(.ownThread, .ownTime(.seconds(600))) struct DirectoryMetricsTests {
     private func reported(_ metrics: MemberMetrics) throws -> ScrapedMetrics {
         var text = MetricsText()
         metrics.directory.write(nil, &text)

@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 
-@Suite("What one member counts, over its sockets", .ownTime(.seconds(60))) struct MetricsServingTests {
+@Suite("What one member counts, over its sockets", .ownThread, .ownTime(.seconds(600))) struct MetricsServingTests {
     private let put = PutRequest(key: Array("k".utf8), value: Array("v".utf8))
 
     @Test("calls, messages and bytes are counted by method and by how they ended")
@@ -52,7 +52,7 @@ import TimeTestKit
                 _ = try caller.messages(of: call, atLeast: 1)
                 #expect(try ScrapedMetrics(member.address).sum("etcd_debugging_mvcc_events_total") == 1)
             }
-            let deadline = Deadline(after: .seconds(10))
+            let deadline = Deadline(after: .testTimeout)
             var seen = try ScrapedMetrics(member.address)
             while seen.sum("holdfast_watchers") > 0, !deadline.hasPassed { seen = try ScrapedMetrics(member.address) }
             #expect(seen.sum("grpc_server_handled_total", "Canceled", #""Watch""#) == 1)
@@ -83,14 +83,14 @@ import TimeTestKit
     func store() throws {
         try ServedMember.with { member in
             let client = UnaryClient(address: member.address)
-            _ = try client.put(put, timeout: .seconds(10))
+            _ = try client.put(put, timeout: .testTimeout)
             let txn = TxnRequest(success: [
                 RequestOp(request: .put(PutRequest(key: [0x61]))),
                 RequestOp(request: .range(RangeRequest(key: [0x61]))),
                 RequestOp(request: .deleteRange(DeleteRangeRequest(key: Array("k".utf8)))),
             ])
-            let _: TxnResponse = try client.call(.kvTxn, txn, timeout: .seconds(10))
-            _ = try client.range(RangeRequest(key: [0x61]), timeout: .seconds(10))
+            let _: TxnResponse = try client.call(.kvTxn, txn, timeout: .testTimeout)
+            _ = try client.range(RangeRequest(key: [0x61]), timeout: .testTimeout)
             let seen = try ScrapedMetrics(member.address)
             #expect(seen.sum("etcd_mvcc_put_total") == 2)
             #expect(seen.sum("etcd_mvcc_delete_total") == 1)

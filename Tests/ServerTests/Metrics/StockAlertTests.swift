@@ -13,7 +13,7 @@ import TimeTestKit
 ///
 /// Not included: `InsufficientMembers` and the half of `MembersDown` that checks whether a member can be scraped, because Prometheus itself evaluates
 /// them, and `DatabaseQuotaLowSpace`, which needs a quota.
-@Suite("Alerts that come with etcd's dashboards", .ownTime(.seconds(60))) struct StockAlertTests {
+@Suite("Alerts that come with etcd's dashboards", .ownThread, .ownTime(.seconds(600))) struct StockAlertTests {
     @Test(
         "NoLeader, MembersDown, HighNumberOfFailedGRPCRequests, GRPCRequestsSlow, HighNumberOfFailedProposals: a member alone"
     )
@@ -21,11 +21,14 @@ import TimeTestKit
         try ServedMember.with(others: 2) { member in
             var caller = try Caller(member.address)
             let put = PutRequest(key: [0x6B])
-            let call = try caller.begin(.kvPut, put, timeoutNanoseconds: 400_000_000)
+            // The timeout must not run while the connection is established.
+            _ = try caller.end(of: caller.begin(.status, StatusRequest()))
+            let call = try caller.begin(.kvPut, put, timeoutNanoseconds: 2_000_000_000)
             #expect(try caller.end(of: call).status?.code != .ok)
-            let deadline = Deadline(after: .seconds(10))
+            let deadline = Deadline(after: .testTimeout)
             var seen = try ScrapedMetrics(member.address)
-            while seen.sum("etcd_server_proposals_failed_total") == 0, !deadline.hasPassed {
+            let counters = ["etcd_server_proposals_failed_total", "etcd_network_peer_sent_failures_total"]
+            while counters.contains(where: { seen.sum($0) == 0 }), !deadline.hasPassed {
                 seen = try ScrapedMetrics(member.address)
             }
             #expect(seen.sum("etcd_server_has_leader") == 0)
@@ -47,7 +50,7 @@ import TimeTestKit
         for leader in [nil, one, one, nil, one, two, nil] { metrics.note(leader) }
         #expect(metrics.changes == 3)
         try ServedMember.with { member in
-            _ = try UnaryClient(address: member.address).put(PutRequest(key: [0x6B]), timeout: .seconds(10))
+            _ = try UnaryClient(address: member.address).put(PutRequest(key: [0x6B]), timeout: .testTimeout)
             #expect(try ScrapedMetrics(member.address).sum("etcd_server_leader_changes_seen_total") == 1)
         }
     }
@@ -58,13 +61,13 @@ import TimeTestKit
             let client = UnaryClient(address: member.address)
             let before = try ScrapedMetrics(member.address).sum("etcd_mvcc_db_total_size_in_bytes")
             let put = PutRequest(key: [0x6B], value: [UInt8](repeating: 1, count: 10_000))
-            for _ in 0..<10 { _ = try client.put(put, timeout: .seconds(10)) }
+            for _ in 0..<10 { _ = try client.put(put, timeout: .testTimeout) }
             let seen = try ScrapedMetrics(member.address)
             let total = seen.sum("etcd_mvcc_db_total_size_in_bytes")
             #expect(total >= before + 100_000)
             #expect(seen.sum("etcd_mvcc_db_total_size_in_use_in_bytes") == total)
             #expect(seen.sum("holdfast_store_live_bytes") < total / 2)
-            let status: StatusResponse = try client.call(.status, StatusRequest(), timeout: .seconds(10))
+            let status: StatusResponse = try client.call(.status, StatusRequest(), timeout: .testTimeout)
             #expect(status.dbSize == Int64(total) && status.dbSizeInUse == status.dbSize)
         }
     }

@@ -3,6 +3,7 @@ import GRPC
 import LinuxSystem
 import Protobuf
 import Testing
+import TimeTestKit
 
 @testable import LocalCluster
 
@@ -30,7 +31,8 @@ struct Caller: ~Copyable {
 
     private static func connect(_ address: SocketAddress) throws -> Socket {
         let socket = try Socket.startConnecting(to: address)
-        guard socket.wait(for: .writable, nanosecondsMax: 5_000_000_000), socket.takeError() == nil else {
+        guard socket.wait(for: .writable, nanosecondsMax: Duration.testTimeout.inNanoseconds), socket.takeError() == nil
+        else {
             throw SystemError(.connectionRefused, call: "connect", subject: address.description)
         }
         return socket
@@ -51,7 +53,7 @@ struct Caller: ~Copyable {
 
     /// Waits until a call has ended.
     mutating func end(of call: CallID) throws -> Response {
-        let deadline = Deadline(after: .seconds(10))
+        let deadline = Deadline(after: .testTimeout)
         while results[call]?.status == nil {
             guard !deadline.hasPassed, !isOver else { throw SystemError(.timedOut, call: "answer") }
             try exchange(deadline)
@@ -94,7 +96,7 @@ struct Caller: ~Copyable {
 
     /// Waits until a call has at least this many messages or has ended, and returns them.
     mutating func messages(of call: CallID, atLeast count: Int) throws -> [[UInt8]] {
-        let deadline = Deadline(after: .seconds(10))
+        let deadline = Deadline(after: .testTimeout)
         while results[call]?.status == nil, (results[call]?.messages.count ?? 0) < count {
             guard !deadline.hasPassed, !isOver else { throw SystemError(.timedOut, call: "message") }
             try exchange(deadline)
@@ -108,7 +110,7 @@ struct Caller: ~Copyable {
 
     /// Sends all pending output, however long the server takes to read it.
     mutating func send() throws {
-        let deadline = Deadline(after: .seconds(10))
+        let deadline = Deadline(after: .testTimeout)
         try write()
         while connection.pendingOutputBytes > 0, !deadline.hasPassed, !isOver { try exchange(deadline) }
     }

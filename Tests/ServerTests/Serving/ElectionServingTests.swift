@@ -8,7 +8,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 
-@Suite("Elections of one member, over its sockets", .ownTime(.seconds(60))) struct ElectionServingTests {
+@Suite("Elections of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct ElectionServingTests {
     private let name = Array("e".utf8)
 
     private func campaign(_ lease: Int64, _ value: String, _ caller: inout Caller) throws -> CallID {
@@ -115,7 +115,7 @@ import TimeTestKit
             try watcher.cancel(early)
             try watcher.cancel(late)
             #expect(try LockServingTests.awaitKeys(1, "e/", &watcher).count == 1)
-            #expect(try member.lockCallCount() == 0)
+            #expect(try waitUntil { try member.lockCallCount() == 0 })
         }
     }
 

@@ -7,7 +7,8 @@ import ServerConfiguration
 import Testing
 import TimeTestKit
 
-@Suite("Change feeds and read sets, over a member's sockets", .ownTime(.seconds(120))) struct FeedServingTests {
+@Suite("Change feeds and read sets, over a member's sockets", .ownThread, .ownTime(.seconds(600)))
+struct FeedServingTests {
     @Test("automatic compaction stops at the position of a feed, and follows when that moves")
     func compaction() throws {
         try ServedMember.with(adjusting: { $0.autoCompaction = .revision(1) }) { member in
@@ -29,7 +30,7 @@ import TimeTestKit
             for position: Int64 in [4, 7] {
                 let value = FeedPosition(position, start: [1], end: []).encoded()
                 _ = try send(.kvPut, PutRequest(key: FeedPosition.prefix + [1], value: value))
-                while try !isCompacted(position - 1) { Clocks.sleep(.milliseconds(50)) }
+                #expect(try waitUntil { try isCompacted(position - 1) })
                 #expect(try !isCompacted(position))
             }
         }

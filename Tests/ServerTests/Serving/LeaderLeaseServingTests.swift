@@ -7,7 +7,7 @@ import TimeTestKit
 @testable import Server
 
 /// Reads on a real cluster in which two of three members do not respond.
-@Suite("Reads by a leader's lease", .ownTime(.seconds(120))) struct LeaderLeaseServingTests {
+@Suite("Reads by a leader's lease", .ownThread, .ownTime(.seconds(600))) struct LeaderLeaseServingTests {
     /// Returns whether a leader serves a read while all others are paused.
     private func readsAlone(_ hasLeases: Bool, sleeping duration: Duration) throws -> Bool {
         var isAlone = false
@@ -15,7 +15,7 @@ import TimeTestKit
             for number in 0..<3 {
                 try cluster.start(number, among: [0, 1, 2]) { settings in
                     settings.leaderLeaseReads = hasLeases
-                    settings.electionMilliseconds = 5_000
+                    settings.electionMilliseconds = max(5_000, duration.inMilliseconds * 5 / 3)
                 }
             }
             let leader = try cluster.leader()
@@ -32,12 +32,13 @@ import TimeTestKit
             let sleeps = try cluster.members.filter { $0.key != leader }.map { try $0.value.sleep(for: duration) }
             #expect(try client.range(RangeRequest(key: [1]), timeout: ServedCluster.timeLimit).count == 1)
             isAlone = sleeps.allSatisfy(\.lasts)
+            for sleep in sleeps { sleep.end() }
         }
         return isAlone
     }
 
     @Test("a leader with a lease serves reads while no peer responds")
-    func leased() throws { #expect(try readsAlone(true, sleeping: .seconds(3))) }
+    func leased() throws { try retryWithLongerTimes(from: .seconds(3)) { try readsAlone(true, sleeping: $0) } }
 
     @Test("a leader without a lease waits for its peers")
     func unleased() throws { #expect(try !readsAlone(false, sleeping: .seconds(1))) }

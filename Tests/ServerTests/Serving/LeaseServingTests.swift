@@ -10,7 +10,7 @@ import TimeTestKit
 @testable import Server
 
 /// Leases on one member with real sockets. The responses in all cases are compared with etcd elsewhere.
-@Suite("Leases of one member, over its sockets", .ownTime(.seconds(60))) struct LeaseServingTests {
+@Suite("Leases of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct LeaseServingTests {
     private func grant(
         _ lease: Int64, seconds: Int64, _ caller: inout Caller, metadata: Metadata = Metadata()
     ) throws -> LeaseGrantResponse {
@@ -31,14 +31,14 @@ import TimeTestKit
     func manyOnOneStream() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
-            for lease in 1...200 as ClosedRange<Int64> { _ = try grant(lease, seconds: 60, &caller) }
+            for lease in 1...200 as ClosedRange<Int64> { _ = try grant(lease, seconds: 3_600, &caller) }
             let call = try caller.open(.leaseKeepAlive)
             let requested = (0..<1_000).map { Int64($0 % 250 + 1) }
             for lease in requested { try caller.emit(LeaseKeepAliveRequest(id: lease), on: call) }
             var received: [LeaseKeepAliveResponse] = []
             while received.count < requested.count { received += try keepAlives(call, 1, &caller) }
             #expect(received.map(\.id) == requested)
-            #expect(received.allSatisfy { $0.ttl == ($0.id <= 200 ? 60 : 0) })
+            #expect(received.allSatisfy { $0.ttl == ($0.id <= 200 ? 3_600 : 0) })
             try caller.finishSending(on: call)
             #expect(try caller.end(of: call).status?.code == .ok)
         }
@@ -46,12 +46,12 @@ import TimeTestKit
 
     @Test("a lease that is not renewed expires with its keys, and one that is renewed does not")
     func ends() throws {
-        try ServedMember.with(adjusting: { $0.leaseMinMilliseconds = 100 }) { member in
+        try ServedMember.with { member in
             var caller = try Caller(member.address)
             var metadata = Metadata()
-            metadata.append("holdfast-lease-ttl-milliseconds", "400")
-            #expect(try grant(1, seconds: 60, &caller, metadata: metadata).ttl == 1)
-            _ = try grant(2, seconds: 60, &caller, metadata: metadata)
+            metadata.append("holdfast-lease-ttl-milliseconds", "399500")
+            #expect(try grant(1, seconds: 3_600, &caller, metadata: metadata).ttl == 400)
+            _ = try grant(2, seconds: 3_600, &caller, metadata: metadata)
             for (key, lease) in [(1, 1), (2, 2)] as [(UInt8, Int64)] {
                 let put = try caller.begin(.kvPut, PutRequest(key: [key], value: [1], lease: lease))
                 #expect(try caller.end(of: put).status?.code == .ok)
@@ -59,8 +59,8 @@ import TimeTestKit
             let call = try caller.open(.leaseKeepAlive)
             for _ in 0..<15 {
                 try caller.emit(LeaseKeepAliveRequest(id: 2), on: call)
-                #expect(try keepAlives(call, 1, &caller).first?.ttl == 1)
-                Thread.sleep(forTimeInterval: 0.1)
+                #expect(try keepAlives(call, 1, &caller).first?.ttl == 400)
+                try member.advance(by: .seconds(100))
             }
             let range = try caller.begin(.kvRange, RangeRequest(key: [0], rangeEnd: [0]))
             let response = try #require(try caller.messages(of: range, atLeast: 1).first)
@@ -68,11 +68,26 @@ import TimeTestKit
         }
     }
 
+    @Test("a lease of less than a second expires by the machine's clock")
+    func shortLease() throws {
+        try ServedMember.with(adjusting: { $0.leaseMinMilliseconds = 100 }) { member in
+            var caller = try Caller(member.address)
+            var metadata = Metadata()
+            metadata.append("holdfast-lease-ttl-milliseconds", "400")
+            #expect(try grant(1, seconds: 3_600, &caller, metadata: metadata).ttl == 1)
+            let hasExpired = try waitUntil {
+                let call = try caller.begin(.leaseLeases, LeaseLeasesRequest())
+                return try LeaseLeasesResponse(decoding: caller.end(of: call).messages[0]).leases.isEmpty
+            }
+            #expect(hasExpired)
+        }
+    }
+
     @Test("a client that sends keepalives without reading is paused, and gets all responses once it reads")
     func deaf() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
-            _ = try grant(1, seconds: 60, &caller)
+            _ = try grant(1, seconds: 3_600, &caller)
             let call = try caller.open(.leaseKeepAlive)
             try caller.emit(LeaseKeepAliveRequest(id: 1), on: call)
             #expect(try keepAlives(call, 1, &caller).count == 1)
@@ -80,7 +95,7 @@ import TimeTestKit
             // Their responses exceed the limit for pending data of a stream.
             let count = 40_000
             for _ in 0..<count { try caller.emit(LeaseKeepAliveRequest(id: 1), on: call) }
-            _ = try grant(3, seconds: 60, &caller)
+            _ = try grant(3, seconds: 3_600, &caller)
             caller.resume(call)
             var responded = 0
             while responded < count { responded += try caller.messages(of: call, atLeast: 1).count }

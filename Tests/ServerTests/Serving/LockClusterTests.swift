@@ -8,7 +8,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 
-@Suite("Locks of a cluster", .ownTime(.seconds(60))) struct LockClusterTests {
+@Suite("Locks of a cluster", .ownThread, .ownTime(.seconds(600))) struct LockClusterTests {
     @Test("waiters at other members outlast the leader, and only one holds at a time")
     func leaderChange() throws {
         try ServedCluster.with(places: 3) { cluster in

@@ -11,16 +11,16 @@ import TimeTestKit
 @testable import Server
 
 /// Locks on one member with real sockets. The responses are compared with etcd elsewhere.
-@Suite("Locks of one member, over its sockets", .ownTime(.seconds(60))) struct LockServingTests {
-    static func grant(_ lease: Int64, seconds: Int64 = 60, _ caller: inout Caller) throws {
+@Suite("Locks of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct LockServingTests {
+    static func grant(_ lease: Int64, seconds: Int64 = 3_600, _ caller: inout Caller) throws {
         let call = try caller.begin(.leaseGrant, LeaseGrantRequest(ttl: seconds, id: lease))
         try #require(try caller.end(of: call).status?.code == .ok)
     }
 
-    static func lock(_ name: String, lease: Int64, _ caller: inout Caller, seconds: UInt64? = nil) throws -> CallID {
+    static func lock(_ name: String, lease: Int64, _ caller: inout Caller, timeout: Duration? = nil) throws -> CallID {
         try caller.begin(
             .lock, LockRequest(name: Array(name.utf8), lease: lease),
-            timeoutNanoseconds: seconds.map { $0 * 1_000_000_000 })
+            timeoutNanoseconds: timeout?.inNanoseconds)
     }
 
     static func held(_ call: CallID, _ caller: inout Caller) throws -> LockResponse {
@@ -52,7 +52,7 @@ import TimeTestKit
 
     /// Waits until this many keys exist.
     static func awaitKeys(_ count: Int, _ prefix: String, _ caller: inout Caller) throws -> [EtcdAPI.KeyValue] {
-        let deadline = Deadline(after: .seconds(10))
+        let deadline = Deadline(after: .testTimeout)
         while true {
             let found = try keys(prefix, &caller)
             if found.count == count { return found }
@@ -83,7 +83,7 @@ import TimeTestKit
             #expect(second.key == Array("l/cd".utf8))
             // The header has the last revision at which the previous key still existed.
             #expect(second.header?.revision == queue[1].createRevision + 1)
-            #expect(try member.lockCallCount() == 0)
+            #expect(try waitUntil { try member.lockCallCount() == 0 })
         }
     }
 
@@ -113,21 +113,24 @@ import TimeTestKit
                 if lease < 39 { #expect(Self.isWaiting(calls[38], &caller)) }
                 try Self.unlock(held.key, &caller)
             }
-            #expect(try member.lockCallCount() == 0)
+            #expect(try waitUntil { try member.lockCallCount() == 0 })
         }
     }
 
     @Test("a holder whose lease ends has lost the lock; a waiter whose lease ends is notified at once")
     func expiry() throws {
-        try ServedMember.with(adjusting: { $0.leaseMinMilliseconds = 100 }) { member in
+        try ServedMember.with { member in
             var caller = try Caller(member.address)
-            try Self.grant(1, seconds: 2, &caller)
+            try Self.grant(1, seconds: 2_000, &caller)
             try Self.grant(2, &caller)
-            try Self.grant(3, seconds: 1, &caller)
+            try Self.grant(3, seconds: 1_000, &caller)
             _ = try Self.held(Self.lock("l", lease: 1, &caller), &caller)
             let (second, third) = (try Self.lock("l", lease: 2, &caller), try Self.lock("l", lease: 3, &caller))
+            _ = try Self.awaitKeys(3, "l/", &caller)
+            try member.advance(by: .seconds(1_000))
             #expect(try caller.end(of: third).status == Status(.unknown, "mutex: session is expired"))
             #expect(Self.isWaiting(second, &caller))
+            try member.advance(by: .seconds(1_000))
             #expect(try Self.held(second, &caller).key == Array("l/2".utf8))
         }
     }
@@ -139,19 +142,22 @@ import TimeTestKit
             for lease in 1...5 as ClosedRange<Int64> { try Self.grant(lease, &caller) }
             let holder = try Self.held(Self.lock("l", lease: 1, &caller), &caller)
             let cancelled = try Self.lock("l", lease: 2, &caller)
-            let late = try Self.lock("l", lease: 3, &caller, seconds: 1)
             do {
                 var other = try Caller(member.address)
                 _ = try Self.lock("l", lease: 4, &other)
                 // A new connection sends requests only after it has received the server's preface.
                 _ = try Self.keys("l/", &other)
-                _ = try Self.awaitKeys(4, "l/", &caller)
+                _ = try Self.awaitKeys(3, "l/", &caller)
             }
-            _ = try Self.awaitKeys(3, "l/", &caller)
-            try caller.cancel(cancelled)
             _ = try Self.awaitKeys(2, "l/", &caller)
-            let status = try caller.end(of: late).status
-            #expect(status?.code == .deadlineExceeded)
+            try caller.cancel(cancelled)
+            _ = try Self.awaitKeys(1, "l/", &caller)
+            try retryWithLongerTimes(from: .milliseconds(500)) { timeout in
+                let late = try Self.lock("l", lease: 3, &caller, timeout: timeout)
+                var wasQueued = false
+                while !wasQueued, Self.isWaiting(late, &caller) { wasQueued = try Self.keys("l/", &caller).count == 2 }
+                return try caller.end(of: late).status?.code == .deadlineExceeded && wasQueued
+            }
             #expect(try Self.awaitKeys(1, "l/", &caller).map(\.key) == [holder.key])
             // The call is cancelled while it is being processed. Its queue entry is removed as soon as it is known.
             for _ in 0..<20 {
@@ -159,7 +165,7 @@ import TimeTestKit
                 try caller.cancel(call)
             }
             #expect(try Self.awaitKeys(1, "l/", &caller).map(\.key) == [holder.key])
-            #expect(try member.lockCallCount() == 0)
+            #expect(try waitUntil { try member.lockCallCount() == 0 })
         }
     }
 

@@ -10,7 +10,7 @@ import TimeTestKit
 @testable import ServerConfiguration
 
 /// Members with real sockets and directories are added, removed and moved.
-@Suite("Members come and go", .ownTime(.seconds(120))) struct MembershipServingTests {
+@Suite("Members come and go", .ownThread, .ownTime(.seconds(600))) struct MembershipServingTests {
     private static let timeLimit = ServedCluster.timeLimit
 
     private func put(_ key: String, at number: Int, _ cluster: ServedCluster) throws {

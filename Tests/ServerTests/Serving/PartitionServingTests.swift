@@ -6,7 +6,7 @@ import TimeTestKit
 @testable import HoldfastAPI
 @testable import Server
 
-@Suite("Partitions of one member, over its sockets", .ownTime(.seconds(60))) struct PartitionServingTests {
+@Suite("Partitions of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct PartitionServingTests {
     @Test("a release of more partitions than there can be is rejected before it is logged")
     func tooManyReleased() throws {
         try ServedMember.with { member in

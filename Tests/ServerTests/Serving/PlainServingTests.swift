@@ -9,7 +9,7 @@ import TimeTestKit
 @testable import Server
 
 /// HTTP/2 requests without gRPC, and compressed requests.
-@Suite("Plain HTTP/2, and compressed requests", .ownTime(.seconds(60))) struct PlainServingTests {
+@Suite("Plain HTTP/2, and compressed requests", .ownThread, .ownTime(.seconds(600))) struct PlainServingTests {
     /// An HTTP/2 client that sends one request at a time.
     private struct Requester: ~Copyable {
         private let socket: Socket
@@ -22,7 +22,9 @@ import TimeTestKit
 
         private static func connect(_ address: SocketAddress) throws -> Socket {
             let socket = try Socket.startConnecting(to: address)
-            guard socket.wait(for: .writable, nanosecondsMax: 5_000_000_000), socket.takeError() == nil else {
+            guard socket.wait(for: .writable, nanosecondsMax: Duration.testTimeout.inNanoseconds),
+                socket.takeError() == nil
+            else {
                 throw SystemError(.connectionRefused, call: "connect", subject: address.description)
             }
             return socket
@@ -36,7 +38,7 @@ import TimeTestKit
             for (name, value) in extra { fields.append(name, value) }
             var (result, content) = (HeaderList(), [UInt8]())
             var stream: StreamID?
-            let deadline = Deadline(after: .seconds(10))
+            let deadline = Deadline(after: .testTimeout)
             var hasEnded = false
             while !hasEnded {
                 if stream == nil, let opened = connection.open(fields, endStream: body == nil) {

@@ -2,8 +2,8 @@ import EtcdAPI
 import GRPC
 import LinuxSystem
 import Protobuf
-import Reactor
 import Testing
+import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
@@ -12,19 +12,15 @@ import Testing
 /// Members of one cluster in the test's process. The kernel chooses their peer ports.
 final class ServedCluster {
     private let directory: String
-    private var ports: [UInt16] = []
+    private let ports: [ReservedPort]
     private(set) var members: [Int: ServedMember] = [:]
 
-    /// Enough for several elections in tests with paused members, which have election timeouts of five seconds and more.
-    static let timeLimit = Duration.seconds(30)
+    /// The timeout of requests and waits.
+    static let timeLimit = Duration.testTimeout
 
     private init(_ directory: String, places: Int) throws {
         self.directory = directory
-        // Reserves all ports at the same time, so that none is assigned twice.
-        let loop = try EventLoop()
-        let listeners = try (0..<places).map { _ in try loop.listen(on: .loopback(port: 0)) { _ in } }
-        ports = listeners.compactMap { $0.address.port }
-        for listener in listeners { listener.close() }
+        ports = try (0..<places).map { _ in try ReservedPort() }
     }
 
     /// Runs the body with ports for this many members, and stops the remaining ones afterwards.
@@ -38,7 +34,7 @@ final class ServedCluster {
         }
     }
 
-    func peerURL(_ number: Int) -> Endpoint { Endpoint(host: .ipv4(0x7F00_0001), port: ports[number]) }
+    func peerURL(_ number: Int) -> Endpoint { Endpoint(host: .ipv4(0x7F00_0001), port: ports[number].number) }
 
     func settings(_ number: Int, among list: [Int], at place: Int? = nil) -> ServerSettings {
         let nowhere = Endpoint(host: .ipv4(0x7F00_0001), port: 0)
@@ -50,8 +46,8 @@ final class ServedCluster {
             token: "test",
             members: list.map { .init(name: "m\($0)", peerURLs: [peerURL($0 == number ? place ?? number : $0)]) })
         settings.heartbeatMilliseconds = 20
-        // A leader steps down if one flush takes longer than this. With 200 ms, that failed requests on a busy machine.
-        settings.electionMilliseconds = 1_000
+        // A leader steps down if a flush or its followers take longer than this. Some tests wait for it to pass.
+        settings.electionMilliseconds = 3_000
         return settings
     }
 

@@ -4,6 +4,7 @@ import MVCC
 import Reactor
 import Synchronization
 import Testing
+import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
@@ -67,7 +68,8 @@ final class ServedMember {
             box.result.withLock { $0 = query(member.value) }
             box.responded.signal()
         }
-        try #require(box.responded.wait(timeout: .now() + .seconds(10)) == .success)
+        try #require(
+            box.responded.wait(timeout: .now() + .milliseconds(Duration.testTimeout.inMilliseconds)) == .success)
         let response = box.result.withLock { $0 }
         return try #require(response)
     }
@@ -80,13 +82,17 @@ final class ServedMember {
     /// Whether the pause of the member's event loop has started and has ended.
     final class Sleep: Sendable {
         private let isOver = Atomic(false)
+        private let wakeUp = DispatchSemaphore(value: 0)
         let began = DispatchSemaphore(value: 0)
 
         var lasts: Bool { !isOver.load(ordering: .acquiring) }
 
+        /// Ends the pause early.
+        func end() { wakeUp.signal() }
+
         fileprivate func pass(_ duration: Duration) {
             began.signal()
-            Clocks.sleep(duration)
+            _ = wakeUp.wait(timeout: .now() + .milliseconds(duration.inMilliseconds))
             isOver.store(true, ordering: .releasing)
         }
     }
@@ -96,8 +102,15 @@ final class ServedMember {
         let running = try #require(shared.state.withLock { $0.running })
         let sleep = Sleep()
         running.handle.post { sleep.pass(duration) }
-        try #require(sleep.began.wait(timeout: .now() + .seconds(10)) == .success)
+        try #require(sleep.began.wait(timeout: .now() + .milliseconds(Duration.testTimeout.inMilliseconds)) == .success)
         return sleep
+    }
+
+    /// Advances cluster time, and waits until the leases that expire in this time have expired.
+    func advance(by duration: Duration) throws {
+        let done = DispatchSemaphore(value: 0)
+        member.advance(by: duration, then: { done.signal() })
+        try #require(done.wait(timeout: .now() + .milliseconds(Duration.testTimeout.inMilliseconds)) == .success)
     }
 
     func watchStreamCount() throws -> Int { try ask { $0.host.services.watch.watchers?.streamCount ?? 0 } }
@@ -143,6 +156,11 @@ final class ServedMember {
         settings.initialCluster = InitialCluster(token: token, members: peers)
         // Most machines have enough cores for connection threads. The tests of the client library run without them.
         settings.connectionThreads = 2
+        if others == 0 {
+            // A sole voter leads at once. The election timeout only limits how long a flush and a request can take.
+            settings.electionMilliseconds = 50_000
+            settings.leaseMinMilliseconds = 1_000
+        }
         return settings
     }
 }

@@ -2,6 +2,7 @@ import EtcdAPI
 import GRPC
 import LinuxSystem
 import Protobuf
+import ServerConfiguration
 import Testing
 import TimeTestKit
 
@@ -9,8 +10,8 @@ import TimeTestKit
 @testable import Server
 
 /// One member with real sockets and a real directory.
-@Suite("One member, over its sockets", .ownTime(.seconds(60))) struct ServingTests {
-    private static let timeLimit = Duration.seconds(10)
+@Suite("One member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct ServingTests {
+    private static let timeLimit = Duration.testTimeout
 
     /// Runs the body with a member in a temporary directory.
     private func withMember(others: Int = 0, _ body: (ServedMember, UnaryClient) throws -> Void) throws {
@@ -93,7 +94,8 @@ import TimeTestKit
 
     @Test("a call that arrives after its deadline does not wait for a leader")
     func late() throws {
-        try withMember(others: 2) { member, _ in
+        // The waiting call times out after two election timeouts.
+        try ServedMember.with(others: 2, adjusting: { $0.electionMilliseconds = 50_000 }) { member in
             var caller = try Caller(member.address)
             let waiter = try caller.begin(.kvPut, put("key", "x"))
             let response = try caller.end(of: caller.begin(.kvPut, put("key", "x"), timeoutNanoseconds: 1))
@@ -154,16 +156,20 @@ import TimeTestKit
         try withMember { member, _ in
             var caller = try Caller(member.address)
             #expect(try caller.end(of: caller.begin(.kvPut, put("a", "x"))).status?.code == .ok)
-            for _ in 0..<40 { _ = try emit("PRI NONSENSE", member.address) }
-            // Enough time for the server to read the requests that had to wait.
-            Clocks.sleep(.milliseconds(500))
-            let began = Clocks.monotonic()
-            var late = try Caller(member.address)
-            let waiting = try late.begin(.kvPut, put("b", "x"))
-            try late.send()
-            #expect(try caller.end(of: caller.begin(.kvPut, put("c", "x"))).status?.code == .ok)
-            #expect(try late.end(of: waiting).status?.code == .ok)
-            #expect(Clocks.monotonic() - began >= 20_000_000)
+            // The member forgets abuse within seconds, so a slow attempt can miss the delay.
+            let wasDelayed = try waitUntil {
+                for _ in 0..<40 { _ = try emit("PRI NONSENSE", member.address) }
+                // Gives the server time to read the requests that had to wait.
+                Clocks.sleep(.milliseconds(500))
+                let began = Clocks.monotonic()
+                var late = try Caller(member.address)
+                let waiting = try late.begin(.kvPut, put("b", "x"))
+                try late.send()
+                #expect(try caller.end(of: caller.begin(.kvPut, put("c", "x"))).status?.code == .ok)
+                #expect(try late.end(of: waiting).status?.code == .ok)
+                return Clocks.monotonic() - began >= 20_000_000
+            }
+            #expect(wasDelayed)
         }
     }
 

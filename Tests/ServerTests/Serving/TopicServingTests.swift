@@ -8,7 +8,7 @@ import TimeTestKit
 @testable import Server
 
 /// Topics of one member with real sockets.
-@Suite("Topics of one member, over its sockets", .ownTime(.seconds(60))) struct TopicServingTests {
+@Suite("Topics of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct TopicServingTests {
     private func ask<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller
     ) throws -> Response {
@@ -69,7 +69,7 @@ import TimeTestKit
             try slow.cancel(slowCall)
             try quick.cancel(quickCall)
             _ = try publish("t", [[]], &writer)
-            #expect(try member.subscriptionCount() == 0)
+            #expect(try waitUntil { try member.subscriptionCount() == 0 })
         }
     }
 

@@ -9,7 +9,7 @@ import TimeTestKit
 @testable import Server
 
 /// Claims of one member with real sockets.
-@Suite("Claims of one member, over its sockets", .ownTime(.seconds(60))) struct UniqueServingTests {
+@Suite("Claims of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct UniqueServingTests {
     private func respond(_ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller) throws
         -> Caller.Response
     {

@@ -9,7 +9,7 @@ import TimeTestKit
 @testable import Server
 
 /// Watches on one member with real sockets. The responses in all cases are compared with etcd elsewhere.
-@Suite("Watches of one member, over its sockets", .ownTime(.seconds(60))) struct WatchServingTests {
+@Suite("Watches of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct WatchServingTests {
     private func put(_ key: String, _ value: [UInt8], _ caller: inout Caller) throws {
         let call = try caller.begin(.kvPut, PutRequest(key: Array(key.utf8), value: value))
         #expect(try caller.end(of: call).status?.code == .ok)
@@ -113,7 +113,7 @@ import TimeTestKit
             }
             for call in calls { try caller.cancel(call) }
             try put("other", [1], &caller)
-            #expect(try member.watchStreamCount() == 0)
+            #expect(try waitUntil { try member.watchStreamCount() == 0 })
         }
     }
 

@@ -1,6 +1,7 @@
 import Observability
 import TLS
 import Testing
+import TimeTestKit
 
 @testable import Server
 @testable import ServerConfiguration

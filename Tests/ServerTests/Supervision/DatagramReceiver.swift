@@ -1,6 +1,7 @@
 import Glibc
 import LinuxSystem
 import Testing
+import TimeTestKit
 
 /// Receives the messages of a service, like a service manager with `NOTIFY_SOCKET`.
 final class DatagramReceiver {
@@ -29,7 +30,7 @@ final class DatagramReceiver {
 
     /// Waits until this message arrives.
     func wait(for message: String) throws {
-        let deadline = Clocks.monotonic() + 20_000_000_000
+        let deadline = Clocks.monotonic() + Duration.testTimeout.inNanoseconds
         var buffer = [UInt8](repeating: 0, count: 4_096)
         while Clocks.monotonic() < deadline {
             let count = recv(descriptor, &buffer, buffer.count, 0)

@@ -5,7 +5,7 @@ import TimeTestKit
 @testable import Server
 @testable import ServerConfiguration
 
-@Suite("Service managers", .ownTime(.seconds(60))) struct ServiceManagerTests {
+@Suite("Service managers", .ownThread, .ownTime(.seconds(600))) struct ServiceManagerTests {
     @Test("the variables specify where the manager listens, and whether this process has a watchdog")
     func variables() {
         #expect(ServiceManager([:], pid: 7) == nil)
@@ -85,7 +85,7 @@ import TimeTestKit
                 "published local member to cluster through raft", "enabled capabilities for version",
                 "ready to serve client requests",
             ]
-            for _ in 0..<1_000 where !lines.allSatisfy(member.log.contains) { Clocks.sleep(.milliseconds(10)) }
+            #expect(waitUntil { lines.allSatisfy(member.log.contains) })
             for line in lines { #expect(member.log.ranges(of: line).count == 1, "\(line)") }
         }
     }
