@@ -56,7 +56,7 @@ extension ServedCommands {
                 }
                 #expect(await follow(failingAt: "reset") == 7)
                 #expect(await shell.run("feed", "list", "-w", "json").output == "{\"feeds\":[]}\n")
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     let feed = client.changeFeed("f", of: "a")
                     try await feed.commit(try await feed.snapshot())
                     try await client.put("a", "")
@@ -66,25 +66,30 @@ extension ServedCommands {
                 let member = await shell.run(
                     "partition", "join", "group", "one", "--", "sh", "-c", "exit $((HOLDFAST_PARTITION + 5))")
                 #expect(member.code == 5)
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
-                    let (owned, owns) = AsyncStream.makeStream(of: Never.self)
-                    let namesake = Task.onOwnThread {
-                        try await client.withSession {
-                            try await $0.withPartitions(of: client.partitions(of: "group"), as: PartitionMember("one"))
-                            { _ in owns.finish() }
+                try await retryWithLongerTimes(from: .seconds(1)) { timeToLive in
+                    let joined = try await server.withClient { client in
+                        let (owned, owns) = AsyncStream.makeStream(of: Never.self)
+                        let namesake = Task.onOwnThread {
+                            try await client.withSession {
+                                try await $0.withPartitions(
+                                    of: client.partitions(of: "group"), as: PartitionMember("one")
+                                ) { _ in owns.finish() }
+                            }
                         }
+                        for await _ in owned {}
+                        let waiting = Task.onOwnThread {
+                            await shell.run(
+                                "partition", "join", "group", "one", "--ttl", timeToLive.asArgument, "--", "false")
+                        }
+                        // The command waits for its name for longer than its TTL.
+                        try await Task.sleep(for: timeToLive * 1.5)
+                        namesake.cancel()
+                        return await waiting.value
                     }
-                    for await _ in owned {}
-                    let waiting = Task.onOwnThread {
-                        await shell.run("partition", "join", "group", "one", "--ttl", "1s", "--", "false")
-                    }
-                    try await Task.sleep(for: .milliseconds(1_500))
-                    namesake.cancel()
-                    #expect(
-                        await waiting.value.errors.contains("false exited with code 1"),
-                        "it waits for longer than its TTL")
+                    guard joined.errors.contains("false exited with code 1") else { return false }
+                    // This succeeds only if the member has left.
+                    return await shell.run("partition", "remove", "group").code == 0
                 }
-                #expect(await shell.run("partition", "remove", "group").code == 0, "the member has left")
             }
         }
 
@@ -103,7 +108,7 @@ extension ServedCommands {
                     _ = await here.run("topic", "configure", "events")
                     let running = Task.onOwnThread { await TestShell().run(["mirror", "start"] + sites) }
                     func waitUntilLevel() async throws {
-                        let revision = try await HoldfastClient.connected(to: [first.endpoint]) {
+                        let revision = try await first.withClient {
                             try await $0.count(.all).revision
                         }
                         while await !there.run("mirror", "status", "--to", second.endpoint).output.hasPrefix(
@@ -115,7 +120,7 @@ extension ServedCommands {
                     try await waitUntilLevel()
                     _ = await here.run("unique", "claim", "users", "ann", "7")
                     _ = await here.run("topic", "publish", "events", "hello")
-                    try await HoldfastClient.connected(to: [first.endpoint]) { client in
+                    try await first.withClient { client in
                         try await client.put(
                             "leased", "", lease: try await client.grantLease(timeToLive: .seconds(600)).id)
                     }

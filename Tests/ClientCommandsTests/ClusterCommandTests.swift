@@ -1,6 +1,7 @@
 import Holdfast
 import HoldfastTestKit
 import Testing
+import TimeTestKit
 
 @testable import ClientCommands
 
@@ -9,10 +10,11 @@ extension ServedCommands {
         @Test func `a cluster of one member is healthy, and the check describes it`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
-                var members = await shell.run("member", "list").output
+                var members = ""
                 // A new member accepts requests before the others know its name.
-                for _ in 0..<1_000 where members.contains("unstarted") {
+                try await eventually {
                     members = await shell.run("member", "list").output
+                    return !members.contains("unstarted")
                 }
                 #expect(members.contains(", started, ") && members.hasSuffix(", false\n"))
                 let check = await shell.run("check")
@@ -20,10 +22,14 @@ extension ServedCommands {
                 #expect(
                     await shell.run("endpoint", "health").output.hasPrefix(
                         "\(server.endpoint) is healthy: successfully committed proposal: took = "))
-                let status = await shell.run(
-                    "endpoint", "status", "--endpoints", "\(server.endpoint),127.0.0.1:1", "--timeout", "1s")
-                #expect(status.code == 1 && status.output.hasPrefix("\(server.endpoint), "))
-                #expect(status.errors.contains("127.0.0.1:1: no member can be reached"))
+                await retryWithLongerTimes(from: .milliseconds(500)) { timeout in
+                    let status = await shell.run(
+                        "endpoint", "status", "--endpoints", "\(server.endpoint),127.0.0.1:1", "--timeout",
+                        timeout.asArgument)
+                    #expect(status.code == 1)
+                    return status.output.hasPrefix("\(server.endpoint), ")
+                        && status.errors.contains("127.0.0.1:1: no member can be reached")
+                }
                 #expect(await shell.run("alarm", "list") == .init(code: 0, output: ""))
                 #expect(await shell.run("alarm", "disarm") == .init(code: 0, output: ""))
             }
@@ -72,15 +78,15 @@ extension ServedCommands {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 #expect(
-                    await shell.run("lease", "grant", "60", "--id", "abc").output
-                        == "lease 0000000000000abc granted with TTL(60s)\n")
+                    await shell.run("lease", "grant", "600", "--id", "abc").output
+                        == "lease 0000000000000abc granted with TTL(600s)\n")
                 #expect(await shell.run("put", "k", "v", "--lease", "abc").code == 0)
                 #expect(
                     await shell.run("lease", "timetolive", "abc", "--keys").output.hasSuffix(
                         "s), attached keys([k])\nk\n"))
                 #expect(
                     await shell.run("lease", "keep-alive", "abc", "--once").output
-                        == "lease 0000000000000abc keepalived with TTL(60)\n")
+                        == "lease 0000000000000abc keepalived with TTL(600)\n")
                 #expect(await shell.run("lease", "list").output == "0000000000000abc\n")
                 #expect(await shell.run("lease", "revoke", "abc").code == 0)
                 #expect(await shell.run("get", "k").output.isEmpty)

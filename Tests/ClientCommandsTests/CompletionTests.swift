@@ -1,9 +1,10 @@
 import LinuxSystem
 import Testing
+import TimeTestKit
 
 @testable import ClientCommands
 
-@Suite struct CompletionTests {
+@Suite(.ownThread, .ownTime(.seconds(600))) struct CompletionTests {
     @Test(
         arguments: Shell.allCases.filter(\.isInstalled),
         [

@@ -2,6 +2,7 @@ import Holdfast
 import HoldfastTestKit
 import LinuxSystem
 import Testing
+import TimeTestKit
 
 extension ServedCommands {
     @Suite struct CoordinationCommandTests {
@@ -37,7 +38,7 @@ extension ServedCommands {
                 #expect(await shell.run("lock", "l", "--", "sh", "-c", check) == .init(code: 7, output: ""))
                 #expect(await shell.run("lock", "l", "--", "sh", "-c", "kill -9 $$").code == 137)
                 #expect(await shell.run("lock", "l", "--", "nowhere").errors.contains("program not found: nowhere"))
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     try await client.withLock("l") { _ in
                         let rejected = await shell.run("lock", "l", "--wait", "0s", "--", "true")
                         #expect(rejected.code == 75 && rejected.errors.contains("lock l is held by another process"))
@@ -51,7 +52,7 @@ extension ServedCommands {
         @Test func `what a program writes under a lock is rejected once the lock is lost`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     let fence = try await client.withLock("l") { lock in
                         let holder = TestShell(
                             endpoint: server.endpoint, environment: ["HOLDFAST_FENCE": "\(lock.token)"])
@@ -72,11 +73,11 @@ extension ServedCommands {
         @Test func `a program is ended when its lock is lost, with all that it has started`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
-                    let script = #"sleep 60 & echo $! > "$PID_FILE"; wait"#
+                try await server.withClient { client in
+                    let script = #"sleep 600 & echo $! > "$PID_FILE"; wait"#
                     let path = "/tmp/holdfast-test-\(server.endpoint.replacing(":", with: "-")).pid"
                     let holder = TestShell(endpoint: server.endpoint, environment: ["PID_FILE": path])
-                    async let run = holder.run("lock", "l", "--", "sh", "-c", script)
+                    async let run = holder.run("lock", "l", "--ttl", "1h", "--", "sh", "-c", script)
                     var text = ""
                     while !text.hasSuffix("\n") {
                         try await Task.sleep(for: .milliseconds(10))
@@ -91,11 +92,12 @@ extension ServedCommands {
                     #expect(try ProcessStatistics(pid: pid).state != "Z")
                     // Another client revokes the lease.
                     for lease in try await client.leases() { try await client.revoke(lease) }
+                    // The next renewal is due after a third of the TTL.
+                    await server.advance(by: .seconds(1_200))
                     let result = await run
                     #expect(result.code == 1 && result.errors.contains("lost lock l; the program was stopped"))
                     // The process may be a zombie.
-                    let state = try? ProcessStatistics(pid: pid).state
-                    #expect(state == nil || state == "Z")
+                    try await eventually { ((try? ProcessStatistics(pid: pid).state) ?? "Z") == "Z" }
                     #expect(await shell.run("lock", "l", "--wait", "0s", "--", "true").code == 0)
                 }
             }
@@ -105,12 +107,24 @@ extension ServedCommands {
             try await TestServer.run { server in
                 let observer = TestShell(endpoint: server.endpoint, linesMax: 2)
                 async let seen = observer.run("elect", "--observe", "office")
-                let shell = TestShell(endpoint: server.endpoint)
-                for name in ["ann", "bob", "cid"] {
-                    let test = #"test "$HOLDFAST_FENCE" = "lock/office=$HOLDFAST_ELECTION_TOKEN" && sleep 0.3"#
-                    #expect(await shell.run("elect", "office", name, "--", "sh", "-c", test).code == 0)
+                let file = "holdfast-test-\(String(SystemRandom.seed(), radix: 36))"
+                let shell = TestShell(endpoint: server.endpoint, environment: ["SEEN": "/tmp/\(file)"])
+                // Each leader stays until the observer has seen it.
+                let script = """
+                    test "$HOLDFAST_FENCE" = "lock/office=$HOLDFAST_ELECTION_TOKEN" || exit 1
+                    until rm "$SEEN" 2> /dev/null; do sleep 0.05; done
+                    """
+                for name in ["ann", "bob"] {
+                    async let leader = shell.run("elect", "office", name, "--", "sh", "-c", script)
+                    try await eventually { observer.output.hasSuffix("\(name)\n") }
+                    _ = try Directory.open("/tmp").open(file, .createNew)
+                    #expect(await leader.code == 0)
                 }
+                // The observer's output is closed now. It ends when it tries to print the third leader.
+                async let last = shell.run("elect", "office", "cid", "--", "sh", "-c", script)
                 let result = await seen
+                _ = try Directory.open("/tmp").open(file, .createNew)
+                #expect(await last.code == 0)
                 #expect(result.code == 0 && result.output == "ann\nbob\n")
             }
         }
@@ -118,10 +132,12 @@ extension ServedCommands {
         @Test func `the error for an unreachable cluster names the endpoints and says not applied`() async {
             let shell = TestShell(endpoint: "127.0.0.1:1,127.0.0.1:2")
             for line in [["put", "k", "v"], ["watch", "k"], ["lock", "l"], ["elect", "--observe", "e"]] {
-                let result = await shell.run(line + ["--timeout", "200ms"])
-                #expect(result.code == 1 && result.output.isEmpty)
-                #expect(result.errors.contains("127.0.0.1:1: connection refused; 127.0.0.1:2: connection refused"))
-                #expect(result.errors.contains("Nothing was changed.") == (line[0] == "put"))
+                await retryWithLongerTimes(from: .milliseconds(200)) { timeout in
+                    let result = await shell.run(line + ["--timeout", timeout.asArgument])
+                    #expect(result.code == 1 && result.output.isEmpty)
+                    #expect(result.errors.contains("Nothing was changed.") == (line[0] == "put"))
+                    return result.errors.contains("127.0.0.1:1: connection refused; 127.0.0.1:2: connection refused")
+                }
             }
         }
     }

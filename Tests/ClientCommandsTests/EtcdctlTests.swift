@@ -126,7 +126,7 @@ extension ServedCommands {
                 _ = await shell.run("lease", "grant", "60")
                 #expect(await shell.run("lease", "list").output.hasPrefix("found 1 leases\n"))
                 let check = #"test "$ETCD_LOCK_KEY" != "" && exit 6"#
-                #expect(await shell.run("lock", "l", "--ttl", "5", "--", "sh", "-c", check).code == 6)
+                #expect(await shell.run("lock", "l", "--ttl", "600", "--", "sh", "-c", check).code == 6)
                 #expect(Dialect(program: "/usr/bin/etcdctl") == .etcdctl && Dialect(program: "holdfast") == .holdfast)
             }
         }

@@ -12,7 +12,7 @@ extension ServedCommands {
             try await TestServer.run { source in
                 try await TestServer.run { target in
                     let (here, there) = (TestShell(endpoint: source.endpoint), TestShell(endpoint: target.endpoint))
-                    try await HoldfastClient.connected(to: [source.endpoint]) { client in
+                    try await source.withClient { client in
                         // More than one page.
                         for first in stride(from: 0, to: 600, by: 100) {
                             _ = try await client.transaction {
@@ -47,10 +47,14 @@ extension ServedCommands {
 
         @Test func `a mirror that fails prints where to continue`() async throws {
             try await TestServer.run { server in
-                let shell = TestShell(endpoint: server.endpoint, environment: ["HOLDFAST_TIMEOUT": "1s"])
+                let shell = TestShell(endpoint: server.endpoint)
                 _ = await shell.run("put", "a", "1")
-                let failed = await shell.run("make-mirror", "--rev", "2", "127.0.0.1:1")
-                #expect(failed.code == 1 && failed.errors.contains("continue with --rev 2"))
+                await retryWithLongerTimes(from: .milliseconds(500)) { timeout in
+                    let failed = await shell.run(
+                        "make-mirror", "--rev", "2", "127.0.0.1:1", "--timeout", timeout.asArgument)
+                    #expect(failed.code == 1)
+                    return failed.errors.contains("continue with --rev 2")
+                }
                 for wrong in [[], ["nowhere"], ["127.0.0.1:1", "--dest-prefix", "a", "--no-dest-prefix"]] {
                     #expect(await shell.run(["make-mirror"] + wrong).code == 2)
                 }
@@ -70,10 +74,10 @@ extension ServedCommands {
                 #expect(
                     await shell.run("check", "perf", "--load", "small", "--time", "1s").output.contains("Throughput"))
                 #expect(await shell.run("get", "a/1").output == "a/1\nmine\n")
-                let page = try await HoldfastClient.connected(to: [server.endpoint]) { try await $0.page("/metrics") }
+                let page = try await server.withClient { try await $0.page("/metrics") }
                 #expect(String(decoding: page, as: UTF8.self).contains("\nprocess_resident_memory_bytes "))
                 let missing = await #expect(throws: HoldfastError.self) {
-                    try await HoldfastClient.connected(to: [server.endpoint]) { _ = try await $0.page("/nothing") }
+                    try await server.withClient { _ = try await $0.page("/nothing") }
                 }
                 #expect(missing?.message.contains("404") == true)
             }

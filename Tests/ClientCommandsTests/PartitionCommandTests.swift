@@ -1,6 +1,7 @@
 import Holdfast
 import HoldfastTestKit
 import Testing
+import TimeTestKit
 
 extension ServedCommands {
     @Suite struct PartitionCommandTests {
@@ -14,7 +15,7 @@ extension ServedCommands {
                         try await client.withSession { session in
                             try await session.withPartitions(
                                 of: client.partitions(of: group), as: PartitionMember(name)
-                            ) { _ in try? await Task.sleep(for: .seconds(3_600)) }
+                            ) { _ in try? await Task.sleep(for: .forever) }
                         }
                     }
                 }
@@ -39,7 +40,7 @@ extension ServedCommands {
                 #expect(early.code == 1 && early.errors.contains("add --partitions N"))
                 #expect(await shell.run("partition", "configure", "jobs", "--partitions", "4").output == "OK\n")
                 #expect(await shell.run("partition", "list").output == "jobs\n")
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     try await withMembers(["ann"], of: "jobs", client) {
                         let table = try await wait(for: "ann  ████  4  0-3", shell, "partition", "table", "jobs")
                         #expect(table.output.hasPrefix("jobs: 4 partitions, 1 member, even\n"))
@@ -59,7 +60,7 @@ extension ServedCommands {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 _ = await shell.run("partition", "configure", "jobs", "--partitions", "4", "--approval", "rebalancing")
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     try await withMembers(["ann"], of: "jobs", client) {
                         _ = try await wait(for: "ann  ████  4", shell, "partition", "table", "jobs")
                         try await withMembers(["bob"], of: "jobs", client) {

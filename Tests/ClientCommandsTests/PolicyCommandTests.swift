@@ -1,6 +1,7 @@
 import Holdfast
 import HoldfastTestKit
 import Testing
+import TimeTestKit
 
 @testable import ClientCommands
 
@@ -50,7 +51,7 @@ extension ServedCommands {
                 #expect(
                     full.contains("the quota of prefix \"a/\" allows 1 keys") && full.contains("Nothing was changed"))
                 #expect(await shell.run("quota", "list").output.contains("1 of 1"))
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     let errors = await withTaskGroup(of: HoldfastError?.self) { group in
                         for _ in 0..<30 {
                             group.addTask {
@@ -74,12 +75,7 @@ extension ServedCommands {
                         #expect(error?.message.contains("\"a/\" allows 1 watchers") == true)
                         try await client.withWatch(of: "b") { _ in }
                     }
-                    var isAccepted = false
-                    for _ in 0..<600 where !isAccepted {
-                        try await Task.sleep(for: .milliseconds(100))
-                        isAccepted = (try? await client.withWatch(of: "a/2") { _ in true }) ?? false
-                    }
-                    #expect(isAccepted)
+                    try await eventually { (try? await client.withWatch(of: "a/2") { _ in true }) ?? false }
                 }
                 _ = await shell.run("quota", "delete", "prefix", "a/")
                 #expect(await shell.run("put", "a/2", "v").code == 0)
@@ -92,7 +88,7 @@ extension ServedCommands {
                 let top = await shell.run("top").output
                 #expect(top.contains("m0 is the only member.") && top.contains("| m0   | leader |"))
                 #expect(await shell.run("lock", "--who", "jobs").output == "lock jobs is free\n")
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     try await client.withSession { session in
                         try await session.withLock("jobs", label: "a\u{1B}[2J") { lock in
                             let who = await shell.run("lock", "--who", "jobs").output

@@ -4,6 +4,7 @@ import ServerConfiguration
 import TLS
 import TLSTestKit
 import Testing
+import TimeTestKit
 
 extension ServedCommands {
     /// Commands with a member that uses TLS and requires client certificates.
@@ -25,7 +26,7 @@ extension ServedCommands {
                 endpoint: "https://\(member.endpoint)",
                 environment: [
                     "HOLDFAST_CACERT": folder.certificate(authority), "HOLDFAST_CERT": folder.certificate(who),
-                    "HOLDFAST_CERT_KEY": folder.key(who), "HOLDFAST_TIMEOUT": "2s",
+                    "HOLDFAST_CERT_KEY": folder.key(who),
                 ])
         }
 
@@ -55,10 +56,16 @@ extension ServedCommands {
         }
 
         @Test func `strangers are not served, and not believed`() async throws {
-            let mallory = await shell(.mallory).run("get", "k")
-            #expect(mallory.code != 0 && mallory.errors.contains("TLS connection to the member failed"))
-            let sceptic = await shell(.ann, trusting: .stranger).run("get", "k")
-            #expect(sceptic.code != 0 && sceptic.errors.contains("certificate verify failed"))
+            for (shell, reason) in [
+                (shell(.mallory), "TLS connection to the member failed"),
+                (shell(.ann, trusting: .stranger), "certificate verify failed"),
+            ] {
+                await retryWithLongerTimes(from: .milliseconds(500)) { timeout in
+                    let result = await shell.run("get", "k", "--timeout", timeout.asArgument)
+                    #expect(result.code != 0)
+                    return result.errors.contains(reason)
+                }
+            }
             let lost = await TestShell(endpoint: "https://\(member.endpoint)").run(
                 "get", "k", "--cacert", "/nowhere/ca.pem")
             #expect(lost.code != 0 && lost.errors.contains("/nowhere/ca.pem"))

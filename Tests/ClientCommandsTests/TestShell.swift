@@ -2,6 +2,7 @@ import ClientCommands
 import LinuxSystem
 import ServerCommands
 import Synchronization
+import TimeTestKit
 
 /// Runs commands with prepared input and records their output.
 final class TestShell: Sendable {
@@ -39,9 +40,11 @@ final class TestShell: Sendable {
         (self.isTerminal, self.dialect) = (isTerminal, dialect)
         let lines = input.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Array.init)
         papers = Mutex(Papers(secrets: secrets, lines: lines))
-        self.environment = environment.merging(["HOLDFAST_ENDPOINTS": endpoint, "PATH": "/usr/bin:/bin"]) { own, _ in
-            own
-        }
+        let defaults = [
+            "HOLDFAST_ENDPOINTS": endpoint, "HOLDFAST_TIMEOUT": Duration.testTimeout.asArgument,
+            "PATH": "/usr/bin:/bin",
+        ]
+        self.environment = environment.merging(defaults) { own, _ in own }
         self.input = input
         self.linesMax = linesMax
         self.outputBeforeEnd = outputBeforeEnd
@@ -68,12 +71,7 @@ final class TestShell: Sendable {
 
     private func nextLine() -> [UInt8]? {
         if let line = papers.withLock({ $0.lines.isEmpty ? nil : $0.lines.removeFirst() }) { return line }
-        let deadline = ContinuousClock.now + .seconds(30)
-        while let text = outputBeforeEnd, ContinuousClock.now < deadline,
-            !papers.withLock({ $0.output.contains(text.utf8) })
-        {
-            Clocks.sleep(.milliseconds(10))
-        }
+        if let text = outputBeforeEnd { _ = waitUntil { papers.withLock { $0.output.contains(text.utf8) } } }
         return nil
     }
 
@@ -95,4 +93,9 @@ final class TestShell: Sendable {
 
     /// The standard output so far.
     var output: String { papers.withLock { String(decoding: $0.output, as: UTF8.self) } }
+}
+
+extension Duration {
+    /// The duration as the value of a flag.
+    var asArgument: String { "\(inMilliseconds)ms" }
 }

@@ -6,7 +6,7 @@ import TimeTestKit
 @Suite(.ownThread, .ownTime(.seconds(600))) struct ConnectionStateTests {
     @Test func `a client reports the state of its connection`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 var states = client.connectionStates.makeAsyncIterator()
                 let first = await states.next()
                 #expect(first == .connected)
@@ -16,7 +16,7 @@ import TimeTestKit
                 let error = await #expect(throws: HoldfastError.self) {
                     try await client.withSession { _ in
                         await server.advance(by: .seconds(60))
-                        try await Task.sleep(for: .seconds(60))
+                        try await Task.sleep(for: .forever)
                     }
                 }
                 #expect(error?.code == .sessionExpired)
@@ -32,7 +32,7 @@ import TimeTestKit
 
     @Test func `the states end with the client`() async throws {
         try await TestServer.run { server in
-            let client = HoldfastClient(try .init(endpoints: [server.endpoint]))
+            let client = HoldfastClient(try .forTests(server.endpoint))
             let running = Task.onOwnThread { try await client.run() }
             for await state in client.connectionStates {
                 #expect(state == .connected)

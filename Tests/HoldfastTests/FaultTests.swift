@@ -7,27 +7,27 @@ import TimeTestKit
 @Suite(.ownThread, .ownTime(.seconds(600))) struct FaultTests {
     @Test func `advancing time expires shorter leases, and no others`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
-                let lease = try await client.grantLease(timeToLive: .seconds(3_000))
+            try await server.withClient { client in
+                let lease = try await client.grantLease(timeToLive: .seconds(30_000))
                 try await client.put("long", "v", lease: lease.id)
                 let error = await #expect(throws: HoldfastError.self) {
                     try await client.withLock("job") { _ in
-                        try await client.put("short", "v", lease: client.grantLease(timeToLive: .seconds(900)).id)
-                        await server.advance(by: .seconds(1_000))
+                        try await client.put("short", "v", lease: client.grantLease(timeToLive: .seconds(9_000)).id)
+                        await server.advance(by: .seconds(10_000))
                         do throws(HoldfastError) {
                             try await client.put("k", "late")
                             Issue.record("the session is over")
                         } catch {
                             #expect(error.outcome == .notApplied)
                         }
-                        try await Task.sleep(for: .seconds(3_000))
+                        try await Task.sleep(for: .forever)
                     }
                 }
                 #expect(error?.code == .sessionExpired)
                 let keys = try await client.list(.all).content.map(\.key)
                 #expect(keys == ["long"])
                 let left = try await client.lease(lease.id).remaining
-                #expect(left > .seconds(1_900) && left <= .seconds(2_000))
+                #expect(left > .seconds(19_000) && left <= .seconds(20_000))
                 // The lock is free.
                 try await client.withSession { session in
                     let token = try await session.tryLock("job") { $0.token }
@@ -39,11 +39,11 @@ import TimeTestKit
 
     @Test func `a session survives steps of time that are shorter than its TTL`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 try await client.withSession(timeToLive: .seconds(600)) { session in
                     for _ in 0..<5 {
                         await server.advance(by: .seconds(400))
-                        while session.remaining < .seconds(500) { try await Task.sleep(for: .milliseconds(2)) }
+                        try await eventually { session.remaining >= .seconds(500) }
                     }
                     try await client.put("k", "v", lease: session.lease)
                 }
@@ -53,14 +53,14 @@ import TimeTestKit
 
     @Test func `a session that was ended is over for its client soon`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 let error = await #expect(throws: HoldfastError.self) {
                     try await client.withSession(timeToLive: .seconds(1)) { session in
                         try await client.put("k", "v", lease: session.lease)
                         await server.expireSession(session.lease)
                         let left = try await client.get("k").content
                         #expect(left == nil)
-                        try await Task.sleep(for: .seconds(60))
+                        try await Task.sleep(for: .forever)
                     }
                 }
                 #expect(error?.code == .sessionExpired)
@@ -70,22 +70,24 @@ import TimeTestKit
 
     @Test func `without a leader writes wait, and local reads do not`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 try await client.put("k", "1")
-                let begin = ContinuousClock.now
-                server.simulateLeaderLoss(for: .seconds(3))
-                while try await client.status().leader != nil {}
+                server.simulateLeaderLoss(for: .forever)
+                try await eventually { try await client.status().leader == nil }
                 let local = try await client.get("k", .local).content?.value
-                #expect(local == "1" && ContinuousClock.now - begin < .seconds(3))
+                #expect(local == "1")
+                let begin = ContinuousClock.now
+                // Replaces the former duration.
+                server.simulateLeaderLoss(for: .seconds(1))
                 try await client.put("k", "2")
-                #expect(ContinuousClock.now - begin > .milliseconds(2_900))
+                #expect(ContinuousClock.now - begin > .milliseconds(900))
             }
         }
     }
 
     @Test func `responses can be delayed, and calls survive the loss of their connections`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 try await client.put("k", "0")
                 server.delayResponses(by: .milliseconds(200))
                 let begin = ContinuousClock.now

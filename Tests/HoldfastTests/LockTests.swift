@@ -75,13 +75,15 @@ import TimeTestKit
 
     @Test func `what a former holder writes is rejected by the cluster`() async throws {
         try await withTestServer { client in
+            let released = Gate()
             let leaked = try await client.withLock("lock") { _ in
                 // The task continues after the lock has been released, and still sends its fencing token.
                 Task.onOwnThread {
-                    try await Task.sleep(for: .milliseconds(300))
+                    try await released.wait()
                     try await client.put("guarded", "late")
                 }
             }
+            released.open()
             let error = await #expect(throws: HoldfastError.self) { try await leaked.value }
             #expect(error?.outcome == .notApplied)
             #expect(error?.code == .sessionExpired || error?.code == .staleToken)
@@ -91,18 +93,22 @@ import TimeTestKit
     }
 
     @Test func `the task of a session ends with it`() async throws {
-        try await withTestServer { client in
-            let error = await #expect(throws: HoldfastError.self) {
-                try await client.withSession(timeToLive: .seconds(2)) { session in
-                    try await client.put("k", "v", lease: session.lease)
-                    // Another client revokes the lease.
-                    try await Task.detachedOnOwnThread { try await client.revoke(session.lease) }.value
-                    try await Task.sleep(for: .seconds(30))
+        try await TestServer.run { server in
+            try await server.withClient { client in
+                let error = await #expect(throws: HoldfastError.self) {
+                    try await client.withSession(timeToLive: .forever) { session in
+                        try await client.put("k", "v", lease: session.lease)
+                        // Another client revokes the lease.
+                        try await Task.detachedOnOwnThread { try await client.revoke(session.lease) }.value
+                        // The next renewal is due after a third of the TTL.
+                        await server.advance(by: .forever / 3)
+                        try await Task.sleep(for: .forever)
+                    }
                 }
+                #expect(error?.code == .sessionExpired)
+                let left = try await client.get("k").content
+                #expect(left == nil)
             }
-            #expect(error?.code == .sessionExpired)
-            let left = try await client.get("k").content
-            #expect(left == nil)
         }
     }
 
@@ -121,12 +127,16 @@ import TimeTestKit
             try await client.withLeaders(of: "office") { leaders in
                 var iterator = leaders.makeAsyncIterator()
                 #expect(try await iterator.next() == .some(nil))
+                let observed = Gate()
                 async let first: Void = client.withLeadership(of: "office", announcing: "ann") { leadership in
                     try await leadership.announce("ann, at her desk")
-                    try await Task.sleep(for: .milliseconds(300))
+                    try await observed.wait()
                 }
                 var seen: [String] = []
-                while let leader = try await iterator.next(), let leader { seen.append("\(leader.value)") }
+                while let leader = try await iterator.next(), let leader {
+                    seen.append("\(leader.value)")
+                    if leader.value == "ann, at her desk" { observed.open() }
+                }
                 try await first
                 #expect(seen.last == "ann, at her desk")
                 try await client.withLeadership(of: "office", announcing: "bob") { leadership in

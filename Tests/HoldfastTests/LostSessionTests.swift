@@ -1,31 +1,26 @@
 import Holdfast
 import HoldfastTestKit
-import Synchronization
+import LinuxSystem
 import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct LostSessionTests {
-    /// Records from within tasks when they ended.
-    private final class Watch: Sendable {
-        private let ended = Mutex<ContinuousClock.Instant?>(nil)
-
-        func end() { ended.withLock { $0 = .now } }
-        func time(since start: ContinuousClock.Instant) -> Duration? { ended.withLock { $0.map { $0 - start } } }
-    }
-
-    @Test func `a body that is cut off is cancelled before its lease can end`() async throws {
+    @Test(arguments: [false, true])
+    func `a body that is cut off is cancelled before its lease can end`(isServerPaused: Bool) async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
-                let watch = Watch()
-                let timeToLive = Duration.seconds(2)
-                let begun = ContinuousClock.Instant.now
-                do {
-                    try await client.withSession(timeToLive: timeToLive) { session in
-                        server.pause(for: .seconds(4))
+            try await server.withClient { client in
+                let cancellations = Tally()
+                let error = try await failure {
+                    try await client.withSession(timeToLive: .seconds(1)) { session in
+                        if isServerPaused {
+                            server.pause(for: .seconds(2))
+                        } else {
+                            server.delayResponses(by: .forever)
+                        }
                         do {
-                            try await Task.sleep(for: .seconds(30))
+                            try await Task.sleep(for: .forever)
                         } catch {
-                            watch.end()
+                            cancellations.add()
                             #expect(session.remaining == .zero)
                             // The client sends nothing more, even if the server is reachable again.
                             let late = await #expect(throws: HoldfastError.self) { try await client.put("k", "late") }
@@ -33,14 +28,15 @@ import TimeTestKit
                             throw error
                         }
                     }
-                    Issue.record("the session was lost")
-                } catch let error as HoldfastError {
-                    #expect(error.code == .sessionExpired)
                 }
-                let time = try #require(watch.time(since: begun))
-                // This takes less than two seconds on an idle machine. A busy one wakes up tasks late.
-                #expect(time < .seconds(20))
-                try await Task.sleep(for: .seconds(2))
+                #expect(error?.code == .sessionExpired && cancellations.count == 1)
+                if !isServerPaused {
+                    // No response arrived, so the client's own clock ended the session.
+                    server.delayResponses(by: .zero)
+                    server.closeConnections()
+                }
+                // A write that was sent before this one would be applied by now.
+                try await client.put("later", "")
                 let left = try await client.get("k").content
                 #expect(left == nil)
             }
@@ -49,19 +45,16 @@ import TimeTestKit
 
     @Test func `work that no renewal waits for does not cost a session`() async throws {
         try await withTestServer { client in
-            let revision = try await client.withSession(timeToLive: .seconds(1)) { session in
-                // Blocks all threads of the task pool for longer than the lease's TTL.
-                await withTaskGroup(of: Void.self) { group in
-                    for _ in 0..<12 { group.addTask { Self.calculate(for: .milliseconds(200)) } }
+            try await retryWithLongerTimes(from: .seconds(1)) { timeToLive in
+                let error = try await failure {
+                    try await client.withSession(timeToLive: timeToLive) { session in
+                        // Blocks the thread of this test's tasks for longer than the lease's TTL.
+                        Clocks.sleep(timeToLive * 2)
+                        _ = try await client.put("k", "v", lease: session.lease)
+                    }
                 }
-                return try await client.put("k", "v", lease: session.lease)
+                return error == nil
             }
-            #expect(revision.number > 1)
         }
-    }
-
-    private static func calculate(for time: Duration) {
-        let end = ContinuousClock.now + time
-        while .now < end {}
     }
 }

@@ -34,12 +34,12 @@ import TimeTestKit
 
     @Test func `a lease that was granted directly exists until it is revoked`() async throws {
         try await withTestServer { client in
-            let lease = try await client.grantLease(timeToLive: .milliseconds(59_500))
-            #expect(lease.timeToLive == .seconds(60))
+            let lease = try await client.grantLease(timeToLive: .milliseconds(3_599_500))
+            #expect(lease.timeToLive == .seconds(3_600))
             try await client.put("k", "v", lease: lease.id)
-            #expect(try await client.renew(lease.id) == .seconds(60))
+            #expect(try await client.renew(lease.id) == .seconds(3_600))
             let found = try await client.lease(lease.id, withKeys: true)
-            #expect(found.keys == ["k"] && found.remaining > .seconds(50) && found.timeToLive == .seconds(60))
+            #expect(found.keys == ["k"] && found.remaining > .seconds(3_000) && found.timeToLive == .seconds(3_600))
             #expect(try await client.leases() == [lease.id])
             try await client.revoke(lease.id)
             #expect(try await client.leases().isEmpty)
@@ -53,7 +53,7 @@ import TimeTestKit
     @Test func `every property of a key can be compared`() async throws {
         try await withTestServer { client in
             let made = try await client.put("k", "m")
-            let lease = try await client.grantLease(timeToLive: .seconds(60))
+            let lease = try await client.grantLease(timeToLive: .seconds(3_600))
             let changed = try await client.put("k", "m", lease: lease.id)
             let comparisons: [(Transaction.Comparison.Relation, Transaction.Comparison.Property, Bool)] = [
                 (.less, .value("n"), true), (.notEqual, .value("n"), true), (.greater, .value("n"), false),

@@ -7,11 +7,13 @@ import TimeTestKit
     @Test func `the outcome of a cancelled write can be queried`() async throws {
         try await withTestServer { client in
             try await client.put("k", "0")
-            var unknown = 0
-            for number in 1...50 {
-                let task = Task.onOwnThread { try await client.put("k", Value("\(number)")) }
+            var (number, unknown) = (0, 0)
+            // The scheduler decides whether a write is cancelled while it is in flight.
+            while number < 50 || unknown == 0 {
+                number += 1
+                let task = Task.onOwnThread { [number] in try await client.put("k", Value("\(number)")) }
                 // Sometimes before the request is sent, sometimes after.
-                if number % 2 == 0 { try await Task.sleep(for: .microseconds(20 * number)) }
+                if number % 2 == 0 { try await Task.sleep(for: .microseconds(20 * (number % 50))) }
                 task.cancel()
                 guard case .failure(let failure) = await task.result else { continue }
                 let error = try #require(failure as? HoldfastError)
@@ -31,19 +33,20 @@ import TimeTestKit
                 case .forgotten: Issue.record("it was asked about at once")
                 }
             }
-            #expect(unknown > 0)
         }
     }
 
     @Test func `an unreachable endpoint is named in time, and nothing is applied`() async throws {
-        var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])
-        configuration.requestTimeout = .seconds(1)
-        let client = HoldfastClient(configuration)
-        async let _ = client.run()
-        let error = await #expect(throws: HoldfastError.self) { try await client.put("k", "v") }
-        #expect(error?.code == .unavailable && error?.outcome == .notApplied)
-        #expect(error?.message.contains("127.0.0.1:1: connection refused") == true)
-        #expect(error?.message.contains("127.0.0.1:2: ") == true)
+        try await retryWithLongerTimes(from: .milliseconds(250)) { timeout in
+            var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])
+            configuration.requestTimeout = timeout
+            let error = try await failure {
+                try await HoldfastClient.connected(with: configuration) { _ = try await $0.put("k", "v") }
+            }
+            #expect(error?.outcome == .notApplied)
+            guard let error, error.code == .unavailable else { return false }
+            return error.message.contains("127.0.0.1:1: connection refused") && error.message.contains("127.0.0.1:2: ")
+        }
     }
 
     @Test(arguments: ["", "localhost", "https://a", "a:b", "a:99999"]) func `an invalid endpoint is rejected`(

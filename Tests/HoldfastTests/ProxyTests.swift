@@ -8,7 +8,7 @@ import TimeTestKit
 @Suite(.ownThread, .ownTime(.seconds(600))) struct ProxyTests {
     @Test func `a watch goes on when its stream is reset, whatever the code`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 try await client.withWatch(of: "k") { changes in
                     var iterator = changes.makeAsyncIterator()
                     for code in UInt32(0)...13 {
@@ -30,7 +30,7 @@ import TimeTestKit
 
     @Test func `who waits for a lock, an election or a message goes on waiting`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 try await client.topic("t").configure()
                 try await client.withLock("lock") { _ in
                     try await client.withLeadership(of: "office", announcing: "a") { _ in
@@ -47,6 +47,8 @@ import TimeTestKit
                                     }
                                 },
                             ]
+                            try await eventually { try await client.lockStatus("lock").waiters.count == 1 }
+                            try await eventually { try await client.count(.prefix("office/")).content == 2 }
                             for code: UInt32 in [2, 8, 0, 11, 7] {
                                 try await Task.sleep(for: .milliseconds(200))
                                 server.resetStreams(withCode: code)
@@ -67,22 +69,25 @@ import TimeTestKit
 
     @Test func `an idle client sends no pings, and notices a silent member all the same`() async throws {
         try await TestServer.run { server in
-            let line = try Line(to: server.endpoint)
-            defer { line.stop() }
-            var configuration = try HoldfastClient.Configuration(endpoints: [line.endpoint])
-            configuration.keepAliveInterval = .milliseconds(200)
-            configuration.keepAliveTimeout = .seconds(2)
-            try await HoldfastClient.connected(with: configuration) { client in
-                _ = try await client.get("k")
-                let before = await line.countCalls()
-                try await Task.sleep(for: .seconds(2))
-                let (calls, pings) = (await line.countCalls(), await line.countIdlePings())
-                #expect(calls > before && pings == 0)
-                var states = client.connectionStates.makeAsyncIterator()
-                let first = await states.next()
-                line.delayResponses(by: .seconds(60))
-                let next = await states.next()
-                #expect(first == .connected && next == .suspended)
+            try await retryWithLongerTimes(from: .seconds(1)) { timeout in
+                let line = try Line(to: server.endpoint)
+                defer { line.stop() }
+                var configuration = try HoldfastClient.Configuration.forTests(line.endpoint)
+                configuration.keepAliveInterval = .milliseconds(200)
+                configuration.keepAliveTimeout = timeout
+                return try await HoldfastClient.connected(with: configuration) { client in
+                    _ = try await client.get("k")
+                    let before = await line.countCalls()
+                    try await eventually { await line.countCalls() >= before + 8 }
+                    #expect(await line.countIdlePings() == 0)
+
+                    var states = client.connectionStates.makeAsyncIterator()
+                    guard await states.next() == .connected else { return false }
+                    line.delayResponses(by: .forever)
+                    let next = await states.next()
+                    #expect(next == .suspended)
+                    return true
+                }
             }
         }
     }

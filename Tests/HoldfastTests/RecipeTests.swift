@@ -70,7 +70,7 @@ import TimeTestKit
                 #expect(first == "1")
                 let revision = try await client.put("config/b", "2")
                 try await client.delete("config/a")
-                while cache.revision <= revision { try await Task.sleep(for: .milliseconds(5)) }
+                try await eventually { cache.revision > revision }
                 let keys = cache.all.map(\.key)
                 #expect(keys == ["config/b"])
             }
@@ -82,13 +82,11 @@ import TimeTestKit
         try await withTestServer { client in
             try await client.withRegistration(of: "services/a", as: "host:1") {
                 for _ in 0..<3 {
-                    while try await client.get("services/a").content == nil {
-                        try await Task.sleep(for: .milliseconds(5))
-                    }
+                    try await eventually { try await client.get("services/a").content != nil }
                     let lease = try #require(try await client.get("services/a").content?.lease)
                     try await client.revoke(lease)
                 }
-                while try await client.get("services/a").content == nil { try await Task.sleep(for: .milliseconds(5)) }
+                try await eventually { try await client.get("services/a").content != nil }
             }
             let left = try await client.get("services/a").content
             #expect(left == nil)

@@ -185,9 +185,7 @@ import TimeTestKit
                 }
             }
             func wait(for shares: [String: Int]) async throws {
-                while Dictionary(sharedState.names.map { ($0, 1) }, uniquingKeysWith: +) != shares {
-                    try await Task.sleep(for: .milliseconds(10))
-                }
+                try await eventually { Dictionary(sharedState.names.map { ($0, 1) }, uniquingKeysWith: +) == shares }
             }
             let ann = worker("ann")
             try await wait(for: ["ann": 12])

@@ -38,9 +38,11 @@ import TimeTestKit
 
     @Test func `calls that are made before the client runs wait for it`() async throws {
         try await TestServer.run { server in
-            let client = HoldfastClient(try .init(endpoints: [server.endpoint]))
+            let client = HoldfastClient(try .forTests(server.endpoint))
             async let early = client.put("k", "v")
+            let watching = Gate()
             async let watched: Value? = client.withWatch(of: "later") { changes in
+                watching.open()
                 for try await batch in changes {
                     for case .put(let keyValue, _) in batch.events { return keyValue.value }
                 }
@@ -49,11 +51,8 @@ import TimeTestKit
             try await Task.sleep(for: .milliseconds(100))
             let running = Task.onOwnThread { try await client.run() }
             _ = try await early
-            try await Task.sleep(for: .milliseconds(100))
-            while try await client.get("seen").content == nil {
-                try await client.put("later", "v")
-                try await client.put("seen", "")
-            }
+            try await watching.wait()
+            try await client.put("later", "v")
             #expect(try await watched == "v")
             running.cancel()
             try await running.value
@@ -67,7 +66,7 @@ import TimeTestKit
     {
         try await TestServer.run { server in
             let (signals, signal) = AsyncStream.makeStream(of: Void.self)
-            let client = HoldfastClient(try .init(endpoints: [server.endpoint])) {
+            let client = HoldfastClient(try .forTests(server.endpoint)) {
                 for await _ in signals { break }
                 if fails { throw CancellationError() }
             }
@@ -82,7 +81,7 @@ import TimeTestKit
 
     @Test func `a client that is never shut down can be cancelled`() async throws {
         let client = HoldfastClient(try .init(endpoints: ["127.0.0.1:1"])) {
-            try await Task.sleep(for: .seconds(3_600))
+            try await Task.sleep(for: .forever)
         }
         let running = Task.onOwnThread { try await client.run() }
         try await Task.sleep(for: .milliseconds(50))

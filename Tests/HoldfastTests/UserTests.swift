@@ -7,7 +7,7 @@ import TimeTestKit
 @Suite(.ownThread, .ownTime(.seconds(600))) struct UserTests {
     @Test func `a client logs in by itself, and again when its token has ended`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { anonymous in
+            try await server.withClient { anonymous in
                 try await anonymous.put("k", "1")
                 try await anonymous.users.add("root", password: "secret")
                 try await anonymous.users.grant("root", to: "root")
@@ -17,8 +17,7 @@ import TimeTestKit
                 #expect(rejection?.outcome == .notApplied)
             }
             for (password, isRight) in [("secret", true), ("guess", false)] {
-                var configuration = try HoldfastClient.Configuration(endpoints: [server.endpoint])
-                configuration.requestTimeout = .seconds(60)
+                var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
                 configuration.user = .init("root", password: password)
                 let client = HoldfastClient(configuration)
                 async let _ = client.run()
@@ -65,11 +64,9 @@ import TimeTestKit
 
     @Test func `a write with a lost response stays unknown when the new login fails`() async throws {
         try await Self.withUser { root, client, line in
-            line.delayResponses(by: .seconds(600))
+            line.delayResponses(by: .forever)
             let write = Task.onOwnThread { try await client.put("k", "2") }
-            for _ in 0..<6_000 where try await root.get("k").content?.value != "2" {
-                try await Task.sleep(for: .milliseconds(10))
-            }
+            try await eventually { try await root.get("k").content?.value == "2" }
             try await root.users.changePassword(of: "ann", to: "another")
             line.delayResponses(by: .zero)
             line.cut()
@@ -83,7 +80,7 @@ import TimeTestKit
         _ body: (_ root: HoldfastClient, _ client: HoldfastClient, Line) async throws -> Void
     ) async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { anonymous in
+            try await server.withClient { anonymous in
                 for name in ["root", "ann"] {
                     try await anonymous.users.add(name, password: "secret")
                     try await anonymous.users.grant("root", to: name)
@@ -93,7 +90,7 @@ import TimeTestKit
             let line = try Line(to: server.endpoint)
             defer { line.stop() }
             func configuration(_ name: String, _ endpoint: String) throws -> HoldfastClient.Configuration {
-                var configuration = try HoldfastClient.Configuration(endpoints: [endpoint])
+                var configuration = try HoldfastClient.Configuration.forTests(endpoint)
                 (configuration.user, configuration.requestTimeout) = (.init(name, password: "secret"), .seconds(120))
                 return configuration
             }

@@ -1,4 +1,5 @@
 import Holdfast
+import HoldfastTestKit
 import LinuxSystem
 import Server
 import ServerConfiguration
@@ -6,11 +7,15 @@ import Testing
 import TimeTestKit
 
 /// Progress notifications on request, from a member that sends none on its own during a test.
-@Suite(.ownThread, .ownTime(.seconds(120))) struct WatchProgressTests {
+@Suite(.ownThread, .ownTime(.seconds(600))) struct WatchProgressTests {
     private static func withDirectory(_ body: (ServerSettings) async throws -> Void) async throws {
         let name = "holdfast-progress-\(SystemRandom.seed())"
         var settings = EmbeddedMember.settings(dataDirectory: "/tmp/\(name)")
-        settings.watchProgressMilliseconds = 600_000
+        settings.watchProgressMilliseconds = Duration.forever.inMilliseconds
+        // A member that restarts gets the same port.
+        let port = try ReservedPort()
+        defer { withExtendedLifetime(port) {} }
+        settings.listenClientURLs[0].port = port.number
         defer { try? Directory.open("/tmp").removeTree(DirectoryItem(name: name, kind: .directory, size: 0)) }
         try await body(settings)
     }
@@ -18,9 +23,7 @@ import TimeTestKit
     private static func withEvents(
         at endpoint: String, _ body: (HoldfastClient, WatchEvents) async throws -> Void
     ) async throws {
-        var configuration = try HoldfastClient.Configuration(endpoints: [endpoint])
-        configuration.requestTimeout = .seconds(60)
-        try await HoldfastClient.connected(with: configuration) { client in
+        try await HoldfastClient.connected(with: .forTests(endpoint)) { client in
             try await client.withWatch(of: "k") { changes in try await body(client, changes) }
         }
     }
@@ -49,8 +52,6 @@ import TimeTestKit
                 let revision = try await client.put("other", "1")
                 member.stop()
                 changes.requestProgress()
-                var settings = settings
-                settings.listenClientURLs[0].port = try #require(UInt16(member.endpoint.split(separator: ":")[1]))
                 let next = try EmbeddedMember(settings)
                 defer { next.stop() }
                 var iterator = changes.makeAsyncIterator()

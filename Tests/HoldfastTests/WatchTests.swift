@@ -59,12 +59,14 @@ import TimeTestKit
 
     @Test func `a cancelled watch reports the cancellation`() async throws {
         try await withTestServer { client in
+            let started = Gate()
             let task = Task.onOwnThread {
                 try await client.withWatch(of: .all) { changes in
+                    started.open()
                     for try await _ in changes {}
                 }
             }
-            try await Task.sleep(for: .milliseconds(100))
+            try await started.wait()
             task.cancel()
             let error = await #expect(throws: HoldfastError.self) { try await task.value }
             #expect(error?.code == .cancelled)

@@ -74,11 +74,27 @@ public final class TestServer: Sendable {
 public func withTestServer<Result>(
     isolation: isolated (any Actor)? = #isolation, _ body: (HoldfastClient) async throws -> Result
 ) async throws -> Result {
-    try await TestServer.run { server in
-        var configuration = try HoldfastClient.Configuration(endpoints: [server.endpoint])
-        // A high timeout, so that tests do not fail on a busy machine.
+    try await TestServer.run { try await $0.withClient(body) }
+}
+
+extension TestServer {
+    /// Runs a client of this server while `body` runs.
+    @discardableResult
+    package func withClient<Result>(
+        isolation: isolated (any Actor)? = #isolation, _ body: (HoldfastClient) async throws -> Result
+    ) async throws -> Result {
+        try await HoldfastClient.connected(with: .forTests(endpoint), body)
+    }
+}
+
+extension HoldfastClient.Configuration {
+    /// A configuration with long timeouts, so that tests do not fail on a busy machine.
+    package static func forTests(_ endpoint: String) throws -> Self {
+        var configuration = try Self(endpoints: [endpoint])
         configuration.requestTimeout = .seconds(60)
-        return try await HoldfastClient.connected(with: configuration, body)
+        configuration.connectTimeout = .seconds(60)
+        configuration.keepAliveTimeout = .seconds(60)
+        return configuration
     }
 }
 

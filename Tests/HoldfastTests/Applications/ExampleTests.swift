@@ -76,7 +76,7 @@ import TimeTestKit
     @Test func `hooks get each request, its error and the state of connections`() async throws {
         try await TestServer.run { server in
             let (lines, calls, spans) = (Record<String>(), Record<String>(), Record<String>())
-            var configuration = try HoldfastClient.Configuration(endpoints: [server.endpoint])
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
             configuration.hooks.log = { lines.add($0.message) }
             configuration.hooks.measure = { calls.add("\($0.method) \($0.error?.code.name ?? "ok")") }
             configuration.hooks.trace = { method in

@@ -6,10 +6,15 @@ import TimeTestKit
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct LockFeatureTests {
     static func checkTimeout(_ client: HoldfastClient, holderLabel: String) async throws {
         try await client.withLock("b", label: "the holder") { lock in
-            let error = try await Task.detachedOnOwnThread {
-                try await failure { try await client.withLocks(["b", "a"], timeout: .milliseconds(500)) { _ in } }
-            }.value
-            #expect(error?.code == .lockTimeout && error?.holders.map(\.token) == [lock.token.number])
+            var error: HoldfastError?
+            // The timeout must not expire before the lock "a" is acquired.
+            try await retryWithLongerTimes(from: .milliseconds(500)) { timeout in
+                error = try await Task.detachedOnOwnThread {
+                    try await failure { try await client.withLocks(["b", "a"], timeout: timeout) { _ in } }
+                }.value
+                return error?.holders.map(\.token) == [lock.token.number]
+            }
+            #expect(error?.code == .lockTimeout)
             #expect(
                 error?.holders.map(\.label) == [holderLabel]
                     && error?.message.contains("held by \(holderLabel)") == true)
@@ -54,7 +59,7 @@ import TimeTestKit
 
     @Test func `a consumer that waits for its turn starts again when its lease is revoked`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 let (topic, seen, name) = (client.topic("events"), Record<Int64>(), "holdfast/consumers/events/one")
                 try await topic.configure()
                 try await topic.publish("first")
@@ -76,7 +81,7 @@ import TimeTestKit
 
     @Test func `a candidate stands again after it has lost the leadership`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { root in
+            try await server.withClient { root in
                 let client = root.withPrefix("app/")
                 var tokens: [Int64] = []
                 try await client.campaign(in: "election", announcing: "me", timeToLive: .seconds(600)) { leadership in

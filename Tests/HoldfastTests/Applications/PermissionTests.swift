@@ -7,7 +7,7 @@ import TimeTestKit
     @Test func `feeds, queues and transactions need the permissions that the manual names, and no others`() async throws
     {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 let users = client.users
                 for name in ["root", "app"] { try await users.add(name, password: "secret") }
                 try await users.addRole("app")
@@ -18,7 +18,7 @@ import TimeTestKit
                 for name in ["root", "app"] { try await users.grant(name, to: name) }
                 try await users.enableAuthentication()
             }
-            var configuration = try HoldfastClient.Configuration(endpoints: [server.endpoint])
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
             configuration.user = .init("app", password: "secret")
             try await HoldfastClient.connected(with: configuration) { client in
                 let feed = client.changeFeed("own", of: .prefix("data/"))

@@ -32,7 +32,7 @@ import TimeTestKit
 
     @Test func `the item of a lost worker comes back, and that worker can no longer write`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 let queue = client.queue("jobs")
                 try await queue.put("job")
                 for attempt in 1...2 {
@@ -61,7 +61,7 @@ import TimeTestKit
 
     @Test func `a failed item waits for its delay`() async throws {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 let queue = client.queue("jobs")
                 try await queue.put("job")
                 try await client.withSession {

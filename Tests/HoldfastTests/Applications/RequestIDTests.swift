@@ -8,7 +8,7 @@ import TimeTestKit
     @Test func `writes with an ID of the application happen once, also from another client hours later`() async throws {
         try await TestServer.run { server in
             func writeAll() async throws -> [Int64] {
-                try await HoldfastClient.connected(to: [server.endpoint]) { client in
+                try await server.withClient { client in
                     try await client.topic("events").configure()
                     try await client.uniqueNames(in: "users").define()
                     let put = try await client.put("order", "paid", id: RequestID("order 17 ü"))

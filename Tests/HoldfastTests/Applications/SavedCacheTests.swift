@@ -6,7 +6,7 @@ import TimeTestKit
 
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct SavedCacheTests {
     private static func configuration(_ server: TestServer) throws -> HoldfastClient.Configuration {
-        var configuration = try HoldfastClient.Configuration(endpoints: [server.endpoint])
+        var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
         configuration.requestTimeout = .seconds(1)
         return configuration
     }
@@ -15,14 +15,14 @@ import TimeTestKit
         let path = "/tmp/holdfast-cache-\(UInt64.random(in: 0 ... .max))"
         defer { try? FileManager.default.removeItem(atPath: path) }
         try await TestServer.run { server in
-            try await HoldfastClient.connected(to: [server.endpoint]) { client in
+            try await server.withClient { client in
                 for key in ["a", "b", "c"] { try await client.put(key, "old") }
                 try await client.withCache(of: .all, savedIn: path) { #expect(!$0.isFromFile) }
                 #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? UInt == 0o600)
                 try await client.delete("a")
                 try await client.put("b", "new")
                 // Until it is lifted, no request ends.
-                server.delayResponses(by: .seconds(3_600))
+                server.delayResponses(by: .forever)
                 let changes = Record<Key>()
                 try await HoldfastClient.connected(with: try Self.configuration(server)) { starting in
                     try await starting.withCache(of: .all, savedIn: path, onChange: { changes.add($0.key) }) { cache in
@@ -45,7 +45,7 @@ import TimeTestKit
         defer { try? FileManager.default.removeItem(atPath: path) }
         try await TestServer.run { server in
             let reasons = Record<String>()
-            var configuration = try HoldfastClient.Configuration(endpoints: [server.endpoint])
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
             configuration.hooks.log = { if $0.fields["file"] != nil { reasons.add($0.fields["reason"] ?? "") } }
             try await HoldfastClient.connected(with: configuration) { client in
                 try await client.put("a", "value")
@@ -67,7 +67,7 @@ import TimeTestKit
     @Test func `watches and caches that begin during an outage wait for longer than a request`() async throws {
         try await TestServer.run { server in
             try await HoldfastClient.connected(with: try Self.configuration(server)) { client in
-                server.delayResponses(by: .seconds(3_600))
+                server.delayResponses(by: .forever)
                 async let watched = client.withWatch(of: "a") { _ in true }
                 async let listed = client.withListAndWatch(of: "a") { _, _ in true }
                 async let cached = client.withCache(of: "a") { _ in true }

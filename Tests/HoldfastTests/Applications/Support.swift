@@ -1,10 +1,15 @@
 import Holdfast
 import Synchronization
 import Testing
+import TimeTestKit
 
-/// Waits until a condition is true. The suite's time limit ends a wait that is too long.
-func eventually(isolation: isolated (any Actor)? = #isolation, _ condition: () async throws -> Bool) async throws {
-    while try await !condition() { try await Task.sleep(for: .milliseconds(5)) }
+/// An event for which tasks can wait.
+final class Gate: Sendable {
+    private let isOpen = Atomic(false)
+
+    func open() { isOpen.store(true, ordering: .releasing) }
+
+    func wait() async throws { try await eventually { isOpen.load(ordering: .acquiring) } }
 }
 
 /// The error with which `body` fails; nil if it does not.

@@ -1,5 +1,6 @@
 import Foundation
 import Holdfast
+import HoldfastTestKit
 
 /// A real etcd server, if the machine has one. Tests how the library works with servers without Holdfast's own services.
 enum EtcdServer {
@@ -19,7 +20,7 @@ enum EtcdServer {
                 server.waitUntilExit()
             }
             guard try await serves(server, port) else { continue }
-            return try await HoldfastClient.connected(to: ["127.0.0.1:\(port)"], body)
+            return try await HoldfastClient.connected(with: .forTests("127.0.0.1:\(port)"), body)
         }
     }
 

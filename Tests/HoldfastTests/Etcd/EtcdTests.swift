@@ -56,10 +56,12 @@ struct EtcdTests {
     @Test func `what a former holder writes is rejected`() async throws {
         try await EtcdServer.run { client in
             try await client.withSession { session in
-                let afterLock = try await session.withLock("lock") { _ in Self.writeLater(client) }
+                let released = Gate()
+                let afterLock = try await session.withLock("lock") { _ in Self.write(after: released, client) }
                 let afterLeadership = try await session.withLeadership(of: "office", announcing: "a") { _ in
-                    Self.writeLater(client)
+                    Self.write(after: released, client)
                 }
+                released.open()
                 for late in [afterLock, afterLeadership] {
                     let error = await #expect(throws: HoldfastError.self) { try await late.value }
                     #expect(error?.code == .staleToken && error?.outcome == .notApplied)
@@ -71,9 +73,9 @@ struct EtcdTests {
     }
 
     /// The task continues after the scope has ended, and still sends its fencing token.
-    private static func writeLater(_ client: HoldfastClient) -> Task<Void, any Error> {
+    private static func write(after gate: Gate, _ client: HoldfastClient) -> Task<Void, any Error> {
         Task.onOwnThread {
-            try await Task.sleep(for: .milliseconds(300))
+            try await gate.wait()
             try await client.put("late", "")
         }
     }

@@ -10,7 +10,7 @@ import TimeTestKit
         async throws
     {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(with: Self.configuration(server.endpoint)) { observer in
+            try await HoldfastClient.connected(with: .forTests(server.endpoint)) { observer in
                 for trouble in Trouble.allCases {
                     var call = 1
                     while try await Self.run(scenario, trouble, at: call, server, observer) { call += 1 }
@@ -26,7 +26,7 @@ import TimeTestKit
         let name = "\(scenario)-\(trouble)-\(call)"
         let line = try Line(to: server.endpoint)
         line.plan(trouble.fault(on: server), at: call)
-        try await HoldfastClient.connected(with: configuration(line.endpoint)) { client in
+        try await HoldfastClient.connected(with: .forTests(line.endpoint)) { client in
             do {
                 try await scenario.run(Fixture(client: client, observer: observer, name: name))
             } catch {
@@ -42,9 +42,9 @@ import TimeTestKit
     func `who is cancelled at any call leaves nothing behind, also when its session goes on`(scope: Scope) async throws
     {
         try await TestServer.run { server in
-            try await HoldfastClient.connected(with: Self.configuration(server.endpoint)) { observer in
+            try await HoldfastClient.connected(with: .forTests(server.endpoint)) { observer in
                 let line = try Line(to: server.endpoint)
-                try await HoldfastClient.connected(with: Self.configuration(line.endpoint)) { client in
+                try await HoldfastClient.connected(with: .forTests(line.endpoint)) { client in
                     try await client.withSession(timeToLive: .seconds(3_600)) { session in
                         for call in 1... {
                             let name = "\(scope)-\(call)"
@@ -65,11 +65,5 @@ import TimeTestKit
                 }
             }
         }
-    }
-
-    private static func configuration(_ endpoint: String) throws -> HoldfastClient.Configuration {
-        var configuration = try HoldfastClient.Configuration(endpoints: [endpoint])
-        configuration.requestTimeout = .seconds(60)
-        return configuration
     }
 }

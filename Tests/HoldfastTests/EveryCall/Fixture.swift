@@ -1,6 +1,7 @@
 import Holdfast
 import HoldfastTestKit
 import Testing
+import TimeTestKit
 
 /// A client that experiences a fault, and another one that checks the result.
 struct Fixture: Sendable {
@@ -9,8 +10,8 @@ struct Fixture: Sendable {
     /// The name of all resources of this trial.
     let name: String
     let timeToLive = Duration.seconds(1)
-    /// How long other clients may have to wait for an abandoned resource: its TTL, plus delays on a busy machine.
-    let timeLimit = Duration.seconds(10)
+    /// How long other clients wait for an abandoned resource. If its session is still renewed, they wait in vain.
+    let timeLimit = Duration.testTimeout
 
     /// Runs the client's part and returns the error. An error that does not state the outcome fails the test.
     func attempt(_ work: @Sendable () async throws -> Void) async -> HoldfastError? {

@@ -1,5 +1,6 @@
 import Holdfast
 import Testing
+import TimeTestKit
 
 /// Uses of a scope or a recipe, with the conditions that must hold however they end.
 enum Scenario: CaseIterable {
@@ -178,7 +179,7 @@ enum Scenario: CaseIterable {
     private func partitions(_ fixture: Fixture) async throws {
         try await fixture.observer.partitions(of: fixture.name).configure(partitions: 2)
         _ = await fixture.attempt { try await workOnAll(fixture, fixture.client, timeToLive: fixture.timeToLive) }
-        try await workOnAll(fixture, fixture.observer, timeToLive: .seconds(10))
+        try await workOnAll(fixture, fixture.observer, timeToLive: .forever)
     }
 
     /// Takes part until it has worked on both partitions.
@@ -191,7 +192,7 @@ enum Scenario: CaseIterable {
                 try await session.withPartitions(of: group, as: PartitionMember("worker")) { partition in
                     try await client.put(Key("\(fixture.name)/\(partition.number)"), "")
                     if begun.add() == 2 { throw Done() }
-                    try await Task.sleep(for: .seconds(3_600))
+                    try await Task.sleep(for: .forever)
                 }
             }
         } catch is Done {}

@@ -41,7 +41,7 @@ final class Exchange {
     private func accept(_ client: Connection) {
         let proxied = ProxiedConnection(from: client, in: self)
         proxiedConnections[ObjectIdentifier(proxied)] = proxied
-        loop.connect(to: server, within: .seconds(5)) { outcome in
+        loop.connect(to: server, within: .seconds(60)) { outcome in
             guard case .connected(let server) = outcome else { return proxied.cut() }
             proxied.reach(server)
         }
