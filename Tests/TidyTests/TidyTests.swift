@@ -24,6 +24,9 @@ import Testing
     @Test("the sources contain no leftovers of unfinished work")
     func leftovers() { #expect(LeftoverCheck.violations(in: repository) == []) }
 
+    @Test("no test asserts an upper bound on wall-clock time")
+    func elapsedTime() { #expect(ElapsedTimeCheck.violations(in: repository) == []) }
+
     @Test("no file is longer than 500 lines")
     func sizes() { #expect(SizeCheck.violations(in: repository) == []) }
 
