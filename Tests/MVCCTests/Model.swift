@@ -15,7 +15,9 @@ struct Model {
     var events: [Event] = []
     var leases: Set<Int64> = [7, 8]
 
-    func isSystem(_ key: [UInt8]) -> Bool { key.starts(with: [0] + Array("holdfast/".utf8)) }
+    private static let systemPrefix = [0] + Array("holdfast/".utf8)
+
+    func isSystem(_ key: [UInt8]) -> Bool { key.starts(with: Self.systemPrefix) }
 
     func contains(_ range: KeyRange, _ key: [UInt8]) -> Bool {
         guard isSystem(range.key) == isSystem(key) else { return false }
