@@ -95,6 +95,7 @@ import TimeTestKit
         try ServedMember.withDirectory { directory in
             let member = try ServedMember(in: directory, adjusting: settings)
             do {
+                try member.raisePasswordPriority()
                 try prepare(member)
                 try body(member)
             } catch {
@@ -429,9 +430,8 @@ import TimeTestKit
             let user = try Client(member)
             try user.login("u", "the user's password")
             var (tries, reported) = (0, "")
-            // The member forgets five failures per second, so the number of attempts depends on their speed.
-            let deadline = ContinuousClock.now + .testTimeout
-            while ContinuousClock.now < deadline, reported != LoginFailures.rejection.message {
+            try member.keepLoginFailures()
+            while tries < 400, reported != LoginFailures.rejection.message {
                 let guesser = try Client(member)
                 for _ in 0..<20 where reported != LoginFailures.rejection.message {
                     reported = try guesser.reported(
@@ -439,7 +439,7 @@ import TimeTestKit
                     tries += 1
                 }
             }
-            #expect(reported == LoginFailures.rejection.message && tries > LoginFailures.freeCount, "\(tries)")
+            #expect(reported == LoginFailures.rejection.message && tries + 1 > LoginFailures.freeCount, "\(tries)")
             #expect(try user.put("k") == "ok")
         }
     }

@@ -109,7 +109,10 @@ import TimeTestKit
                 ([0, 1], "has no member with the peer URLs of \"m1\""), ([1], "lists only this member"),
                 ([1, 2], "connection refused"),
             ] {
-                let rejection = #expect(throws: StartError.self) { try cluster.start(1, among: list, .existing) }
+                let rejection = #expect(throws: StartError.self) {
+                    // The member tries to join for five seconds and two election timeouts.
+                    try cluster.start(1, among: list, .existing) { $0.electionMilliseconds = 1_000 }
+                }
                 #expect(rejection?.code == 1)
                 #expect(rejection?.message.contains(words) == true, "\(String(describing: rejection))")
             }

@@ -1,3 +1,4 @@
+import Determinism
 import Dispatch
 import LinuxSystem
 import MVCC
@@ -111,6 +112,23 @@ final class ServedMember {
         let done = DispatchSemaphore(value: 0)
         member.advance(by: duration, then: { done.signal() })
         try #require(done.wait(timeout: .now() + .milliseconds(Duration.testTimeout.inMilliseconds)) == .success)
+    }
+
+    /// Checks passwords at normal priority. On a busy machine the usual thread gets a ninth of the processor time of others.
+    func raisePasswordPriority() throws {
+        _ = try ask { member in
+            member.host.services.auth.passwordThread = try? WorkerThread(name: "passwords", for: member.loop)
+            return true
+        }
+    }
+
+    /// Records one failed login of this machine with a time in the future, so that the member forgets none during the test.
+    func keepLoginFailures() throws {
+        _ = try ask { member in
+            let host = SocketAddress.loopback(port: 0).origin
+            member.host.services.auth.failures.note(host, now: member.loop.now + Duration.forever)
+            return true
+        }
     }
 
     func watchStreamCount() throws -> Int { try ask { $0.host.services.watch.watchers?.streamCount ?? 0 } }
