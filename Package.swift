@@ -110,7 +110,10 @@ let shells: [Target] = [
     module("Observability"),
     module(
         "ServerConfiguration",
-        ["Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security", "TLS", "YAML"]
+        [
+            "Arguments", "Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security", "TLS",
+            "YAML",
+        ]
     ).unoptimised,
     module(
         "Services",
@@ -153,7 +156,8 @@ let shells: [Target] = [
             "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration",
         ]
     ).unoptimised,
-    module("LocalCluster", ["Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf"]).optimisedForSize,
+    module("LocalCluster", ["Arguments", "Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf"])
+        .optimisedForSize,
 ]
 
 // MARK: Test support
@@ -171,13 +175,13 @@ let support: [Target] = [
         "Simulation",
         [
             "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
-            "Bytes", "StorageTestKit",
+            "Bytes", "StorageTestKit", "Arguments",
         ]),
     testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"], path: "chaos/Network"),
     testSupport(
         "ChaosCore",
         [
-            "ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "Linearizability", "LinuxSystem",
+            "Arguments", "ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "Linearizability", "LinuxSystem",
             "LocalCluster",
         ],
         path: "chaos/Core"
@@ -190,7 +194,7 @@ let support: [Target] = [
             "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
             "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
             "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
-            "Observability", "Forwarder", "ServerCommands",
+            "Observability", "Forwarder", "ServerCommands", "Arguments",
         ]),
 ]
 
@@ -209,7 +213,7 @@ let programs: [Target] = [
     )
     .selfContained,
     program(
-        "SimulateCLI", ["LinuxSystem", "Simulation", "ModelChecking", "Bytes", mutations],
+        "SimulateCLI", ["Arguments", "LinuxSystem", "Simulation", "ModelChecking", "Bytes", mutations],
         path: "Sources/TestSupport/SimulateCLI"
     ).selfContained,
     program(
@@ -220,7 +224,7 @@ let programs: [Target] = [
             mutations,
         ],
         path: "chaos/Program"),
-    program("FuzzCLI", ["Fuzzing", "LinuxSystem"], path: "Sources/TestSupport/FuzzCLI"),
+    program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"], path: "Sources/TestSupport/FuzzCLI"),
 ]
 
 // MARK: Tests
@@ -233,7 +237,8 @@ let testTargets: [Target] = [
     tests("LinuxSystemTests", ["LinuxSystem", "TimeTestKit"]),
     tests(
         "SimulationTests",
-        ["Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC"], exclude: ["Seeds"]),
+        ["Arguments", "Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC"],
+        exclude: ["Seeds"]),
     tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
     tests("RaftTests", ["Raft", "ModelChecking", "Determinism", "Bytes"], exclude: ["Transcripts", "Vectors"]),
     tests("MVCCTests", ["MVCC", "MVCCTestKit", "Bytes"]),
@@ -254,7 +259,12 @@ let testTargets: [Target] = [
     tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
     tests("JSONTests", ["JSON"]),
     tests("YAMLTests", ["YAML"]),
-    tests("ArgumentsTests", ["Arguments"]),
+    tests(
+        "ArgumentsTests",
+        [
+            "Arguments", "ChaosCore", "ClientCommands", "Forwarder", "LocalCluster", "ServerCommands",
+            "ServerConfiguration", "Simulation",
+        ]),
     tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
     tests("WebSocketTests", ["WebSocket"]),
     tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),

@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// Which old revisions are compacted automatically.
 public enum AutoCompactionMode: Hashable, Sendable {
     case off
@@ -18,7 +20,7 @@ public enum AutoCompactionMode: Hashable, Sendable {
             guard number > 0, number <= 1 << 30 else { return nil }
             self = .periodic(number * 3_600_000)
         } else {
-            guard let nanoseconds = SettingsText.readDuration(retention), nanoseconds >= 0 else { return nil }
+            guard let nanoseconds = DurationText.nanoseconds(retention), nanoseconds >= 0 else { return nil }
             self = nanoseconds < 1_000_000 ? .off : .periodic(nanoseconds / 1_000_000)
         }
     }

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import YAML
 
 /// A configuration file in etcd's format, YAML or JSON: `--config-file`.
@@ -86,10 +87,13 @@ public struct ConfigurationFile {
         case .integer:
             guard let integer = scalar.integer else { break }
             return String(integer)
+        case .time:
+            if let integer = scalar.integer { return String(integer) }
+            if DurationText.nanoseconds(text) != nil, rule.accepts(text) { return text }
         case .duration:
             // A number without a unit is in nanoseconds, as in Go's decoder.
             if let nanoseconds = scalar.integer { return nanoseconds == 0 ? "0" : "\(nanoseconds)ns" }
-            if SettingsText.readDuration(text) != nil { return text }
+            if DurationText.nanoseconds(text) != nil { return text }
         }
         throw SettingsError(subject, "needs \(rule.shapeText), not \(SettingsText.quoted(text))")
     }

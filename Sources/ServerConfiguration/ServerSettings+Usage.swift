@@ -27,7 +27,7 @@ extension ServerSettings {
             The items of LIST and URLS are separated by commas. URLs have the form http://HOST:PORT or https://HOST:PORT. To
             listen, HOST is an IP address or localhost; elsewhere it may also be a name, which is resolved whenever a connection
             is made. Clients may also connect through a Unix socket: unix:///run/holdfast.sock, or unixs:// with TLS. TIME is a
-            number with a unit, such as 500ms, 10s or 1h30m.
+            number with a unit, such as 500ms, 10s, 1h30m or 7d. MS and SECONDS are a number or a TIME.
 
             Each flag can be set by a variable: --data-dir by HOLDFAST_DATA_DIR or ETCD_DATA_DIR. A flag overrides both, and
             HOLDFAST_DATA_DIR overrides ETCD_DATA_DIR. -name m1, -name=m1, --name m1 and --name=m1 are the same; if a flag is

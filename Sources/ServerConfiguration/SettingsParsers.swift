@@ -22,7 +22,4 @@ package enum SettingsParsers {
             member.peerURLs.map { "\(member.name)=\($0)" }
         }.joined(separator: ",")
     }
-
-    /// In nanoseconds.
-    package static func duration(_ text: String) -> Int64? { SettingsText.readDuration(text) }
 }

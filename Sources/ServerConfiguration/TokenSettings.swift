@@ -1,3 +1,4 @@
+internal import Arguments
 public import Security
 
 /// The tokens that users get when they log in with their password: `--auth-token` and its options.
@@ -51,7 +52,7 @@ public enum TokenSettings: Hashable, Sendable {
             case "priv-key": keyFile = halves[1].isEmpty ? nil : String(halves[1])
             case "pub-key": publicFile = halves[1].isEmpty ? nil : String(halves[1])
             case "ttl":
-                guard let nanoseconds = SettingsText.readDuration(String(halves[1])),
+                guard let nanoseconds = DurationText.nanoseconds(String(halves[1])),
                     SettingsLimits.tokenSeconds.contains(nanoseconds / 1_000_000_000)
                 else { throw SettingsError(subject, "ttl must be a duration from 1s to 8760h") }
                 seconds = nanoseconds / 1_000_000_000

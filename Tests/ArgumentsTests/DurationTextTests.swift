@@ -2,6 +2,20 @@ import Arguments
 import Testing
 
 @Suite struct DurationTextTests {
+    @Test(
+        "durations are read as Go reads them, and may have days",
+        arguments: [
+            ("0", 0), ("5s", 5_000_000_000), ("1h30m", 5_400_000_000_000), ("1.5s", 1_500_000_000), (".5ms", 500_000),
+            ("-2m", -120_000_000_000), ("100us", 100_000), ("100µs", 100_000), ("1.s", 1_000_000_000),
+            ("2562047h47m16.854775807s", Int64.max), ("2562047h47m16.854775808s", nil), ("", nil), ("5", nil),
+            ("s", nil),
+            (".s", nil), ("5 s", nil), ("5d", 432_000_000_000_000), ("5w", nil), ("--5s", nil), ("1e3s", nil),
+            ("9999999999999999999h", nil),
+        ] as [(String, Int64?)])
+    func durations(text: String, nanoseconds: Int64?) {
+        #expect(DurationText.nanoseconds(text) == nanoseconds)
+    }
+
     @Test(arguments: [
         ("5s", 5_000), ("1m30s", 90_000), ("1.5h", 5_400_000), ("250ms", 250), ("1d", 86_400_000), ("0s", 0),
         ("5", nil), ("", nil), ("s", nil), ("-5s", nil), ("5 s", nil), ("5x", nil), ("999999999h", nil),

@@ -56,7 +56,8 @@ import Testing
     @Test(
         "an invalid command line gives a one-line error with the allowed values, and exit code 2",
         arguments: [
-            (["--memebers", "3"], "unknown flag --memebers: use --members, --data"),
+            (["--memebers", "3"], "unknown flag --memebers: did you mean --members?"),
+            (["--colour"], "unknown flag --colour: use --members, --data"),
             (["up", "now"], "unexpected argument now: use only flags"),
             (["--members"], "--members requires a value"),
             (["--members="], "--members requires a value"),
@@ -70,7 +71,7 @@ import Testing
             (["--client-port", "65530", "--members", "9"], "use a number from 0 to 65526"),
             (["--client-port", "4000", "--peer-port", "4000"], "use the same ports"),
             (["--client-port", "4000", "--peer-port", "4002", "--members", "3"], "must be at least 3 apart"),
-            (["--election-timeout", "0"], "use a number from 1 to 50000"),
+            (["--election-timeout", "0"], "use a time from 1 to 50000 milliseconds"),
             (["--election-timeout", "499"], "499 and --heartbeat-interval 100 (100 and 1000 unless given)"),
             (["--heartbeat-interval=201"], "must be at least 5 heartbeats"),
             (["--heartbeat-interval=50", "--election-timeout=249"], "249 and --heartbeat-interval 50: the"),

@@ -32,7 +32,4 @@ package enum CommandParsers {
             notation.read(String(decoding: notation.write(bytes), as: UTF8.self)) == bytes
         }
     }
-
-    /// Parses a duration and formats it again.
-    package static func duration(_ text: String) -> String? { DurationText.read(text).map(DurationText.exact) }
 }

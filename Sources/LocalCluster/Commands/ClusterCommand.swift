@@ -46,6 +46,8 @@ extension ClusterCommand {
           --election-timeout MS     time without a heartbeat before an election, at least 5 heartbeats (default: \(MemberTiming.defaultElection))
           --fresh                   first delete the cluster in DIR with all its data
 
+        MS is a number of milliseconds, or a time with a unit, such as 2s.
+
         Without port flags, a new cluster of up to three members uses the client ports 2379, 22379 and 32379, and the peer
         ports 2380, 22380 and 32380; a larger one uses --client-port \(ClusterLayout.defaultClientPortBase). An existing cluster keeps its ports.
 

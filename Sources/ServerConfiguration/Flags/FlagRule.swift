@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// How a flag is handled.
 struct FlagRule: Hashable, Sendable {
     /// The type of the flag's value. Only a boolean value may be left out, and then means true.
@@ -6,6 +8,8 @@ struct FlagRule: Hashable, Sendable {
         case integer
         case boolean
         case duration
+        /// A time that etcd takes as a number of this unit. A duration is accepted too.
+        case time(TimeUnit)
     }
 
     enum Treatment: Hashable, Sendable {
@@ -58,16 +62,22 @@ struct FlagRule: Hashable, Sendable {
         case .integer: "an integer"
         case .boolean: "true or false"
         case .duration: "a duration such as 100ms, 5s or 1h30m"
+        case .time(let unit): "whole \(unit.rawValue), as a number or as a duration such as 5s"
         }
+    }
+
+    /// The value as an integer, which for a time is in the flag's unit.
+    func integer(_ value: String) -> Int64? {
+        if case .time(let unit) = shape { DurationText.count(value, of: unit) } else { SettingsText.readInteger(value) }
     }
 
     /// Whether `value` has the flag's type.
     func accepts(_ value: String) -> Bool {
         switch shape {
         case .text: true
-        case .integer: SettingsText.readInteger(value) != nil
+        case .integer, .time: integer(value) != nil
         case .boolean: SettingsText.readBool(value) != nil
-        case .duration: SettingsText.readDuration(value) != nil
+        case .duration: DurationText.nanoseconds(value) != nil
         }
     }
 
@@ -75,9 +85,9 @@ struct FlagRule: Hashable, Sendable {
     func areEqual(_ one: String, _ other: String) -> Bool {
         switch shape {
         case .text: one == other
-        case .integer: SettingsText.readInteger(one) == SettingsText.readInteger(other)
+        case .integer, .time: integer(one) == integer(other)
         case .boolean: SettingsText.readBool(one) == SettingsText.readBool(other)
-        case .duration: SettingsText.readDuration(one) == SettingsText.readDuration(other)
+        case .duration: DurationText.nanoseconds(one) == DurationText.nanoseconds(other)
         }
     }
 }

@@ -1,3 +1,5 @@
+internal import Arguments
+
 extension FlagTable {
     private static let noDiscovery =
         "there is no discovery service; use --initial-cluster or --discovery-srv"
@@ -44,10 +46,10 @@ extension FlagTable {
         FlagRule("discovery-password", .text, only: "", because: noDiscovery),
 
         FlagRule("proxy", .text, only: "off", because: noProxy),
-        FlagRule("proxy-failure-wait", .integer, meaningless: noProxy),
-        FlagRule("proxy-refresh-interval", .integer, meaningless: noProxy),
-        FlagRule("proxy-dial-timeout", .integer, meaningless: noProxy),
-        FlagRule("proxy-write-timeout", .integer, meaningless: noProxy),
-        FlagRule("proxy-read-timeout", .integer, meaningless: noProxy),
+        FlagRule("proxy-failure-wait", .time(.milliseconds), meaningless: noProxy),
+        FlagRule("proxy-refresh-interval", .time(.milliseconds), meaningless: noProxy),
+        FlagRule("proxy-dial-timeout", .time(.milliseconds), meaningless: noProxy),
+        FlagRule("proxy-write-timeout", .time(.milliseconds), meaningless: noProxy),
+        FlagRule("proxy-read-timeout", .time(.milliseconds), meaningless: noProxy),
     ]
 }

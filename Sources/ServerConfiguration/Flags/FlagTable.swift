@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// All flags that a member knows: its own, and those of etcd 3.4 to 3.6, so that none of these is ignored silently.
 ///
 /// A flag that is not in the table is rejected. A flag in the table has an effect,
@@ -22,8 +24,8 @@ enum FlagTable {
         FlagRule(.initialClusterState),
         FlagRule(.discoveryDomain),
         FlagRule(.discoveryService),
-        FlagRule(.heartbeatInterval, .integer),
-        FlagRule(.electionTimeout, .integer),
+        FlagRule(.heartbeatInterval, .time(.milliseconds)),
+        FlagRule(.electionTimeout, .time(.milliseconds)),
         FlagRule(.autoFinishUpgrade, .boolean),
         FlagRule(.leaderLeaseReads, .boolean),
         FlagRule(.snapshotCount, .integer),
@@ -49,7 +51,7 @@ enum FlagTable {
         FlagRule(.webPage, .boolean),
         FlagRule(.listenMetricsURLs),
         FlagRule(.authToken),
-        FlagRule(.authTokenTTL, .integer),
+        FlagRule(.authTokenTTL, .time(.seconds)),
         FlagRule(.bcryptCost, .integer),
         FlagRule(.logLevel),
         FlagRule(.logFormat),
@@ -57,32 +59,17 @@ enum FlagTable {
 
     /// The names most similar to `name`: at most three, with the smallest edit distance, which is limited to a third of the name's length.
     static func namesNear(_ name: String, among names: [String] = rules.map(\.name)) -> [String] {
-        let wanted = Array(name.utf8.prefix(64))
+        let wanted = String(decoding: name.utf8.prefix(64), as: UTF8.self)
         let distanceMax = max(2, wanted.count / 3)
         let near = names.compactMap { name -> (distance: Int, name: String)? in
-            guard abs(name.utf8.count - wanted.count) <= distanceMax else { return nil }
-            let distance = editDistance(wanted, Array(name.utf8))
+            guard abs(name.count - wanted.count) <= distanceMax else { return nil }
+            let distance = Suggestion.distance(wanted, name)
             // Typing errors are rare in the first letter. Without this rule a short name would be similar to any other.
-            guard distance <= distanceMax, distance < 2 || name.utf8.first == wanted.first else { return nil }
+            guard distance <= distanceMax, distance < 2 || name.first == wanted.first else { return nil }
             return (distance, name)
         }
         let nearest = near.map(\.distance).min()
         return near.filter { $0.distance == nearest }.map(\.name).sorted().prefix(3).map(\.self)
-    }
-
-    /// How many bytes must be inserted, deleted or replaced to turn one into the other.
-    private static func editDistance(_ one: [UInt8], _ other: [UInt8]) -> Int {
-        var row = Array(0...other.count)
-        for (line, byte) in one.enumerated() {
-            var diagonal = row[0]
-            row[0] = line + 1
-            for (column, otherByte) in other.enumerated() {
-                let above = row[column + 1]
-                row[column + 1] = min(diagonal + (byte == otherByte ? 0 : 1), above + 1, row[column] + 1)
-                diagonal = above
-            }
-        }
-        return row[other.count]
     }
 }
 

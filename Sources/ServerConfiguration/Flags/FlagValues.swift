@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// The supported flags that were given, with the subject for messages about each.
 struct FlagValues {
     private var given: [SupportedFlag: GivenFlag] = [:]
@@ -22,7 +24,7 @@ struct FlagValues {
         _ flag: SupportedFlag, in range: ClosedRange<Int64>, unit: String, else fallback: Int
     ) throws(SettingsError) -> Int {
         guard let text = text(flag) else { return fallback }
-        guard let value = SettingsText.readInteger(text), range.contains(value) else {
+        guard let value = given[flag]?.rule.integer(text), range.contains(value) else {
             throw SettingsError(
                 subject(flag),
                 "must be from \(range.lowerBound) to \(range.upperBound)\(unit), not \(SettingsText.quoted(text))")
@@ -35,7 +37,7 @@ struct FlagValues {
         _ flag: SupportedFlag, in range: ClosedRange<Int64>, else fallback: Int
     ) throws(SettingsError) -> Int {
         guard let text = text(flag) else { return fallback }
-        guard let value = SettingsText.readDuration(text), range.contains(value / 1_000_000) else {
+        guard let value = DurationText.nanoseconds(text), range.contains(value / 1_000_000) else {
             throw SettingsError(
                 subject(flag),
                 "must be from \(range.lowerBound)ms to \(range.upperBound)ms, not \(SettingsText.quoted(text))")

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Fuzzing
 internal import Glibc
 
@@ -28,7 +29,12 @@ enum FuzzCommand {
         guard target != nil || name == "all" else {
             throw FuzzError("unknown target \(name); run fuzz to list the targets", exitCode: 2)
         }
-        let options = try MutationRun.Options(takingFrom: &rest)
+        let options: MutationRun.Options?
+        do throws(UsageError) {
+            options = try Self.takeOptions(from: &rest)
+        } catch {
+            throw FuzzError("\(error)", exitCode: 2)
+        }
         guard let target else {
             guard rest.isEmpty else { throw FuzzError("fuzz all accepts only --runs N and --seed N", exitCode: 2) }
             self = .mutate(FuzzTarget.all, options ?? MutationRun.Options())
@@ -46,6 +52,29 @@ enum FuzzCommand {
         } else {
             self = .fuzz(target, flags: flags, folders: paths)
         }
+    }
+
+    private static let runs = Flag<Int>("runs", .number(in: 0...Int.max))
+    private static let seed = Flag<UInt64>("seed", .number(in: 0...UInt64(Int.max)))
+
+    /// Removes `--runs N` and `--seed N` from the arguments; all other flags are libFuzzer's. Returns nil if neither is present.
+    private static func takeOptions(from arguments: inout [String]) throws(UsageError) -> MutationRun.Options? {
+        let flags: [any FlagDescription] = [runs, seed]
+        var given = GivenArguments()
+        var rest = arguments[...]
+        while let argument = rest.popFirst() {
+            if flags.first(spelled: FlagSyntax.split(argument).spelling) == nil {
+                given.words.append(argument)
+            } else {
+                try given.takeFlag(argument, from: &rest, among: flags, syntax: FlagSyntax(repetition: .rejected))
+            }
+        }
+        arguments = given.words
+        guard !given.flags.isEmpty else { return nil }
+        var options = MutationRun.Options()
+        options.runs = try given.value(of: runs) ?? options.runs
+        options.seed = try given.value(of: seed) ?? options.seed
+        return options
     }
 
     private static func isFile(_ path: String) -> Bool {

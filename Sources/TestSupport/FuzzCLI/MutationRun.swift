@@ -7,23 +7,6 @@ enum MutationRun {
     struct Options: Hashable {
         var runs = 2_000
         var seed: UInt64 = 1
-
-        init() {}
-
-        /// Removes `--runs N` and `--seed N` from the arguments. Returns nil if neither is present.
-        init?(takingFrom arguments: inout [String]) throws(FuzzError) {
-            var wasGiven = false
-            for name in ["--runs", "--seed"] {
-                guard let place = arguments.firstIndex(of: name) else { continue }
-                guard place + 1 < arguments.count, let number = UInt64(arguments[place + 1]), number <= Int.max else {
-                    throw FuzzError("\(name) requires a number", exitCode: 2)
-                }
-                if name == "--runs" { runs = Int(number) } else { seed = number }
-                arguments.removeSubrange(place...(place + 1))
-                wasGiven = true
-            }
-            if !wasGiven { return nil }
-        }
     }
 
     static func run(_ targets: [FuzzTarget], _ options: Options) -> Int32 {

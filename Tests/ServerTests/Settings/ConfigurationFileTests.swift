@@ -175,7 +175,9 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
             notes == [
                 "warning: the settings come from e.yml alone; ignored: --name, --pre-vote, HOLDFAST_LOG_LEVEL, ETCD_NAME"
             ])
-        #expect(rejected("name: f", ["--heartbeat-interval=soon"]) == "--heartbeat-interval: needs an integer")
+        #expect(
+            rejected("name: f", ["--heartbeat-interval=soon"])
+                == "--heartbeat-interval: needs whole milliseconds, as a number or as a duration such as 5s")
         let (last, replaced) = try read("name: a\nName: b\ndata-dir: d")
         #expect(last.name == "b")
         #expect(replaced == ["warning: e.yml, line 2: Name replaces the same key of line 1"])
@@ -200,7 +202,10 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
             ),
             ("config-file: x", "e.yml, line 1: config-file: is not known"),
             ("name: a\n\nsnapshot-count: many", "e.yml, line 3: snapshot-count: needs an integer, not \"many\""),
-            ("heartbeat-interval: 0100", "e.yml, line 1: heartbeat-interval: needs an integer, not \"0100\""),
+            (
+                "heartbeat-interval: 0100",
+                "e.yml, line 1: heartbeat-interval: needs whole milliseconds, as a number or as a duration such as 5s, not \"0100\""
+            ),
             ("enable-grpc-gateway: 1x", "e.yml, line 1: enable-grpc-gateway: needs true or false, not \"1x\""),
             (
                 "grpc-keepalive-min-time: soon",

@@ -67,8 +67,13 @@ import Testing
     func meaningless() throws {
         for rule in FlagTable.rules {
             guard case .withoutMeaning(let reason) = rule.treatment else { continue }
-            let value = ["text", "7", "false", "7s"][
-                [.text, .integer, .boolean, .duration].firstIndex(of: rule.shape) ?? 0]
+            let value =
+                switch rule.shape {
+                case .text: "text"
+                case .integer, .time: "7"
+                case .boolean: "false"
+                case .duration: "7s"
+                }
             let (settings, notes) = try accepted(["--\(rule.name)=\(value)", "--data-dir=default.holdfast"])
             #expect(settings == ServerSettings())
             #expect(notes == ["information: --\(rule.name) is ignored: \(reason)"])
@@ -110,19 +115,6 @@ import Testing
         ])
     func meaning(argument: String, isAccepted: Bool) {
         #expect((rejection([argument]) == nil) == isAccepted)
-    }
-
-    @Test(
-        "durations are read as Go reads them",
-        arguments: [
-            ("0", 0), ("5s", 5_000_000_000), ("1h30m", 5_400_000_000_000), ("1.5s", 1_500_000_000), (".5ms", 500_000),
-            ("-2m", -120_000_000_000), ("100us", 100_000), ("100µs", 100_000), ("1.s", 1_000_000_000),
-            ("2562047h47m16.854775807s", Int64.max), ("2562047h47m16.854775808s", nil), ("", nil), ("5", nil),
-            ("s", nil),
-            (".s", nil), ("5 s", nil), ("5d", nil), ("--5s", nil), ("1e3s", nil), ("9999999999999999999h", nil),
-        ] as [(String, Int64?)])
-    func durations(text: String, nanoseconds: Int64?) {
-        #expect(SettingsText.readDuration(text) == nanoseconds)
     }
 
     @Test("near names are offered for mistakes, and none for nonsense")

@@ -104,7 +104,7 @@ import Testing
                 == "HOLDFAST_CLIENT_PORT: is not known; see holdfast serve --help")
         #expect(
             rejection([], environment: ["HOLDFAST_HEARTBEAT_INTERVAL": "soon"])
-                == "HOLDFAST_HEARTBEAT_INTERVAL: needs an integer")
+                == "HOLDFAST_HEARTBEAT_INTERVAL: needs whole milliseconds, as a number or as a duration such as 5s")
         let (_, etcd) = try accepted(
             ["--data-dir=d"],
             environment: [
@@ -205,7 +205,11 @@ import Testing
                 "--watch-progress-notify-interval: must be from 100ms to 86400000ms, not \"99ms\""
             ),
             (["--heartbeat-interval=0"], "--heartbeat-interval: must be from 1 to 10000 milliseconds, not \"0\""),
-            (["--heartbeat-interval=1s"], "--heartbeat-interval: needs an integer"),
+            (
+                ["--heartbeat-interval=1.5ms"],
+                "--heartbeat-interval: needs whole milliseconds, as a number or as a duration such as 5s"
+            ),
+            (["--snapshot-count=1s"], "--snapshot-count: needs an integer"),
             (
                 ["--heartbeat-interval=201"],
                 "--heartbeat-interval: needs --election-timeout to be at least five times as long, that is 1005 "

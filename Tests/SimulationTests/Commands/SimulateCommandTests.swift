@@ -1,5 +1,7 @@
-@testable import Simulation
+import Arguments
 import Testing
+
+@testable import Simulation
 
 @Suite struct SimulateCommandTests {
     @Test("one run, with its profile and its trace")
@@ -113,28 +115,28 @@ import Testing
         "an invalid command line is rejected with the reason",
         arguments: [
             ("fly", "unknown command fly; use"), ("--seed", "--seed requires a value"),
-            ("--seed x", "--seed x: must be a number"), ("--seed -1", "--seed -1: must be a number"),
-            ("--sed 1", "unknown flag or argument --sed"),
+            ("--seed x", "--seed x: use a number"), ("--seed -1", "--seed -1: use a number"),
+            ("--sed 1", "unknown flag --sed: did you mean --seed?"),
             ("--seed 1 --seeds 0..<2", "--seed and --seeds"), ("--profile full", "missing --seed N or --seeds"),
-            ("--seed 1 --profile rough", "--profile rough: must be one of light, full, long"),
+            ("--seed 1 --profile rough", "--profile rough: use light, full or long"),
             ("--seed 1 --jobs 2", "--jobs requires --seeds"),
             ("--seeds 0..<2 --trace", "--trace requires --seed"), ("--seeds 2", "--seeds 2: must be a range"),
             ("--seeds 2..<2", "--seeds 2..<2: must be a range"),
             ("--seeds 0..<9000000", "--seeds 0..<9000000: the limit"),
-            ("--seeds 0..<2 --jobs 0", "--jobs 0: must be a number from 1"),
+            ("--seeds 0..<2 --jobs 0", "--jobs 0: use a number from 1"),
             ("--seed 1 --trace=yes", "--trace takes no value"),
             ("--seed 1 --unmasked", "--unmasked requires --mutation"),
             ("shrink", "simulate shrink requires --seed"), ("mutations --fast --most 3", "--fast selects the seeds"),
-            ("mutations --most 0", "--most 0: must be a number from 1"),
-            ("--seed 1 --only x", "--only x: must be fault numbers"),
+            ("mutations --most 0", "--most 0: use a number from 1"),
+            ("--seed 1 --only x", "--only x: use fault numbers"),
             ("--seeds 0..<2 --only 1", "--only requires --seed"),
-            ("--seed 1 --clients 0", "--clients 0: must be a number from 1"),
+            ("--seed 1 --clients 0", "--clients 0: use a number from 1"),
             ("model-check --states 5", "simulate model-check requires a name"),
             ("model-check pair --all", "simulate model-check takes a name or"),
-            ("model-check pair --states 0", "--states 0: must be a number from 1"),
-            ("model-check pair term", "unknown flag or argument term"),
+            ("model-check pair --states 0", "--states 0: use a number from 1"),
+            ("model-check pair term", "unexpected argument term"),
             ("model-check --unmasked --all", "--unmasked requires --mutation"),
-            ("model-check pair --seed 1", "unknown flag or argument --seed"),
+            ("model-check pair --seed 1", "unknown flag --seed; see simulate help"),
             ("work --from 1", "work is an internal command"),
         ])
     func rejected(_ text: String, _ reason: String) {

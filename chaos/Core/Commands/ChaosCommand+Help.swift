@@ -37,7 +37,7 @@ extension ChaosCommand {
 
             Flags of run
               --nemesis A,B     faults to inject at the same time; none for no faults (default: kill)
-              --time S          length of the run in seconds, without the final reads, \(text(RunOptions.secondsAllowed)) (default: \(defaults.seconds))
+              --time T          length of the run without the final reads, such as 90 or 2m; \(text(RunOptions.secondsAllowed)) seconds (default: \(defaults.seconds))
               --members N       number of members, \(text(1...ClusterLayout.membersMax)) (default: \(defaults.members))
               --clients N       number of clients; each sends one request at a time, \(text(RunOptions.clientsAllowed)) (default: \(defaults.clients))
               --rate N          maximum requests per second of all clients, \(text(RunOptions.ratesAllowed)) (default: \(defaults.rate))

@@ -1,35 +1,61 @@
+internal import Arguments
 public import LocalCluster
 
 extension RunOptions {
-    /// Parses the arguments after `run`: a workload and flags, `--flag VALUE` or `--flag=VALUE`. If a flag is repeated, the last value counts.
+    private enum Flags {
+        static let nemeses = Flag(
+            "nemesis",
+            FlagValueType(
+                placeholder: "A,B",
+                allowed: "a list of \(Nemesis.allCases.map(\.rawValue).joined(separator: ", ")), or \(noNemesis)"
+            ) { readNemeses($0) })
+        static let time = Flag<Int>("time", .time(.seconds, in: secondsAllowed))
+        static let members = Flag<Int>("members", .number(in: 1...ClusterLayout.membersMax))
+        static let clients = Flag<Int>("clients", .number(in: clientsAllowed))
+        static let rate = Flag<Int>("rate", .number(in: ratesAllowed))
+        static let valueBytes = Flag<Int>("value-bytes", .number(in: valueBytesAllowed))
+        static let bug = Flag<InjectedBug>("break", .choice())
+        static let report = Flag("report", .text("FILE"))
+        static let etcd = Flag("etcd", .text("PATH"))
+        static let keepsData = Flag("keep")
+        static let hasNetworks = Flag(String(networksFlag.dropFirst(2)))
+    }
+
+    static let flags: [any FlagDescription] = [
+        Flags.nemeses, Flags.time, Flags.members, Flags.clients, Flags.rate, Flags.valueBytes, Flags.bug, Flags.report,
+        Flags.etcd, Flags.keepsData, Flags.hasNetworks, ChaosFlags.seed, ChaosFlags.data,
+    ]
+
+    /// Parses the arguments after `run`: a workload and flags.
     public init(_ arguments: [String]) throws(CommandError) {
         self.init()
-        var rest = arguments[...]
-        var workload: Workload?
-        while let argument = rest.popFirst() {
-            guard argument.hasPrefix("-") else {
-                guard workload == nil else {
-                    throw .usage("unexpected argument \(argument): only one workload is allowed")
-                }
-                workload = try Self.choice("workload", argument)
-                continue
-            }
-            let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-            if ["--keep", Self.networksFlag].contains(parts[0]) {
-                guard parts.count == 1 else { throw .usage("\(parts[0]) takes no value") }
-                if parts[0] == Self.networksFlag { hasNetworks = true } else { keepsData = true }
-                continue
-            }
-            guard Self.flags.contains(parts[0]) else {
-                throw .usage("unknown flag \(parts[0]); see chaos help")
-            }
-            guard let value = parts.count == 2 ? parts[1] : rest.popFirst() else {
-                throw .usage("\(parts[0]) requires a value")
-            }
-            try take(parts[0], value)
+        try ChaosFlags.parse(arguments, Self.flags, wordsMax: 1) { given throws(UsageError) in try read(given) }
+        try checkCombination()
+    }
+
+    private mutating func read(_ given: GivenArguments) throws(UsageError) {
+        guard let name = given.words.first else { throw given.problem("missing workload; see chaos list") }
+        guard let named = Workload(rawValue: name) else {
+            throw given.problem(
+                "unknown workload \(name); use one of \(Workload.allCases.map(\.rawValue).joined(separator: ", "))")
         }
-        guard let workload else { throw .usage("missing workload; see chaos list") }
-        self.workload = workload
+        workload = named
+        nemeses = try given.value(of: Flags.nemeses) ?? nemeses
+        seconds = try given.value(of: Flags.time) ?? seconds
+        members = try given.value(of: Flags.members) ?? members
+        clients = try given.value(of: Flags.clients) ?? clients
+        rate = try given.value(of: Flags.rate) ?? rate
+        valueBytes = try given.value(of: Flags.valueBytes)
+        injectedBug = try given.value(of: Flags.bug)
+        report = try given.value(of: Flags.report)
+        etcd = try given.value(of: Flags.etcd)
+        keepsData = try given.has(Flags.keepsData)
+        hasNetworks = try given.has(Flags.hasNetworks)
+        seed = try given.value(of: ChaosFlags.seed)
+        data = try given.value(of: ChaosFlags.data)
+    }
+
+    private func checkCombination() throws(CommandError) {
         guard rate * seconds <= Self.operationsMax else {
             throw .usage(
                 "--rate \(rate) with --time \(seconds): the limit is \(Self.operationsMax) requests in a run")
@@ -75,17 +101,6 @@ extension RunOptions {
         }
     }
 
-    /// Returns the case with this name.
-    private static func choice<Choice: RawRepresentable & CaseIterable>(
-        _ kind: String, _ name: String
-    ) throws(CommandError) -> Choice where Choice.RawValue == String {
-        guard let choice = Choice(rawValue: name) else {
-            let known = Choice.allCases.map(\.rawValue).joined(separator: ", ")
-            throw .usage("unknown \(kind) \(name); use one of \(known)")
-        }
-        return choice
-    }
-
     private func checkDamage() throws(CommandError) {
         guard nemeses == [.damage] else {
             throw .usage("--nemesis damage must be used alone: other faults would interrupt the repairs")
@@ -97,56 +112,13 @@ extension RunOptions {
         }
     }
 
-    private static let flags = [
-        "--nemesis", "--time", "--members", "--clients", "--rate", "--value-bytes", "--seed", "--data",
-        "--break", "--report", "--etcd",
-    ]
-
-    private mutating func take(_ flag: String, _ value: String) throws(CommandError) {
-        switch flag {
-        case "--nemesis": nemeses = try Self.nemeses(value)
-        case "--time": seconds = try Self.number(flag, value, Self.secondsAllowed)
-        case "--members": members = try Self.number(flag, value, 1...ClusterLayout.membersMax)
-        case "--clients": clients = try Self.number(flag, value, Self.clientsAllowed)
-        case "--rate": rate = try Self.number(flag, value, Self.ratesAllowed)
-        case "--value-bytes": valueBytes = try Self.number(flag, value, Self.valueBytesAllowed)
-        case "--break": injectedBug = try Self.choice("bug for --break:", value)
-        case "--seed":
-            guard let seed = UInt64(value) else {
-                throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
-            }
-            self.seed = seed
-        case "--etcd":
-            guard !value.isEmpty else { throw .usage("--etcd requires the path of an etcd program") }
-            etcd = value
-        case "--report":
-            guard !value.isEmpty else { throw .usage("--report requires a file") }
-            report = value
-        default:
-            guard !value.isEmpty else { throw .usage("--data requires a directory") }
-            data = value
-        }
-    }
-
-    private static func nemeses(_ value: String) throws(CommandError) -> [Nemesis] {
-        guard value != noNemesis else { return [] }
+    private static func readNemeses(_ text: String) -> [Nemesis]? {
+        guard text != noNemesis else { return [] }
         var nemeses: [Nemesis] = []
-        for name in value.split(separator: ",", omittingEmptySubsequences: false) {
-            guard let nemesis = Nemesis(rawValue: String(name)) else {
-                let known = Nemesis.allCases.map(\.rawValue).joined(separator: ", ")
-                throw .usage("--nemesis \(value): unknown nemesis \"\(name)\"; use one of \(known), or \(noNemesis)")
-            }
+        for name in text.split(separator: ",", omittingEmptySubsequences: false) {
+            guard let nemesis = Nemesis(rawValue: String(name)) else { return nil }
             if !nemeses.contains(nemesis) { nemeses.append(nemesis) }
         }
         return nemeses
-    }
-
-    private static func number(
-        _ flag: String, _ value: String, _ allowed: ClosedRange<Int>
-    ) throws(CommandError) -> Int {
-        guard let number = Int(value), allowed.contains(number) else {
-            throw .usage("\(flag) \(value): must be a number from \(allowed.lowerBound) to \(allowed.upperBound)")
-        }
-        return number
     }
 }

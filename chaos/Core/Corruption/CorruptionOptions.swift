@@ -1,3 +1,4 @@
+internal import Arguments
 public import LocalCluster
 
 /// The options of `chaos corrupt`.
@@ -14,23 +15,18 @@ public struct CorruptionOptions: Hashable, Sendable {
 
     public init() {}
 
+    private static let membersFlag = Flag(
+        "members",
+        FlagValueType(placeholder: "N", allowed: "3 or 5") { Int($0).flatMap { [3, 5].contains($0) ? $0 : nil } })
+    static let flags: [any FlagDescription] = [membersFlag, ChaosFlags.seed, ChaosFlags.data]
+
     /// Parses the arguments after `corrupt`.
     public init(_ arguments: [String]) throws(CommandError) {
-        var rest = arguments[...]
-        while let (flag, value) = try rest.popFlag(of: ["--members", "--seed", "--data"]) {
-            switch flag {
-            case "--members":
-                guard let number = Int(value), [3, 5].contains(number) else {
-                    throw .usage("--members \(value): must be 3 or 5")
-                }
-                members = number
-            case "--seed":
-                guard let number = UInt64(value) else {
-                    throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
-                }
-                seed = number
-            default: data = value
-            }
+        self.init()
+        try ChaosFlags.parse(arguments, Self.flags) { given throws(UsageError) in
+            members = try given.value(of: Self.membersFlag) ?? members
+            seed = try given.value(of: ChaosFlags.seed)
+            data = try given.value(of: ChaosFlags.data)
         }
     }
 

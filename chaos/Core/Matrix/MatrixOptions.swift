@@ -1,3 +1,4 @@
+internal import Arguments
 public import LocalCluster
 
 /// The options of `chaos all` and `chaos soak`.
@@ -18,49 +19,28 @@ public struct MatrixOptions: Hashable, Sendable {
     /// Parses the arguments after `all`.
     public init(_ arguments: [String]) throws(CommandError) {
         self.init()
-        try take(arguments, Self.flags + ["--resume"])
+        try take(arguments, data: ChaosFlags.data.withAlias("resume"))
     }
 
     /// Parses the arguments after `soak`, which has no time limit.
     public init(soak arguments: [String]) throws(CommandError) {
         self.init()
         seconds = Self.secondsAllowed.upperBound
-        try take(arguments, Self.flags)
+        try take(arguments, data: ChaosFlags.data)
     }
 
-    private static let flags = ["--time", "--run", "--seed", "--data"]
+    private static let time = Flag<Int>("time", .time(.seconds, in: secondsAllowed))
+    private static let runTime = Flag<Int>("run", .time(.seconds, in: RunOptions.damageSecondsMin...3_600))
+    /// All flags but that for the directory.
+    static let flags: [any FlagDescription] = [time, runTime, ChaosFlags.seed]
 
-    private mutating func take(_ arguments: [String], _ flags: [String]) throws(CommandError) {
-        var rest = arguments[...]
-        while let (flag, value) = try rest.popFlag(of: flags) {
-            switch flag {
-            case "--time": seconds = try Self.seconds(flag, value, Self.secondsAllowed)
-            case "--run": secondsPerRun = try Self.seconds(flag, value, RunOptions.damageSecondsMin...3_600)
-            case "--seed":
-                guard let number = UInt64(value) else {
-                    throw .usage("--seed \(value): must be a number from 0 to \(UInt64.max)")
-                }
-                seed = number
-            default:
-                data = value
-                resumes = flag == "--resume"
-            }
+    private mutating func take(_ arguments: [String], data directory: Flag<String>) throws(CommandError) {
+        try ChaosFlags.parse(arguments, Self.flags + [directory]) { given throws(UsageError) in
+            seconds = try given.value(of: Self.time) ?? seconds
+            secondsPerRun = try given.value(of: Self.runTime) ?? secondsPerRun
+            seed = try given.value(of: ChaosFlags.seed)
+            data = try given.value(of: directory)
+            resumes = given.flags[directory.name]?.origin == "--resume"
         }
-    }
-
-    /// Parses a number of seconds, or of minutes or hours with the suffix `m` or `h`.
-    private static func seconds(
-        _ flag: String, _ value: String, _ allowed: ClosedRange<Int>
-    ) throws(CommandError) -> Int {
-        let units = ["s": 1, "m": 60, "h": 3_600]
-        let unit = value.last.flatMap { units[String($0)] }
-        let number = Int(unit == nil ? value : String(value.dropLast())) ?? -1
-        let (seconds, overflow) = number.multipliedReportingOverflow(by: unit ?? 1)
-        guard !overflow, allowed.contains(seconds) else {
-            throw .usage(
-                "\(flag) \(value): must be from \(allowed.lowerBound)s to \(allowed.upperBound)s, such as 90s, 30m or 2h"
-            )
-        }
-        return seconds
     }
 }

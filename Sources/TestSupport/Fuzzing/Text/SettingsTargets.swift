@@ -1,3 +1,4 @@
+internal import Arguments
 internal import ClientCommands
 internal import Forwarder
 internal import LocalCluster
@@ -143,9 +144,9 @@ enum SettingsTargets {
         if let members = SettingsParsers.members(text) {
             try require(SettingsParsers.members(members) == members, "members that were read and written are the same")
         }
-        _ = SettingsParsers.duration(text)
-        if let duration = CommandParsers.duration(text) {
-            try require(CommandParsers.duration(duration) != nil, "a time that was read and written is one")
+        _ = DurationText.count(text, of: .milliseconds)
+        if let duration = DurationText.read(text).map(DurationText.exact) {
+            try require(DurationText.read(duration) != nil, "a time that was read and written is one")
         }
         _ = CommandParsers.transaction(text)
         try require(CommandParsers.notationsAreReversible(input), "keys and values are read as they were written")

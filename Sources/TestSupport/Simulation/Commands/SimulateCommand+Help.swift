@@ -59,6 +59,8 @@ extension SimulateCommand {
           --drift PPM       maximum clock drift in parts per million, 0 to 50000 (default: 0)
           --seed N          (default: 0)
 
+        A time may also have a unit, such as 500ms, 10s or 1h30m.
+
         Examples
           swift run -c release simulate --seed 4711 --trace
           swift run -c release simulate --seeds '0..<1000'

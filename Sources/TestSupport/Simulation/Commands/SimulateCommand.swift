@@ -1,3 +1,7 @@
+public import Arguments
+
+private typealias Flags = SimulateFlags
+
 /// The parsed command line of `simulate`.
 public enum SimulateCommand: Hashable, Sendable {
     case help
@@ -45,55 +49,48 @@ public enum SimulateCommand: Hashable, Sendable {
     // MARK: Runs
 
     private static func runs(_ arguments: [String]) throws(UsageError) -> SimulateCommand {
-        let flags = try Flags(
-            arguments,
-            valued: Set(["--seed", "--seeds", "--profile", "--jobs", "--minutes", "--twice", "--mutation"] + cutFlags),
-            switches: ["--trace", "--canary", "--unmasked"])
-        switch (try flags.number("--seed"), flags["--seeds"]) {
-        case (let seed?, nil): return .run(try run(seed, flags))
-        case (nil, let seeds?): return .campaign(try campaign(seeds, flags))
+        let given = try Flags.split(arguments, Flags.ofRuns)
+        switch (try given.value(of: Flags.seed), try given.value(of: Flags.seeds)) {
+        case (let seed?, nil): return .run(try run(seed, given))
+        case (nil, let seeds?): return .campaign(try campaign(seeds, given))
         case (_?, _?): throw UsageError("--seed and --seeds cannot be combined")
         case (nil, nil): throw UsageError("missing --seed N or --seeds A..<B; see simulate help")
         }
     }
 
-    private static func run(_ seed: UInt64, _ flags: Flags) throws(UsageError) -> RunRequest {
-        for flag in ["--jobs", "--minutes", "--twice"] where flags[flag] != nil {
-            throw UsageError("\(flag) requires --seeds")
+    private static func run(_ seed: UInt64, _ given: GivenArguments) throws(UsageError) -> RunRequest {
+        for flag: any FlagDescription in [Flags.jobs, Flags.minutes, Flags.twice] where given.contains(flag) {
+            throw UsageError("--\(flag.name) requires --seeds")
         }
         var request = RunRequest(seed: seed)
-        request.profile = try flags.choice("--profile", Profile.self) ?? .full
-        request.isTraced = flags.has("--trace")
-        request.cut = try cut(flags)
-        request.mutation = try mutation(flags)
+        request.profile = try given.value(of: Flags.profile) ?? .full
+        request.isTraced = try given.has(Flags.isTraced)
+        request.cut = try cut(given)
+        request.mutation = try mutation(given)
         return request
     }
 
-    private static func campaign(_ seeds: String, _ flags: Flags) throws(UsageError) -> CampaignOptions {
-        guard !flags.has("--trace") else { throw UsageError("--trace requires --seed") }
-        for flag in cutFlags where flags[flag] != nil { throw UsageError("\(flag) requires --seed") }
+    private static func campaign(_ seeds: String, _ given: GivenArguments) throws(UsageError) -> CampaignOptions {
+        for flag in [Flags.isTraced] + Flags.ofCut where given.contains(flag) {
+            throw UsageError("--\(flag.name) requires --seed")
+        }
         var options = CampaignOptions(seeds: try range(seeds))
-        options.profile = try flags.choice("--profile", Profile.self) ?? .full
-        options.jobs = try flags.count("--jobs", jobsAllowed)
-        options.minutes = try flags.count("--minutes", 1...10_000)
-        options.twice = try flags.choice("--twice", CampaignOptions.Twice.self) ?? .hundredth
-        options.hasCanary = flags.has("--canary")
-        options.mutation = try mutation(flags)
+        options.profile = try given.value(of: Flags.profile) ?? .full
+        options.jobs = try given.value(of: Flags.jobs)
+        options.minutes = try given.value(of: Flags.minutes)
+        options.twice = try given.value(of: Flags.twice) ?? .hundredth
+        options.hasCanary = try given.has(Flags.hasCanary)
+        options.mutation = try mutation(given)
         return options
     }
 
-    static let jobsAllowed = 1...256
-
-    static func mutation(_ flags: Flags) throws(UsageError) -> ChosenMutation? {
-        guard let id = flags["--mutation"] else {
-            guard !flags.has("--unmasked") else { throw UsageError("--unmasked requires --mutation") }
+    static func mutation(_ given: GivenArguments) throws(UsageError) -> ChosenMutation? {
+        let isUnmasked = try given.has(Flags.isUnmasked)
+        guard let id = try given.value(of: Flags.mutation) else {
+            guard !isUnmasked else { throw UsageError("--unmasked requires --mutation") }
             return nil
         }
-        // The ID is printed in commands that users copy.
-        guard !id.isEmpty, id.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber) }) else {
-            throw UsageError("--mutation \(id): must be an ID such as Z21")
-        }
-        return ChosenMutation(id, isUnmasked: flags.has("--unmasked"))
+        return ChosenMutation(id, isUnmasked: isUnmasked)
     }
 
     private static func range(_ text: String) throws(UsageError) -> Range<UInt64> {
@@ -114,65 +111,53 @@ public enum SimulateCommand: Hashable, Sendable {
 
     // MARK: Parts of runs
 
-    private static let cutFlags = ["--only", "--clients", "--watchers", "--holders", "--milliseconds"]
-
-    private static func cut(_ flags: Flags) throws(UsageError) -> Cut {
+    private static func cut(_ given: GivenArguments) throws(UsageError) -> Cut {
         var cut = Cut()
-        if let text = flags["--only"] {
-            guard let faults = Cut.faults(text) else {
-                throw UsageError(
-                    "--only \(text): must be fault numbers, such as 3,7/2 (/2 halves the time of fault 7), or none")
-            }
-            cut.faults = faults
-        }
-        cut.clients = try flags.count("--clients", 1...1_000)
-        cut.watchers = try flags.count("--watchers", 0...1_000)
-        cut.holders = try flags.count("--holders", 0...1_000)
-        cut.milliseconds = try flags.number("--milliseconds", 0...1_000_000_000)
+        cut.faults = try given.value(of: Flags.only)
+        cut.clients = try given.value(of: Flags.clients)
+        cut.watchers = try given.value(of: Flags.watchers)
+        cut.holders = try given.value(of: Flags.holders)
+        cut.milliseconds = try given.value(of: Flags.milliseconds)
         return cut
     }
 
     private static func shrink(_ arguments: some Collection<String>) throws(UsageError) -> ShrinkOptions {
-        let flags = try Flags(
-            arguments, valued: Set(["--seed", "--profile", "--mutation", "--svg"] + cutFlags), switches: ["--unmasked"])
-        guard let seed = try flags.number("--seed") else { throw UsageError("simulate shrink requires --seed N") }
-        return ShrinkOptions(run: try run(seed, flags), svg: flags["--svg"])
+        let given = try Flags.split(arguments, Flags.ofShrink)
+        guard let seed = try given.value(of: Flags.seed) else { throw UsageError("simulate shrink requires --seed N") }
+        return ShrinkOptions(run: try run(seed, given), svg: try given.value(of: Flags.svg))
     }
 
     // MARK: Mutations
 
     private static func mutations(_ arguments: some Collection<String>) throws(UsageError) -> MutationOptions {
-        let flags = try Flags(arguments, valued: ["--row", "--most", "--profile", "--jobs"], switches: ["--fast"])
+        let given = try Flags.split(arguments, Flags.ofMutations)
         var options = MutationOptions()
-        options.id = flags["--row"]
-        options.isFast = flags.has("--fast")
-        if options.isFast, flags["--most"] != nil || flags["--profile"] != nil {
+        options.id = try given.value(of: Flags.row)
+        options.isFast = try given.has(Flags.isFast)
+        if options.isFast, given.contains(Flags.most) || given.contains(Flags.profile) {
             throw UsageError("--fast selects the seeds and the profile; remove --most and --profile")
         }
-        options.most = try flags.number("--most", MutationOptions.seedsMostAllowed) ?? options.most
-        options.profile = try flags.choice("--profile", Profile.self) ?? .full
-        options.jobs = try flags.count("--jobs", jobsAllowed)
+        options.most = try given.value(of: Flags.most) ?? options.most
+        options.profile = try given.value(of: Flags.profile) ?? .full
+        options.jobs = try given.value(of: Flags.jobs)
         return options
     }
 
     // MARK: Workers
 
     private static func work(_ arguments: some Collection<String>) throws(UsageError) -> SimulateCommand {
-        let flags = try Flags(
-            arguments,
-            valued: Set(["--parent", "--from", "--below", "--stride", "--profile", "--mutation"] + cutFlags),
-            switches: ["--stop", "--record", "--canary", "--unmasked"])
-        guard let parent = try flags.number("--parent", 1...UInt64(Int32.max)), let first = try flags.number("--from"),
-            let end = try flags.number("--below"), let stride = try flags.number("--stride"),
-            let profile = try flags.choice("--profile", Profile.self)
+        let given = try Flags.split(arguments, Flags.ofWorker)
+        guard let parent = try given.value(of: Flags.parent), let first = try given.value(of: Flags.first),
+            let end = try given.value(of: Flags.end), let stride = try given.value(of: Flags.stride),
+            let profile = try given.value(of: Flags.profile)
         else { throw UsageError("\(workName) is an internal command") }
         var order = WorkerOrder(SeedSlice(from: first, below: end, stride: stride), profile: profile)
-        order.mutation = try mutation(flags)
-        order.stopsAtViolation = flags.has("--stop")
-        order.records = flags.has("--record")
-        order.cut = try cut(flags)
-        order.hasCanary = flags.has("--canary")
-        return .work(order, parent: Int32(parent))
+        order.mutation = try mutation(given)
+        order.stopsAtViolation = try given.has(Flags.stops)
+        order.records = try given.has(Flags.records)
+        order.cut = try cut(given)
+        order.hasCanary = try given.has(Flags.hasCanary)
+        return .work(order, parent: parent)
     }
 }
 
@@ -183,9 +168,6 @@ public struct ScopeRequest: Hashable, Sendable {
         case one(String)
         case all
     }
-
-    /// Limit of the state numbers.
-    static let statesAllowed = 1...Int(UInt32.max)
 
     public var subject = Subject.list
     /// The maximum number of states; nil for the limit of each scope.
@@ -198,23 +180,18 @@ public struct ScopeRequest: Hashable, Sendable {
 
     /// - Parameter arguments: those after `model-check`.
     init(_ arguments: some Collection<String>) throws(UsageError) {
-        var rest = Array(arguments)[...]
-        if let name = rest.first, !name.hasPrefix("-") {
-            subject = .one(name)
-            rest.removeFirst()
-        }
-        let flags = try Flags(
-            rest, valued: ["--states", "--mutation"], switches: ["--all", "--consequences", "--unmasked"])
-        if flags.has("--all") {
+        let given = try Flags.split(arguments, Flags.ofModelCheck, wordsMax: 1)
+        if let name = given.words.first { subject = .one(name) }
+        if try given.has(Flags.isAll) {
             guard subject == .list else { throw UsageError("simulate model-check takes a name or --all, not both") }
             subject = .all
         }
-        guard subject != .list || rest.isEmpty else {
+        guard subject != .list || arguments.isEmpty else {
             throw UsageError("simulate model-check requires a name or --all; without arguments it lists the names")
         }
-        states = try flags.count("--states", Self.statesAllowed)
-        seeksConsequences = flags.has("--consequences")
-        mutation = try SimulateCommand.mutation(flags)
+        states = try given.value(of: Flags.states)
+        seeksConsequences = try given.has(Flags.seeksConsequences)
+        mutation = try SimulateCommand.mutation(given)
     }
 
     /// The command that repeats this search for one scope.

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Replica
 internal import Storage
 
@@ -21,17 +22,14 @@ public struct LeaseBenchmarkOptions: Hashable, Sendable {
 
     /// - Parameter arguments: those after `leases`.
     init(_ arguments: some Collection<String>) throws(UsageError) {
-        let flags = try Flags(
-            arguments,
-            valued: ["--seed", "--leases", "--seconds", "--kill-every", "--down", "--election", "--drift"], switches: []
-        )
-        seed = try flags.number("--seed") ?? seed
-        leases = try flags.count("--leases", 1...1_000_000) ?? leases
-        seconds = try flags.count("--seconds", 1...100_000) ?? seconds
-        killMilliseconds = try flags.number("--kill-every", 0...1_000_000) ?? killMilliseconds
-        downMilliseconds = try flags.number("--down", 1...1_000_000) ?? downMilliseconds
-        electionMilliseconds = try flags.number("--election", 20...50_000) ?? electionMilliseconds
-        driftMax = try flags.count("--drift", 0...50_000) ?? driftMax
+        let given = try SimulateFlags.split(arguments, SimulateFlags.ofLeases)
+        seed = try given.value(of: SimulateFlags.seed) ?? seed
+        leases = try given.value(of: SimulateFlags.leases) ?? leases
+        seconds = try given.value(of: SimulateFlags.seconds) ?? seconds
+        killMilliseconds = try given.value(of: SimulateFlags.killInterval) ?? killMilliseconds
+        downMilliseconds = try given.value(of: SimulateFlags.downTime) ?? downMilliseconds
+        electionMilliseconds = try given.value(of: SimulateFlags.electionTimeout) ?? electionMilliseconds
+        driftMax = try given.value(of: SimulateFlags.drift) ?? driftMax
     }
 
     /// The simulated cluster: three members, no other clients, and no faults except the kills.
