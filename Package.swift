@@ -120,7 +120,7 @@ let shells: [Target] = [
         [
             "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
             "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
-            "EtcdFiles",
+            "EtcdFiles", "Storage",
         ]),
     module("BackupArchive", ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica"])
         .optimisedForSize,

@@ -29,7 +29,6 @@ final class MemberInMemory {
         host = try ServiceHost(
             settings, EventLoop(), Logger(component: "test", now: { 0 }, sink: { _ in }), responseBytesMax: 1 << 20)
         let id = MemberID(1)
-        (host.id, host.clusterID) = (id, 7)
         let members = Configuration(voters: [id], addresses: [.init(member: id, peerURLs: ["http://127.0.0.1:2380"])])
         var options = Replica.Options()
         options.requestsPendingMax = Self.requestsPendingMax
@@ -44,9 +43,9 @@ final class MemberInMemory {
         }
         guard case .ready(let node, _, let operations) = progress else { throw NotStarted() }
         self.operations = operations
-        host.start(node)
+        host.start(node, clusterID: 7)
         for _ in 0..<100 {
-            step(.tick)
+            host.enqueueTick()
             settle()
         }
         try #require(host.node?.raft.isLeader == true)
@@ -78,39 +77,33 @@ final class MemberInMemory {
         return call
     }
 
-    /// Runs turns until no request and no disk operation is left.
+    /// Runs turns until no input and no disk operation is left.
     func settle() {
-        for _ in 0..<100 {
+        for _ in 0..<1_000 {
             finishDiskOperations()
-            host.proposeRenewals()
-            let isIdle = host.collectedRequests.isEmpty && operations.isEmpty
-            stepRequests()
+            let isIdle = stepInputs().isEmpty
             host.endTurn()
             if isIdle { return }
         }
         Issue.record("the member does not become idle")
     }
 
-    /// Passes the collected requests to the replica. Writes then wait for the disk.
-    func stepRequests() {
-        let (notices, requests) = (host.collectedNotices, host.collectedRequests)
-        (host.collectedNotices, host.collectedRequests) = ([], [])
-        for notice in notices { step(notice) }
-        if !requests.isEmpty { step(.requests(requests)) }
+    /// Performs the outstanding disk operations. The replica learns of it in the next step.
+    func finishDiskOperations() {
+        host.enqueue(completions: operations.map { disk.perform($0) })
+        operations = []
     }
 
-    private func finishDiskOperations() {
-        while !operations.isEmpty {
-            let completions = operations.map { disk.perform($0) }
-            operations = []
-            step(.disk(completions))
+    /// Steps the replica with the collected input, and returns that input. Writes then wait for the disk.
+    @discardableResult
+    func stepInputs() -> [Replica.Input] {
+        var inputs: [Replica.Input] = []
+        host.drainInputs { input in
+            inputs.append(input)
+            guard let effects = host.step(input, now: host.loop.now, boottime: nil) else { return }
+            operations += effects.disk
+            for result in effects.results { host.complete(result) }
         }
-    }
-
-    private func step(_ input: Replica.Input) {
-        guard let effects = host.node?.step(input, now: host.loop.now, boottime: nil) else { return }
-        operations += effects.disk
-        for result in effects.results { host.complete(result) }
-        if effects.hasMoreWork { step(.proceed) }
+        return inputs
     }
 }

@@ -3,6 +3,7 @@ import Determinism
 import EtcdAPI
 import GRPC
 import HTTP2
+import HoldfastAPI
 import LinuxSystem
 import MVCC
 import Testing
@@ -21,6 +22,13 @@ final class RecordedCall {
     init(_ call: Call, method: Int) { (self.call, self.method) = (call, method) }
 }
 
+/// Facts that a test sets.
+final class FixedMemberFacts: MemberFacts {
+    var backupsBeingSent = 0
+    var backupProblems: [String] = []
+    func overview() -> ClusterOverview { ClusterOverview() }
+}
+
 /// The connection of a client that reads each response at once.
 final class RecordingConnection: CallConnection {
     private var calls: [CallID: RecordedCall] = [:]
@@ -33,6 +41,9 @@ final class RecordingConnection: CallConnection {
         calls[id] = call
         return call
     }
+
+    let facts = FixedMemberFacts()
+    var memberFacts: any MemberFacts { facts }
 
     let peer = SocketAddress.loopback(port: 1)
     let certifiedName: String? = nil

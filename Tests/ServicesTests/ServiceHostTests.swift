@@ -24,17 +24,59 @@ import Testing
     @Test("a write gets its response only when it is durable")
     func durableWrite() throws {
         let put = try member.request(.kvPut, PutRequest(key: key, value: [1]))
-        member.stepRequests()
+        member.stepInputs()
         #expect(put.status == nil && member.host.pendingWrites == 1)
         member.settle()
         #expect(put.status == .ok && member.host.pendingWrites == 0)
         #expect(try storedValues() == [[1]])
     }
 
+    @Test("a turn steps once for each kind of input, in a fixed order, and once for consecutive messages of a peer")
+    func orderOfInput() throws {
+        let own = try #require(member.host.node?.sender)
+        let peers = [2, 2, 3].map { Sender(member: MemberID($0), incarnation: own.incarnation) }
+        _ = try member.request(.kvPut, PutRequest(key: key))
+        member.stepInputs()
+
+        member.host.enqueueTick()
+        member.host.enqueueTick()
+        for _ in 0..<2 { _ = try member.request(.kvPut, PutRequest(key: key)) }
+        member.host.enqueue(notice: .disconnected(MemberID(2)))
+        for peer in peers {
+            member.host.enqueue(.checkpointReport(CheckpointReport(index: .zero, hash: 0)), from: peer)
+        }
+        member.finishDiskOperations()
+
+        let steps = member.stepInputs().map { input in
+            switch input {
+            case .disk: "disk"
+            case .received(let messages, let sender): "\(messages.count) from \(sender.member.rawValue)"
+            case .disconnected: "disconnected"
+            case .requests(let requests): "\(requests.count) requests"
+            default: "\(input)"
+            }
+        }
+        #expect(steps == ["disk", "2 from 2", "1 from 3", "disconnected", "2 requests", "tick"])
+        #expect(member.stepInputs().isEmpty)
+    }
+
+    @Test("the status lists the member's backup problems, and the member's backups count against the limit")
+    func memberFacts() throws {
+        member.connection.facts.backupProblems = ["the last backup failed"]
+        let status = try member.request(.status, StatusRequest())
+        let errors = try StatusResponse(decoding: #require(status.responses.first)).errors
+        #expect(errors == ["holdfast: the last backup failed"])
+
+        member.connection.facts.backupsBeingSent = MaintenanceService.backupsMax - 1
+        #expect(try member.request(.snapshot, SnapshotRequest()).status == .ok)
+        member.connection.facts.backupsBeingSent = MaintenanceService.backupsMax
+        #expect(try member.request(.snapshot, SnapshotRequest()).status == .resourceExhausted)
+    }
+
     @Test("a cancelled write is applied only if it had been proposed, and gets no response", arguments: [false, true])
     func cancelledWrite(isProposed: Bool) throws {
         let put = try member.request(.kvPut, PutRequest(key: key, value: [1]))
-        if isProposed { member.stepRequests() }
+        if isProposed { member.stepInputs() }
         member.host.cancelled(put.call)
         member.settle()
         #expect(put.responses == [] && member.host.pendingWrites == 0)
@@ -81,7 +123,7 @@ import Testing
         let letters = [UInt8](repeating: UInt8(ascii: "a"), count: CallToken.letterCount)
         let token = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: 60_000_000_000)
         member.host.propose(.auth(.authenticate(user, checkedAt: node.state.auth.revision, token)))
-        member.stepRequests()
+        member.stepInputs()
 
         let text = CallToken.text(letters, index: node.raft.lastIndex.position + 1)
         let call = try member.stream(.leaseKeepAlive, [LeaseKeepAliveRequest(id: 5)], token: text)

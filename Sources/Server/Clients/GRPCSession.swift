@@ -39,6 +39,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         markDirty()
     }
 
+    var memberFacts: any MemberFacts { member }
+
     // MARK: From the loop
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) { receive(bytes) }

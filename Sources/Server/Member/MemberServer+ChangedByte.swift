@@ -3,7 +3,6 @@ internal import Services
 #if Mutations
     internal import LinuxSystem
     internal import Observability
-    internal import Replica
 
     extension MemberServer {
         /// The signal at which one byte of this member's state changes in memory.
@@ -11,7 +10,7 @@ internal import Services
         private static let changedKey = "changed-byte"
 
         func changeByte() {
-            let isChanged = host.node?.changeByte(ofValueAt: Array(Self.changedKey.utf8)) ?? false
+            let isChanged = host.changeByte(ofValueAt: Array(Self.changedKey.utf8))
             log.warn("a byte of the state was to be changed", ["key": .text(Self.changedKey), "is": .flag(isChanged)])
         }
     }

@@ -124,13 +124,13 @@ extension MemberServer {
 extension MemberServer: PeerLinksHandler {
     func linked(_ member: MemberID) {
         log.info("connected to peer", ["peer": .identifier(member.rawValue)])
-        host.collectedNotices.append(.connected(member))
+        host.enqueue(notice: .connected(member))
         noteLink(to: member, isUp: true)
     }
 
     func unlinked(_ member: MemberID) {
         log.info("lost the connection to peer", ["peer": .identifier(member.rawValue)])
-        host.collectedNotices.append(.disconnected(member))
+        host.enqueue(notice: .disconnected(member))
         noteLink(to: member, isUp: false)
     }
 
@@ -138,7 +138,7 @@ extension MemberServer: PeerLinksHandler {
 
     func refused(_ member: MemberID) {
         log.info("peer refuses connections: its process is not running", ["peer": .identifier(member.rawValue)])
-        host.collectedNotices.append(.connectionRefused(member))
+        host.enqueue(notice: .connectionRefused(member))
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
@@ -149,12 +149,7 @@ extension MemberServer: PeerLinksHandler {
                 ["peer": .identifier(sender.member.rawValue)])
             return
         }
-        let sender = Sender(sender)
-        if collectedMessages.last?.sender == sender {
-            collectedMessages[collectedMessages.count - 1].messages.append(message)
-        } else {
-            collectedMessages.append((sender, [message]))
-        }
+        host.enqueue(message, from: Sender(sender))
     }
 
     func rejected(by member: MemberID, because rejection: Transport.HandshakeError) {
@@ -162,7 +157,7 @@ extension MemberServer: PeerLinksHandler {
             "peer rejected the connection",
             ["peer": .identifier(member.rawValue), "because": .text(String(describing: rejection))])
         guard let rejectionReason = PeerRejectionReason(rejection), let node = host.node else { return }
-        host.collectedNotices.append(.rejectedByPeer(PeerRejection(node.sender, because: rejectionReason), by: member))
+        host.enqueue(notice: .rejectedByPeer(PeerRejection(node.sender, because: rejectionReason), by: member))
     }
 }
 

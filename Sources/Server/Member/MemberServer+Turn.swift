@@ -9,28 +9,13 @@ internal import Services
 internal import Storage
 internal import Reactor
 
-/// Passes the input that a turn has collected to the replica, and carries out the replica's effects.
+/// Has the host step the replica at the end of each turn, and carries out the replica's effects.
 extension MemberServer {
-    /// Disk completions come first, because responses wait for them. Ticks come last, so that a message that arrived in time counts before a timeout.
     func endTurn() {
-        if host.node == nil {
-            takeCompletions { advanceRecovery($0) }
-        }
+        if host.node == nil { advanceRecovery() }
         guard host.node != nil else { return }
         connectionThreads?.receive()
-        takeCompletions { step(.disk($0)) }
-        stepMessages()
-        stepNotices()
-        host.proposeRenewals()
-        stepRequests()
-        if isTickDue {
-            isTickDue = false
-            step(.tick)
-        }
-        if hasMoreWork {
-            hasMoreWork = false
-            step(.proceed)
-        }
+        host.drainInputs { step($0) }
         host.endTurn()
         backups?.collect()
         flushSessions()
@@ -38,7 +23,6 @@ extension MemberServer {
         connectionThreads?.send()
         sendCommitIndexes()
         backlog.endTurn()
-        if hasMoreWork || !collectedCompletions.isEmpty { loop.requestTurn() }
     }
 
     /// Connections are written in the order of their first output. So responses leave before messages that only report the commit index.
@@ -48,41 +32,14 @@ extension MemberServer {
         commitIndexes.removeAll(keepingCapacity: true)
     }
 
-    private func takeCompletions(_ body: ([DiskCompletion]) -> Void) {
-        guard !collectedCompletions.isEmpty else { return }
-        var completions: [DiskCompletion] = []
-        swap(&completions, &collectedCompletions)
-        body(completions)
-    }
-
-    private func stepMessages() {
-        guard !collectedMessages.isEmpty else { return }
-        var collected: [(sender: Sender, messages: [PeerMessage])] = []
-        swap(&collected, &collectedMessages)
-        for (sender, messages) in collected { step(.received(messages, from: sender)) }
-    }
-
-    private func stepNotices() {
-        guard !host.collectedNotices.isEmpty else { return }
-        var inputs: [Replica.Input] = []
-        swap(&inputs, &host.collectedNotices)
-        for input in inputs { step(input) }
-    }
-
-    private func stepRequests() {
-        guard !host.collectedRequests.isEmpty else { return }
-        var requests: [Request] = []
-        swap(&requests, &host.collectedRequests)
-        host.collectedRequests.reserveCapacity(requests.count)
+    /// Steps the replica at once. Input from sockets, disk and timers goes through the host's queue instead.
+    func step(_ input: Replica.Input) {
         // Entries are stamped with a clock reading taken after the last byte of their batch was read.
-        step(.requests(requests), now: loop.readClock())
-    }
-
-    func step(_ input: Replica.Input, now: Instant? = nil) {
+        let now = if case .requests = input { loop.readClock() } else { loop.now }
         // A leader lease is checked against the time of this step, however long ago the turn began.
         let boottime = settings.leaderLeaseReads ? Instant(nanoseconds: Clocks.boottime()) : nil
         let (began, applied) = (Clocks.monotonic(), host.node?.appliedIndex)
-        guard let effects = host.node?.step(input, now: now ?? loop.now, boottime: boottime) else { return }
+        guard let effects = host.step(input, now: now, boottime: boottime) else { return }
         recordStep(input, began: began, applied: applied)
         carryOut(effects)
     }
@@ -99,7 +56,6 @@ extension MemberServer {
         for peerRejection in effects.rejectedPeers { rejectPeer(peerRejection) }
         for response in effects.results { host.complete(response) }
         for event in effects.events { handle(event) }
-        if effects.hasMoreWork { hasMoreWork = true }
     }
 
     private func logDifference(_ result: CheckpointResult) {
@@ -153,9 +109,7 @@ extension MemberServer {
                     "term": .unsigned(change.term.number), "role": .text(String(describing: change.role)),
                     "leader": .identifier(change.leader?.rawValue ?? 0),
                 ])
-        case .configurationChanged(let configuration):
-            host.isLearner = configuration.learners.contains(id)
-            connectPeers(configuration)
+        case .configurationChanged(let configuration): connectPeers(configuration)
         case .snapshotStarted(let metadata):
             log.info("snapshot started", ["index": .unsigned(metadata.index.position)])
         case .snapshotTaken(let metadata, let bytes):

@@ -16,7 +16,7 @@ internal import Storage
 internal import TLS
 internal import Transport
 
-/// One member of a cluster: the replica, and its connections to disk, peers and clients, on one event loop.
+/// One member of a cluster: connects the replica in its ``host`` to disk, peers and clients, on one event loop.
 ///
 ///     turn:  sockets ─► messages, requests and disk completions are collected
 ///                    ─► end of turn: the replica steps once for each kind, then ticks; its effects are carried out
@@ -30,10 +30,11 @@ final class MemberServer {
     let log: Logger
     let methods = ServiceTable.grpcMethods
     let grpcLimits: GRPC.Limits
-    /// The replica, and the services that use it.
+    /// Owns the replica and its queue of input, and runs the services.
     let host: ServiceHost
-    var id: MemberID { host.id }
-    var clusterID: UInt64 { host.clusterID }
+    /// 0, in cluster 0, until a joining member has learned its ID.
+    var id: MemberID { origin?.member ?? MemberID(0) }
+    var clusterID: UInt64 { origin?.clusterID ?? 0 }
 
     let certificates: Certificates
     private let directoryLock: DirectoryLock
@@ -46,6 +47,8 @@ final class MemberServer {
     private var socketFiles = SocketFileKeeper()
 
     private var recovery: ReplicaRecovery?
+    /// Disk completions of this turn, until the replica exists.
+    private var recoveryCompletions: [DiskCompletion] = []
     /// The log already says that the disk is too full to start.
     private(set) var waitsForSpace = false
     /// Set while a joining member asks the cluster for its identity.
@@ -56,11 +59,6 @@ final class MemberServer {
     private(set) var exit: MemberExit?
     var isLeaving = false
 
-    // Input that this turn has collected.
-    var collectedMessages: [(sender: Sender, messages: [PeerMessage])] = []
-    var collectedCompletions: [DiskCompletion] = []
-    var isTickDue = false
-    var hasMoreWork = false
     /// Messages that are sent after this turn's responses.
     var commitIndexes: [PeerEnvelope] = []
 
@@ -121,24 +119,21 @@ final class MemberServer {
             throw StartError("--data-dir: \(error)\(hint)", code: 1)
         }
         try ForceNewCluster.prepare(directory, settings, self.log)
-        let origin = try Self.origin(in: directory, settings, self.log)
+        origin = try Self.origin(in: directory, settings, self.log)
         do throws(SystemError) {
             disk = try DiskThreads(DiskExecutor(directory), on: loop) { [unowned self] completions in
-                collectedCompletions += completions
+                if host.node == nil {
+                    recoveryCompletions += completions
+                } else {
+                    host.enqueue(completions: completions)
+                }
             }
         } catch {
             throw StartError("cannot start the disk threads: \(error)", code: 1)
         }
-        host.countBackups = { [unowned self] in sessions.values.reduce(0) { $0 + $1.backups } }
-        host.overview = { [unowned self] in overview() }
-        if let origin { become(origin) }
     }
 
-    func become(_ origin: MemberIdentity) {
-        self.origin = origin
-        host.id = origin.member
-        host.clusterID = origin.clusterID
-    }
+    func become(_ origin: MemberIdentity) { self.origin = origin }
 
     private static func openDirectory(_ path: String) throws(StartError) -> Directory {
         do throws(SystemError) {
@@ -176,7 +171,7 @@ final class MemberServer {
             #endif
             loop.onEndOfTurn { [unowned self] in endTurn() }
             loop.scheduleRepeating(every: .nanoseconds(Int64(clamping: replicaOptions.tickNanoseconds))) {
-                [unowned self] in isTickDue = true
+                [unowned self] in host.enqueueTick()
             }
             loop.scheduleRepeating(every: .seconds(1)) { [unowned self] in
                 checkSessions()
@@ -234,7 +229,10 @@ final class MemberServer {
         go(on: progress)
     }
 
-    func advanceRecovery(_ completions: [DiskCompletion]) {
+    func advanceRecovery() {
+        guard !recoveryCompletions.isEmpty else { return }
+        let completions = recoveryCompletions
+        recoveryCompletions = []
         guard let progress = recovery?.completed(completions, now: loop.now) else { return }
         go(on: progress)
     }
@@ -258,7 +256,7 @@ final class MemberServer {
         case .failed(let failure): stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
         case .ready(let node, let recovered, let operations):
             recovery = nil
-            host.start(node)
+            host.start(node, clusterID: clusterID)
             disk?.submit(operations)
             log.info(
                 "log recovered",
@@ -290,7 +288,6 @@ final class MemberServer {
         } catch {
             throw StartError("cannot start the threads for backups: \(error)", code: 1)
         }
-        host.backupProblems = { [unowned self] in backups?.problems ?? [] }
     }
 
     private func warnOfLoss(_ recovered: RecoveredLog) {
@@ -454,4 +451,10 @@ final class MemberServer {
         // A disk that does not respond must not keep the process running.
         loop.schedule(after: .seconds(5)) { [unowned self] in stop(.stopped) }
     }
+}
+
+extension MemberServer: MemberFacts {
+    var backupsBeingSent: Int { sessions.values.reduce(0) { $0 + $1.backups } }
+
+    var backupProblems: [String] { backups?.problems ?? [] }
 }

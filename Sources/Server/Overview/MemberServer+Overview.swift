@@ -148,7 +148,7 @@ extension MemberServer {
         } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
-        report.problems += backups?.problems.map { Finding(.warning, $0) } ?? []
+        report.problems += backupProblems.map { Finding(.warning, $0) }
         report.backupUnixSeconds = UInt64(clamping: backups?.schedule.lastGood ?? 0)
         return report
     }

@@ -27,6 +27,9 @@ public struct Call: Hashable {
     /// Identifies the call among all calls of this member, and in the replica.
     var requestID: RequestID { RequestID(session: connectionNumber, call: id) }
 
+    /// The member that received the call.
+    var memberFacts: any MemberFacts { connection.memberFacts }
+
     public static func == (one: Call, other: Call) -> Bool { one.id == other.id && one.connection === other.connection }
 
     public func hash(into hasher: inout Hasher) { hasher.combine(requestID) }

@@ -7,6 +7,8 @@ public import MVCC
 
 /// The connection behind a ``Call``, which documents each operation. In a member it is `GRPCSession`; tests have one without a socket.
 public protocol CallConnection: AnyObject {
+    var memberFacts: any MemberFacts { get }
+
     // MARK: What the client has sent
 
     var peer: SocketAddress { get }

@@ -85,8 +85,8 @@ extension ServiceHost {
         let id = call.requestID
         guard pending.remove(id.number) != nil else { return }
         // The request may not have been passed to the replica yet.
-        collectedRequests.removeAll { $0.id == id }
-        collectedNotices.append(.cancelled(id))
+        inputs.requests.removeAll { $0.id == id }
+        enqueue(notice: .cancelled(id))
     }
 
     func decode<Message: ProtobufMessage>(_ bytes: UnsafeRawBufferPointer) throws(RequestError) -> Message {

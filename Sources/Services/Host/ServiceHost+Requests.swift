@@ -68,7 +68,7 @@ extension ServiceHost {
         pending.set(.call(call, completion, isWrite: isWrite), for: id.number)
         let timeLimit = loop.now + requestTimeout
         let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
-        collectedRequests.append(
+        inputs.requests.append(
             Request(id: id, operation: operation, deadline: deadline, requiresLeader: call.requiresLeader))
     }
 
@@ -88,7 +88,7 @@ extension ServiceHost {
             id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
             requiresLeader: requiresLeader)
         request.usesReserve = usesReserve
-        collectedRequests.append(request)
+        inputs.requests.append(request)
         loop.requestTurn()
     }
 

@@ -2,18 +2,17 @@ internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
-public import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
 public import Observability
-public import Raft
+internal import Raft
 public import Reactor
 public import Replica
 public import ServerConfiguration
 
-/// A member as its services see it: the replica, and the requests that wait for it. It has no socket and no disk.
+/// A member as its services see it. It owns the replica, the queue of its input, and the requests that wait for it. It has no socket and no disk.
 ///
-/// The owner passes calls in, steps ``node`` with ``collectedRequests``, and returns the results with ``complete(_:)``.
+/// The member passes calls and other input in, and carries out the replica's effects. It can read ``node``, but only this class changes it.
 /// Only the loop's thread may use this class.
 public final class ServiceHost {
     let settings: ServerSettings
@@ -23,23 +22,14 @@ public final class ServiceHost {
     let responseBytesMax: Int
     public let requestTimeout: Duration
 
-    /// 0, in cluster 0, until a joining member has learned its ID.
-    public var id = MemberID(0)
-    public var clusterID: UInt64 = 0
+    /// 0, in cluster 0, until the member has read its log.
+    private(set) var id = MemberID(0)
+    private(set) var clusterID: UInt64 = 0
     /// Nil until the member has read its log.
-    public var node: ReplicaNode?
+    public internal(set) var node: ReplicaNode?
+    var inputs = InputQueue()
     /// Whether the configuration in force has this member as a learner. A learner serves only few requests.
-    public var isLearner = false
-    /// The number of backups that are being sent, on all connections.
-    public var countBackups: () -> Int = { 0 }
-    /// What is wrong with the scheduled backups.
-    public var backupProblems: () -> [String] = { [] }
-    /// The cluster as this member sees it, from the reports of the others.
-    public var overview: () -> ClusterOverview = { ClusterOverview() }
-
-    // Input for the replica that this turn has collected.
-    public var collectedRequests: [Request] = []
-    public var collectedNotices: [Replica.Input] = []
+    var isLearner = false
 
     private(set) lazy var services = ServiceTable(of: self)
     /// By the number of the ``RequestID``.
@@ -70,7 +60,8 @@ public final class ServiceHost {
     }
 
     /// Begins to serve from a replica that has read its log.
-    public func start(_ node: ReplicaNode) {
+    public func start(_ node: ReplicaNode, clusterID: UInt64) {
+        (id, self.clusterID) = (node.id, clusterID)
         services.watch.watchers = WatchStreams(after: node.state.view)
         self.node = node
         isLearner = node.raft.configuration.learners.contains(id)
@@ -78,9 +69,6 @@ public final class ServiceHost {
 
     /// Ends the threads of the services.
     public func stop() { services.auth.passwordThread?.stop() }
-
-    /// Adds the keepalives of this turn to ``collectedRequests``, as one request.
-    public func proposeRenewals() { services.lease.proposeRenewals() }
 
     /// Call this in each turn, after everything that the turn has applied.
     public func endTurn() {

@@ -24,7 +24,7 @@ final class InspectService: Service {
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
         guard let node = member.node else { return }
         if method == .inspectCluster {
-            var overview = member.overview()
+            var overview = call.memberFacts.overview()
             overview.header = member.header()
             overview.user = String(decoding: principal?.user.utf8 ?? [], as: UTF8.self)
             return call.respond(overview.encoded())

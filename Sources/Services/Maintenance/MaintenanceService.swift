@@ -23,7 +23,7 @@ final class MaintenanceService: Service {
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         switch method {
         case .alarm: try alarm(member.decode(message), call)
-        case .status: call.respond(status().encoded())
+        case .status: call.respond(status(call.memberFacts).encoded())
         // Does nothing: unused space is released continuously.
         case .defragment: call.respond(DefragmentResponse().encoded())
         case .hash: try hash(at: nil, call)
@@ -40,7 +40,7 @@ final class MaintenanceService: Service {
 
     func endTurn() { advanceHashings() }
 
-    private func status() -> StatusResponse {
+    private func status(_ facts: any MemberFacts) -> StatusResponse {
         var response = StatusResponse()
         response.header = member.header()
         response.version = EtcdCompatibility.version
@@ -64,7 +64,7 @@ final class MaintenanceService: Service {
         }
         if node.isOutOfSpace { response.errors.append("holdfast: no space left on this member's disk") }
         if member.isMigrating { response.errors.append(RequestError.closedForMigration.message) }
-        response.errors += member.backupProblems().map { "holdfast: \($0)" }
+        response.errors += facts.backupProblems.map { "holdfast: \($0)" }
         return response
     }
 
@@ -111,7 +111,7 @@ final class MaintenanceService: Service {
 extension MaintenanceService {
     func snapshot(_ call: Call) throws(RequestError) {
         guard let state = member.node?.state else { return }
-        guard member.countBackups() < Self.backupsMax else {
+        guard call.memberFacts.backupsBeingSent < Self.backupsMax else {
             throw RequestError(
                 .resourceExhausted,
                 "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later")

@@ -62,8 +62,8 @@ final class MigrationService: Service {
         guard let node = member.node, node.raft.isLeader, mirror != nil, source <= Self.millisecondsMax else { return }
         let own = node.clusterTime(at: member.loop.now) / 1_000_000
         // One jump in a turn: the clock does not show an earlier one yet.
-        guard source > own + 1_000, member.collectedNotices.isEmpty else { return }
-        member.collectedNotices.append(.stoodStill(for: .milliseconds(source - own)))
+        guard source > own + 1_000, member.inputs.notices.isEmpty else { return }
+        member.enqueue(notice: .stoodStill(for: .milliseconds(source - own)))
     }
 
     /// A hundred years.

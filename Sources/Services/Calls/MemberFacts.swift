@@ -1,0 +1,15 @@
+public import HoldfastAPI
+
+/// What services report about their member and cannot read from the replica, because it depends on sockets and files.
+///
+/// A service gets it from its ``Call``, so ``ServiceHost`` needs no reference to the member that runs it.
+public protocol MemberFacts: AnyObject {
+    /// The number of backups that are being sent, on all connections.
+    var backupsBeingSent: Int { get }
+
+    /// What is wrong with the scheduled backups.
+    var backupProblems: [String] { get }
+
+    /// The cluster as this member sees it, from the reports of its peers.
+    func overview() -> ClusterOverview
+}
