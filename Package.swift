@@ -237,13 +237,16 @@ let testTargets: [Target] = [
     tests("LinuxSystemTests", ["LinuxSystem", "TimeTestKit"]),
     tests(
         "SimulationTests",
-        ["Arguments", "Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC"],
+        [
+            "Arguments", "Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC",
+            "StorageTestKit",
+        ],
         exclude: ["Seeds"]),
     tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
     tests("RaftTests", ["Raft", "ModelChecking", "Determinism", "Bytes"], exclude: ["Transcripts", "Vectors"]),
     tests("MVCCTests", ["MVCC", "MVCCTestKit", "Bytes"]),
     tests("CoordinationTests", ["Coordination", "MVCC", "MVCCTestKit", "Bytes"]),
-    tests("StorageTests", ["Storage", "StorageTestKit", "Raft"]),
+    tests("StorageTests", ["Storage", "StorageTestKit", "Raft", "Determinism"]),
     tests(
         "ReplicaTests",
         ["Replica", "Raft", "Storage", "StorageTestKit", "Coordination", "MVCC", "Determinism", "Bytes"],

@@ -6,8 +6,8 @@ import Testing
 @testable import Replica
 
 @Suite struct DiskTests {
-    @Test("power lost everywhere at once keeps every acknowledged write", arguments: SimulatedDisk.Crash.allCases)
-    func powerLoss(_ mode: SimulatedDisk.Crash) throws {
+    @Test("power lost everywhere at once keeps every acknowledged write", arguments: DiskCrash.allCases)
+    func powerLoss(_ mode: DiskCrash) throws {
         for seed: UInt64 in 1...4 {
             var (cluster, leader, _) = try SimulatedCluster.led(seed: seed)
             cluster.write(30 + Int(seed) * 5, at: leader)
@@ -44,7 +44,7 @@ import Testing
     @Test("a leader that had no room for its next segment makes it once there is, and leads on when it needs it")
     func fullForTheNextSegment() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
-        cluster.machine(leader).disk.fault = { operation in
+        cluster.machine(leader).diskFault = { operation in
             switch operation {
             case .create(_, FileName("spare")), .zeroFill(_, FileName("spare"), _, _):
                 DiskError(kind: .noSpace, errno: 28, call: "pwrite")
@@ -90,7 +90,7 @@ import Testing
         #expect(cluster.replies[lost] == nil)
         #expect(cluster.run(milliseconds: 3_000) { $0.leader.map { followers.contains($0) } ?? false })
         cluster.write(3, at: followers[0])
-        cluster.machine(leader).disk.crash(.losesAll, &cluster.random)
+        cluster.machine(leader).disk.crash(.losesAll, using: &cluster.random)
         cluster.repairDisk(leader)
         cluster.start(leader)
         cluster.write(2, at: followers[1])

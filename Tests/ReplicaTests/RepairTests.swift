@@ -231,7 +231,7 @@ import Testing
         var (cluster, _, followers) = try written(150, options: SimulatedCluster.smallOptions)
         let victim = followers[0]
         stop(&cluster, [victim])
-        for file in cluster.machine(victim).disk.listing where file.rawValue.hasPrefix("snapshot-") {
+        for file in cluster.machine(victim).disk.fileNames where file.rawValue.hasPrefix("snapshot-") {
             cluster.replaceSegment(file, of: victim) { bytes in
                 var bytes = bytes
                 bytes[bytes.count / 2] ^= 1
@@ -257,7 +257,7 @@ import Testing
             for round in 0..<6 {
                 cluster.run(milliseconds: seed * 3 + UInt64(round) * 7)
                 let id = cluster.ids[round % 3]
-                cluster.crash(id, SimulatedDisk.Crash.allCases[round % 3])
+                cluster.crash(id, DiskCrash.allCases[round % 3])
                 cluster.start(id)
             }
             becomesWhole(&cluster)

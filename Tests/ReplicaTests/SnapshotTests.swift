@@ -59,8 +59,8 @@ import Testing
         try cluster.checkHistory(at: behind)
     }
 
-    @Test("power lost at any moment of taking a snapshot over loses nothing", arguments: SimulatedDisk.Crash.allCases)
-    func interrupted(_ mode: SimulatedDisk.Crash) throws {
+    @Test("power lost at any moment of taking a snapshot over loses nothing", arguments: DiskCrash.allCases)
+    func interrupted(_ mode: DiskCrash) throws {
         for delay in stride(from: UInt64(2), to: 70, by: 6) {
             var (cluster, leader, followers) = try SimulatedCluster.led(seed: delay)
             let behind = followers[0]
@@ -84,8 +84,8 @@ import Testing
         let behind = followers[0]
         cluster.leaveBehind(behind, writes: 60, at: leader)
         cluster.run(milliseconds: 100)
-        let name = try #require(cluster.machine(leader).disk.listing.last { $0.rawValue.contains("snap") })
-        var bytes = try #require(cluster.machine(leader).disk.contents(name))
+        let name = try #require(cluster.machine(leader).disk.fileNames.last { $0.rawValue.contains("snap") })
+        var bytes = try #require(cluster.machine(leader).disk.contents(of: name))
         for position in bytes.indices.suffix(bytes.count / 2) { bytes[position] ^= 0x55 }
         cluster.machine(leader).disk.replace(name, with: bytes)
         cluster.heal()

@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -102,7 +103,7 @@ import Testing
         var whole = Member()
         Self.run(story, &whole) { member in
             count += 1
-            for (number, mode) in [SimulatedDisk.Crash.losesAll, .keepsAll, .tears, .tears, .tears].enumerated() {
+            for (number, mode) in [DiskCrash.losesAll, .keepsAll, .tears, .tears, .tears].enumerated() {
                 let seed = count * 8 + number
                 if let problem = Self.twoIncarnations(member, mode, seed: UInt64(seed)) {
                     Issue.record("\(story), before operation \(count), \(mode), seed \(seed): \(problem)")
@@ -115,7 +116,7 @@ import Testing
     }
 
     /// Crashes, restarts, appends, crashes and restarts again.
-    static func twoIncarnations(_ living: Member, _ mode: SimulatedDisk.Crash, seed: UInt64) -> String? {
+    static func twoIncarnations(_ living: Member, _ mode: DiskCrash, seed: UInt64) -> String? {
         var random = SplitMix64(seed: seed)
         var member = living
         member.crash(mode, &random)

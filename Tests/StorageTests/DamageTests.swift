@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -77,8 +78,8 @@ import Testing
     func undamaged() {
         let member = Self.closedMember()
         #expect(Self.evaluate(member) == .intact)
-        #expect(member.disk.listing.filter { $0.rawValue.hasPrefix("wal-") }.count >= 2)
-        #expect(member.disk.listing.contains { $0.rawValue.hasPrefix("snapshot-") })
+        #expect(member.disk.fileNames.filter { $0.rawValue.hasPrefix("wal-") }.count >= 2)
+        #expect(member.disk.fileNames.contains { $0.rawValue.hasPrefix("snapshot-") })
     }
 
     /// The positions to damage: all bytes that are not zero, and some that are.
@@ -86,10 +87,10 @@ import Testing
         bytes.indices.filter { bytes[$0] != 0 || $0 % 97 == 0 }
     }
 
-    @Test("a flipped bit is tolerated or reported", arguments: closedMember().disk.listing)
+    @Test("a flipped bit is tolerated or reported", arguments: closedMember().disk.fileNames)
     func flip(_ file: FileName) throws {
         let member = Self.closedMember()
-        let bytes = try #require(member.disk.contents(file))
+        let bytes = try #require(member.disk.contents(of: file))
         var named = 0
         var repaired = 0
         for offset in Self.places(bytes) {
@@ -113,10 +114,10 @@ import Testing
 
     @Test(
         "a file that is cut off, emptied, or longer than it was is tolerated or reported",
-        arguments: closedMember().disk.listing)
+        arguments: closedMember().disk.fileNames)
     func truncate(_ file: FileName) throws {
         let member = Self.closedMember()
-        let bytes = try #require(member.disk.contents(file))
+        let bytes = try #require(member.disk.contents(of: file))
         for length in (0..<bytes.count).filter({ bytes[$0] != 0 || $0 % 61 == 0 }) {
             var damaged = member
             damaged.disk.replace(file, with: Array(bytes[..<length]))
@@ -138,12 +139,12 @@ import Testing
         let image = member.disk.image
         var named = 0
         var repaired = 0
-        for file in member.disk.listing {
+        for file in member.disk.fileNames {
             let bytes = try #require(image[file])
             for start in stride(from: 0, to: bytes.count, by: 512) {
                 let range = start..<min(bytes.count, start + 512)
                 var contents: [[UInt8]] = [[UInt8](repeating: 0, count: range.count)]
-                for other in member.disk.listing {
+                for other in member.disk.fileNames {
                     let source = image[other] ?? []
                     for from in stride(from: 0, to: source.count - range.count, by: 512 * 3) {
                         contents.append(Array(source[from..<(from + range.count)]))
@@ -171,11 +172,11 @@ import Testing
     @Test("a missing, duplicated, renamed or exchanged file is tolerated or reported")
     func wholeFiles() {
         let member = Self.closedMember()
-        let names = member.disk.listing
+        let names = member.disk.fileNames
         let image = member.disk.image
         for file in names {
             var missing = member
-            missing.disk.replace(file, with: nil)
+            missing.disk.remove(file)
             let verdict = Self.evaluate(missing)
             if file != FileName("spare") {
                 switch verdict {
@@ -187,9 +188,9 @@ import Testing
                 FileName("wal-00000000000000ff"), FileName("snapshot-00000000000000ff-0000000000000001"),
             ] {
                 var copied = member
-                copied.disk.replace(other, with: image[file])
+                copied.disk.set(other, to: image[file])
                 var exchanged = copied
-                exchanged.disk.replace(file, with: image[other])
+                exchanged.disk.set(file, to: image[other])
                 for (damaged, what) in [(copied, "copied over"), (exchanged, "exchanged with")] {
                     if case .wrong(let problem) = Self.evaluate(damaged) {
                         Issue.record("\(file) \(what) \(other): \(problem)")
@@ -202,7 +203,7 @@ import Testing
     @Test("the last segment under the name of the one before is no end of the log, though it has a batch of that one")
     func misnamed() throws {
         let member = Self.closedMember(hasSnapshot: false)
-        let segments = member.disk.listing.filter { $0.rawValue.hasPrefix("wal-") }.sorted()
+        let segments = member.disk.fileNames.filter { $0.rawValue.hasPrefix("wal-") }.sorted()
         let (last, before) = (try #require(segments.last), try #require(segments.dropLast().last))
         let (bytes, others) = (try #require(member.disk.image[last]), try #require(member.disk.image[before]))
         for sector in 1..<others.count / 512 {
@@ -212,7 +213,7 @@ import Testing
                     1_024..<1_024 + length * 512, with: others[sector * 512..<(sector + length) * 512])
                 var damaged = member
                 damaged.disk.replace(before, with: mixed)
-                damaged.disk.replace(last, with: nil)
+                damaged.disk.remove(last)
                 let verdict = Self.evaluate(damaged)
                 guard case .named = verdict else {
                     Issue.record("with sector \(sector): \(verdict)")
@@ -225,7 +226,7 @@ import Testing
     @Test("when every segment is gone, no name is guessed")
     func noSegments() {
         var member = Self.closedMember()
-        for file in member.disk.listing where file.rawValue.hasPrefix("wal-") { member.disk.replace(file, with: nil) }
+        for file in member.disk.fileNames where file.rawValue.hasPrefix("wal-") { member.disk.remove(file) }
         guard case .named(let failure) = Self.evaluate(member) else {
             Issue.record("a log without segments is accepted")
             return
@@ -244,8 +245,8 @@ import Testing
         }
         #expect(Self.evaluate(member) == .intact)
         #expect(member.restart() == nil)
-        #expect(!member.disk.listing.contains { $0.rawValue.hasSuffix(".tmp") })
-        #expect(member.disk.listing.contains(FileName("notes.txt")))
+        #expect(!member.disk.fileNames.contains { $0.rawValue.hasSuffix(".tmp") })
+        #expect(member.disk.fileNames.contains(FileName("notes.txt")))
     }
 
     @Test("damage before the end is reported exactly: the record's offset and the first entry it takes away")
@@ -257,7 +258,7 @@ import Testing
             member.settle()
         }
         let file = FileName("wal-0000000000000001")
-        let bytes = try #require(member.disk.contents(file))
+        let bytes = try #require(member.disk.contents(of: file))
         // One sector for each: the header, the seal of the start, then the entries, each after its hard state.
         for index in 1...7 {
             let start = 512 * (1 + index)
@@ -287,7 +288,7 @@ import Testing
         let file = FileName("wal-0000000000000001")
         func flipLast(_ member: Member) throws -> Member {
             var damaged = member
-            var bytes = try #require(member.disk.contents(file))
+            var bytes = try #require(member.disk.contents(of: file))
             bytes[512 * 4 + 120] ^= 1
             damaged.disk.replace(file, with: bytes)
             damaged.start()
@@ -309,8 +310,8 @@ import Testing
         for seed in (block * 60)..<(block * 60 + 60) {
             var random = SplitMix64(seed: UInt64(seed))
             var damaged = member
-            for file in member.disk.listing where Bool.random(using: &random) {
-                var bytes = member.disk.contents(file) ?? []
+            for file in member.disk.fileNames where Bool.random(using: &random) {
+                var bytes = member.disk.contents(of: file) ?? []
                 for _ in 0..<Int.random(in: 1...20, using: &random) {
                     let start = Int.random(in: 0..<bytes.count, using: &random)
                     let count = min(bytes.count - start, Int.random(in: 1...40, using: &random))

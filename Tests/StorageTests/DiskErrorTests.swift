@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -44,7 +45,7 @@ import Testing
         while true {
             let rejections = Rejections(from: position, count: 1, Self.ioError)
             var member = Member()
-            member.disk.fault = rejections.ask
+            member.diskFault = rejections.ask
             member.start()
             var persistedAtFailure: Int?
             for action in CrashTests.actions(story) + [{ _ in }] {
@@ -62,7 +63,7 @@ import Testing
             #expect(member.failure?.file == rejected.file)
             #expect(member.persisted.count == persistedAtFailure ?? member.persisted.count)
             #expect(member.log.step(.persist(PersistID(999), Persist(append: [entry(1, 1)]))).isEmpty)
-            member.disk.fault = nil
+            member.diskFault = nil
             // The process exits and restarts. The page cache may be intact, or lost in a machine crash.
             var random = SplitMix64(seed: UInt64(position))
             if position % 2 == 0 { member.crash(.losesAll, &random) }
@@ -86,7 +87,7 @@ import Testing
         while true {
             let rejections = Rejections(from: position, count: .max, Self.noSpace)
             var member = Member()
-            member.disk.fault = rejections.ask
+            member.diskFault = rejections.ask
             member.start()
             let actions = CrashTests.actions(story)
             var next = 0
@@ -131,18 +132,18 @@ import Testing
         #expect(member.restart() == nil)
         member.persist(Persist(append: (1...5).map { entry($0, 1) }))
         member.settle()
-        member.disk.fault = { operation in
+        member.diskFault = { operation in
             if case .write(_, FileName("snapshot.tmp"), let at, _) = operation, at > 0 { return Self.noSpace }
             return nil
         }
         CrashTests.takeSnapshot(4, 1)(&member)
         member.settle()
         #expect(member.events.contains(.snapshotFailed(metadata(4, 1), Self.noSpace)))
-        #expect(!member.disk.listing.contains(FileName("snapshot.tmp")))
+        #expect(!member.disk.fileNames.contains(FileName("snapshot.tmp")))
         member.persist(Persist(append: [entry(6, 1)]))
         member.settle()
         #expect(member.persisted.count == 2)
-        member.disk.fault = nil
+        member.diskFault = nil
         CrashTests.takeSnapshot(5, 1)(&member)
         member.settle()
         #expect(member.events.contains(.snapshotDurable(metadata(5, 1), bytes: 730)))
@@ -155,7 +156,7 @@ import Testing
         #expect(member.restart() == nil)
         member.persist(Persist(hardState: hardState(1), append: [entry(1, 1)]))
         member.settle()
-        member.disk.fault = { operation in
+        member.diskFault = { operation in
             if case .create(_, FileName("incoming.tmp")) = operation { return Self.noSpace }
             return nil
         }
@@ -163,7 +164,7 @@ import Testing
         member.settle()
         #expect(member.events.contains(.snapshotNotInstalled(metadata(30, 2), stored: nil)))
         #expect(!member.events.contains(.snapshotInstalled(metadata(30, 2))))
-        member.disk.fault = nil
+        member.diskFault = nil
         CrashTests.install(30, 2)(&member)
         member.settle()
         #expect(member.events.contains(.snapshotInstalled(metadata(30, 2))))

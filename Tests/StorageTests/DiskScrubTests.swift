@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -24,7 +25,7 @@ import Testing
     }
 
     private func flip(_ member: inout Member, _ file: FileName, _ offset: Int) throws {
-        var bytes = try #require(member.disk.contents(file))
+        var bytes = try #require(member.disk.contents(of: file))
         bytes[offset] ^= 0x20
         member.disk.replace(file, with: bytes)
     }
@@ -32,10 +33,10 @@ import Testing
     @Test("the scrub finds and repairs any corrupt byte that would lose data at the next start")
     func everywhere() throws {
         let whole = member()
-        #expect(whole.disk.listing.count { $0.rawValue.hasPrefix("wal-") } >= 3)
-        #expect(whole.disk.listing.count { $0.rawValue.hasPrefix("snapshot-") } == 2)
+        #expect(whole.disk.fileNames.count { $0.rawValue.hasPrefix("wal-") } >= 3)
+        #expect(whole.disk.fileNames.count { $0.rawValue.hasPrefix("snapshot-") } == 2)
         var repaired = 0
-        for (file, bytes) in whole.disk.image.sorted(by: { $0.key < $1.key }) {
+        for (file, bytes) in whole.disk.image.files.map({ ($0.name, $0.contents) }) {
             for offset in bytes.indices where offset % (bytes[offset] == 0 ? 997 : 41) == 0 {
                 var member = whole
                 try flip(&member, file, offset)
@@ -136,17 +137,17 @@ import Testing
                 member.settle()
             }
             member.isDiskDamaged = true
-            let file = try #require(member.disk.listing.last { $0.rawValue.hasPrefix("snapshot-") })
+            let file = try #require(member.disk.fileNames.last { $0.rawValue.hasPrefix("snapshot-") })
             try flip(&member, file, 700)
             #expect(member.readAgain().map(\.file) == [file])
             var twin = member
             #expect(twin.restart() == nil)
             // The log was removed while the snapshot was intact. This cannot be undone.
             guard twin.recovered?.hardState.promisedEnd == nil else { continue }
-            let segments = member.disk.listing.count { $0.rawValue.hasPrefix("wal-") }
+            let segments = member.disk.fileNames.count { $0.rawValue.hasPrefix("wal-") }
             member.persist(Persist(append: [entry(last + 1, 1, bytes: 300)]))
             member.settle()
-            if member.disk.listing.count(where: { $0.rawValue.hasPrefix("wal-") }) > segments { endsOfSegments += 1 }
+            if member.disk.fileNames.count(where: { $0.rawValue.hasPrefix("wal-") }) > segments { endsOfSegments += 1 }
             #expect(member.restart() == nil)
             #expect(member.recovered?.hardState.promisedEnd == nil, "a snapshot of entry \(last)")
         }
@@ -163,7 +164,7 @@ import Testing
         var moments = 0
         var isSnapshotTaken = false
         while true {
-            for (number, mode) in SimulatedDisk.Crash.allCases.enumerated() {
+            for (number, mode) in DiskCrash.allCases.enumerated() {
                 var random = SplitMix64(seed: UInt64(moments * 4 + number))
                 var victim = member
                 victim.crash(mode, &random)
@@ -183,14 +184,14 @@ import Testing
     func unreadable() {
         var member = member()
         let file = FileName("wal-0000000000000003")
-        member.disk.fault = { operation in
+        member.diskFault = { operation in
             guard case .reread(_, file, _, _) = operation else { return nil }
             return DiskError(kind: .ioError, errno: 5, call: "pread")
         }
         #expect(member.readAgain() == [StoredDamage(file: file, offset: 0)])
         member.takeWantedSnapshot()
         #expect(member.repairedFiles == [file])
-        #expect(member.disk.contents(file) == nil)
+        #expect(member.disk.contents(of: file) == nil)
         #expect(member.failure == nil)
     }
 
@@ -198,15 +199,15 @@ import Testing
     func noSpace() throws {
         // Without an older snapshot, there is no old log that could be removed to free space.
         var member = member(snapshotsKept: 1)
-        let last = try #require(member.disk.listing.last { $0.rawValue.hasPrefix("wal-") })
+        let last = try #require(member.disk.fileNames.last { $0.rawValue.hasPrefix("wal-") })
         try flip(&member, last, 1_100)
-        member.disk.fault = { operation in
+        member.diskFault = { operation in
             switch operation {
             case .create, .zeroFill: DiskError(kind: .noSpace, errno: 28, call: "pwrite")
             default: nil
             }
         }
-        member.disk.replace(FileName("spare"), with: nil)
+        member.disk.remove(FileName("spare"))
         #expect(member.readAgain().map(\.file) == [last])
         #expect(member.log.repairIndex == nil)
         let before = member.persisted.count
@@ -214,7 +215,7 @@ import Testing
         member.settle()
         #expect(member.persisted.count == before + 1)
         #expect(!member.events.contains { if case .degraded = $0 { true } else { false } })
-        member.disk.fault = nil
+        member.diskFault = nil
         member.input(.retry)
         member.settle()
         member.takeWantedSnapshot()

@@ -65,7 +65,7 @@ import Testing
     @Test("a lost identity file is not replaced by a new directory's")
     func lostIdentity() {
         var member = DamageTests.closedMember()
-        member.disk.replace(FileName("identity"), with: nil)
+        member.disk.remove(FileName("identity"))
         member.start()
         member.settle()
         #expect(member.failure?.reason == .identityMissing)

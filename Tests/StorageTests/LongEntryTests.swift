@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -24,7 +25,7 @@ import Testing
     ]
 
     /// Returns the format version in the directory.
-    private static func format(of member: Member) -> UInt8? { member.disk.contents(FileName("identity"))?[11] }
+    private static func format(of member: Member) -> UInt8? { member.disk.contents(of: FileName("identity"))?[11] }
 
     private static func started(_ options: StorageOptions = options) -> Member {
         var member = Member(options)
@@ -51,8 +52,8 @@ import Testing
 
     @Test(
         "a crash between any two operations loses nothing that was acknowledged",
-        arguments: SimulatedDisk.Crash.allCases)
-    func crashes(_ mode: SimulatedDisk.Crash) {
+        arguments: DiskCrash.allCases)
+    func crashes(_ mode: DiskCrash) {
         var random = SplitMix64(seed: 7)
         var crashes = 0
         while true {
@@ -96,10 +97,10 @@ import Testing
         #expect(Self.format(of: member) == 3)
 
         // Corruption in the middle of the entry is detected while the log is in use, and reported at a start.
-        let file = try #require(member.disk.listing.first { (member.disk.contents($0)?.count ?? 0) > 17 << 20 })
+        let file = try #require(member.disk.fileNames.first { (member.disk.contents(of: $0)?.count ?? 0) > 17 << 20 })
         var damaged = member
         damaged.isDiskDamaged = true
-        var bytes = try #require(member.disk.contents(file))
+        var bytes = try #require(member.disk.contents(of: file))
         bytes[9 << 20] ^= 1
         damaged.disk.replace(file, with: bytes)
         damaged.verifyAll()
@@ -116,7 +117,7 @@ import Testing
     @Test("a crash while the directory's format is raised leaves one or the other", arguments: 0...6)
     func raising(_ operations: Int) {
         var random = SplitMix64(seed: UInt64(operations))
-        for mode in SimulatedDisk.Crash.allCases {
+        for mode in DiskCrash.allCases {
             var member = Self.started()
             member.persist(Persist(hardState: hardState(1), append: [entry(1, 1)]))
             member.settle()
@@ -134,7 +135,7 @@ import Testing
     @Test("without space for the identity nothing is lost, and the log continues once there is some")
     func noSpace() {
         var member = Self.started()
-        member.disk.fault = { operation in
+        member.diskFault = { operation in
             guard case .write(_, FileName("identity.tmp"), _, _) = operation else { return nil }
             return DiskError(kind: .noSpace, errno: 28, call: "write")
         }
@@ -147,7 +148,7 @@ import Testing
         member.settle()
         #expect(member.persisted.isEmpty)
         #expect(member.events.contains { if case .degraded = $0 { true } else { false } })
-        member.disk.fault = nil
+        member.diskFault = nil
         member.input(.retry)
         member.settle()
         #expect(member.persisted.count == 1)

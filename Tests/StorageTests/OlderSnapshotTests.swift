@@ -22,7 +22,7 @@ struct OlderSnapshotTests {
     }
 
     private func segments(of member: Member) -> [String] {
-        member.disk.listing.map(\.rawValue).filter { $0.hasPrefix("wal-") }.sorted()
+        member.disk.fileNames.map(\.rawValue).filter { $0.hasPrefix("wal-") }.sorted()
     }
 
     @Test(
@@ -32,7 +32,7 @@ struct OlderSnapshotTests {
         var member = member(restartingBehind: restarts)
         #expect(segments(of: member).first != "wal-0000000000000001", "the log before the older snapshot is given up")
         let newest = FileName("snapshot-0000000000000118-0000000000000001")
-        var bytes = try #require(member.disk.contents(newest))
+        var bytes = try #require(member.disk.contents(of: newest))
         bytes[400] ^= 1
         member.disk.replace(newest, with: bytes)
         member.isDiskDamaged = true
@@ -48,7 +48,7 @@ struct OlderSnapshotTests {
     func olderIsVerified() throws {
         var member = member(restartingBehind: [300])
         let older = FileName("snapshot-00000000000000c8-0000000000000001")
-        var bytes = try #require(member.disk.contents(older))
+        var bytes = try #require(member.disk.contents(of: older))
         bytes[400] ^= 1
         member.disk.replace(older, with: bytes)
         member.events = []
@@ -78,7 +78,7 @@ struct OlderSnapshotTests {
     func fullDisk() {
         var member = member(restartingBehind: [])
         let before = segments(of: member)
-        member.disk.fault = { operation in
+        member.diskFault = { operation in
             switch operation {
             case .create, .zeroFill: DiskError(kind: .noSpace, errno: 28, call: "pwrite")
             default: nil
@@ -91,7 +91,7 @@ struct OlderSnapshotTests {
         #expect(member.persisted.count == 320)
         #expect(!member.events.contains { if case .degraded = $0 { true } else { false } })
         #expect(segments(of: member).last != before.last && segments(of: member).first != before.first)
-        member.disk.fault = nil
+        member.diskFault = nil
         #expect(member.restart() == nil)
     }
 
@@ -100,7 +100,7 @@ struct OlderSnapshotTests {
         var member = member(restartingBehind: [])
         member.options.snapshotsKept = 1
         #expect(member.restart() == nil)
-        #expect(member.disk.listing.filter { $0.rawValue.hasPrefix("snapshot-") }.count == 1)
+        #expect(member.disk.fileNames.filter { $0.rawValue.hasPrefix("snapshot-") }.count == 1)
         #expect(member.recovered?.snapshot == metadata(280, 1))
     }
 }

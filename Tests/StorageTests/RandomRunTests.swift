@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -116,7 +117,7 @@ import Testing
         mutating func crash() -> String? {
             installCrashed = false
             snapshotUnderWay = nil
-            member.crash(SimulatedDisk.Crash.allCases.randomElement(using: &random) ?? .tears, &random)
+            member.crash(DiskCrash.allCases.randomElement(using: &random) ?? .tears, &random)
             while chance(25) {
                 member.start()
                 for _ in 0..<Int.random(in: 0..<60, using: &random) { member.perform() }

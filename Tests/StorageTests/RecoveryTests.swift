@@ -43,7 +43,7 @@ import Testing
             member.persist(Persist(append: [entry(UInt64(index), 1, bytes: 300)]))
             member.settle()
         }
-        let segmentsBefore = member.disk.listing.filter { $0.rawValue.hasPrefix("wal-") }.count
+        let segmentsBefore = member.disk.fileNames.filter { $0.rawValue.hasPrefix("wal-") }.count
         #expect(segmentsBefore > 3)
         member.model.payloads[90] = payload(90, bytes: 1234)
         member.input(.beginSnapshot(metadata(90, 1)))
@@ -51,7 +51,7 @@ import Testing
         member.input(.finishSnapshot)
         member.settle()
         #expect(member.events.contains(.snapshotDurable(metadata(90, 1), bytes: 1234)))
-        #expect(member.disk.listing.filter { $0.rawValue.hasPrefix("wal-") }.count < segmentsBefore)
+        #expect(member.disk.fileNames.filter { $0.rawValue.hasPrefix("wal-") }.count < segmentsBefore)
         #expect(member.restart() == nil)
         let recovered = try #require(member.recovered)
         #expect(recovered.snapshot == metadata(90, 1))

@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -26,7 +27,7 @@ import Testing
     }
 
     private func flip(_ member: inout Member, _ file: FileName, _ offset: Int) {
-        guard var bytes = member.disk.contents(file) else { return }
+        guard var bytes = member.disk.contents(of: file) else { return }
         bytes[offset] ^= 0x20
         member.disk.replace(file, with: bytes)
     }
@@ -34,8 +35,8 @@ import Testing
     /// Returns the start of the batch that contains this entry.
     private func place(_ index: UInt64, _ member: Member) throws -> (file: FileName, offset: Int) {
         let wanted = entry(index, 1, bytes: 300).payload
-        for file in member.disk.listing where file.rawValue.hasPrefix("wal-") {
-            let bytes = try #require(member.disk.contents(file))
+        for file in member.disk.fileNames where file.rawValue.hasPrefix("wal-") {
+            let bytes = try #require(member.disk.contents(of: file))
             for start in stride(from: 0, to: bytes.count - 512, by: 512)
             where bytes[(start + 168)..<(start + 468)].elementsEqual(wanted) {
                 return (file, start)
@@ -82,7 +83,7 @@ import Testing
         member.settle()
         member.input(.close)
         member.settle()
-        let bytes = try #require(member.disk.contents(FileName("wal-0000000000000002")))
+        let bytes = try #require(member.disk.contents(of: FileName("wal-0000000000000002")))
         let lost = entry(12, 2, bytes: 300).payload
         let start = try #require(
             stride(from: 0, to: bytes.count - 512, by: 512).first {
@@ -121,13 +122,13 @@ import Testing
     )
     func segments() throws {
         let whole = member()
-        let files = whole.disk.listing.filter { $0.rawValue.hasPrefix("wal-") }
+        let files = whole.disk.fileNames.filter { $0.rawValue.hasPrefix("wal-") }
         #expect(files.count >= 3)
         for file in files {
-            let bytes = try #require(whole.disk.contents(file))
+            let bytes = try #require(whole.disk.contents(of: file))
             for contents in [nil, [], Array(bytes[..<(bytes.count / 2)])] {
                 var damaged = whole
-                damaged.disk.replace(file, with: contents)
+                damaged.disk.set(file, to: contents)
                 switch DamageTests.evaluate(damaged) {
                 case .repaired(let places):
                     #expect(file != files.last)
@@ -154,7 +155,7 @@ import Testing
             member.start()
             for _ in 0..<operations { member.perform() }
             if member.recovered == nil, member.operations.isEmpty { break }
-            for (number, mode) in [SimulatedDisk.Crash.losesAll, .keepsAll, .tears, .tears].enumerated() {
+            for (number, mode) in [DiskCrash.losesAll, .keepsAll, .tears, .tears].enumerated() {
                 var crashed = member
                 var random = SplitMix64(seed: UInt64(operations * 4 + number))
                 crashed.crash(mode, &random)
@@ -186,7 +187,7 @@ import Testing
         living.refill(recovered, to: promised)
         var operations = 0
         while !living.operations.isEmpty {
-            for (number, mode) in [SimulatedDisk.Crash.losesAll, .keepsAll, .tears, .tears].enumerated() {
+            for (number, mode) in [DiskCrash.losesAll, .keepsAll, .tears, .tears].enumerated() {
                 var crashed = living
                 var random = SplitMix64(seed: UInt64(operations * 4 + number))
                 crashed.crash(mode, &random)
@@ -236,10 +237,10 @@ import Testing
         #expect(member.restart() == nil)
         member.input(.close)
         member.settle()
-        let last = try #require(member.disk.listing.last { $0.rawValue.hasPrefix("wal-") })
+        let last = try #require(member.disk.fileNames.last { $0.rawValue.hasPrefix("wal-") })
         let image = member.disk.image
         var repaired = 0
-        for file in member.disk.listing where file.rawValue.hasPrefix("wal-") {
+        for file in member.disk.fileNames where file.rawValue.hasPrefix("wal-") {
             let bytes = try #require(image[file])
             for sector in stride(from: 0, to: bytes.count, by: 512) where bytes[sector] != 0 || file == last {
                 var again = member
@@ -259,7 +260,7 @@ import Testing
     @Test("the format of an older release is rejected by its number, and nothing is changed")
     func olderFormat() throws {
         var member = member(3)
-        var bytes = try #require(member.disk.contents(FileName("identity")))
+        var bytes = try #require(member.disk.contents(of: FileName("identity")))
         bytes[11] = 1
         var crc: UInt32 = ~0
         for byte in bytes.dropLast(4) {

@@ -55,7 +55,7 @@ import Testing
     func damagedWhileSent() throws {
         var member = memberWithSnapshot()
         let name = FileName("snapshot-0000000000000004-0000000000000001")
-        var bytes = try #require(member.disk.contents(name))
+        var bytes = try #require(member.disk.contents(of: name))
         bytes[bytes.count - 200] ^= 4
         member.disk.replace(name, with: bytes)
         member.input(.readSnapshot(SnapshotRequestID(1), index: LogIndex(4), offset: 500, bytesMax: 1000))
@@ -139,7 +139,7 @@ import Testing
         CrashTests.takeSnapshot(6, 1)(&member)
         member.settle()
         let name = FileName("snapshot-0000000000000006-0000000000000001")
-        var bytes = try #require(member.disk.contents(name))
+        var bytes = try #require(member.disk.contents(of: name))
         bytes[300] ^= 1
         member.disk.replace(name, with: bytes)
         member.start()

@@ -1,197 +1,198 @@
+public import Determinism
 public import Storage
 
-/// A simulated directory with a page cache. After a crash, each unflushed sector may be lost, kept or torn, and each unflushed name may be kept or
-/// lost, independently of the others.
-public struct SimulatedDisk {
-    /// What a crash does to unflushed data.
-    public enum Crash: CaseIterable, Sendable {
-        case losesAll
-        case keepsAll
-        case tears
-    }
+/// A member's data directory: a page cache and a disk, both in memory.
+///
+/// ``crash(_:using:)`` loses, keeps or tears unflushed data. ``faults`` sets the errors that operations return; `damage` changes stored data.
+/// Operations take no time here: the simulator's `DiskLatency` models that.
+public struct SimulatedDisk: Sendable {
+    /// The unit that a disk writes atomically.
+    public static let sectorBytes = 512
 
-    struct File {
-        var cached: [UInt8] = []
-        var durable: [UInt8] = []
-        var dirty: Set<Int> = []
+    public var faults = DiskFaults()
+    var names = NameTable()
+    var files: [DiskFile] = []
+    var stale = StaleSectors()
+    var unusedFiles: [Int] = []
+    private var filesMade = StaleSectors.removed
+    /// The space that the files use, in whole sectors. A deleted file uses none, although a crash may restore it.
+    public internal(set) var usedBytes = 0
+    /// Random choices within operations: the sectors that a failed flush wrote, the bit that was misread.
+    private var chance: SplitMix64
 
-        /// Writes the dirty sectors to the disk.
-        mutating func writeBack() {
-            if durable.count > cached.count { durable.removeLast(durable.count - cached.count) }
-            if durable.count < cached.count { durable += [UInt8](repeating: 0, count: cached.count - durable.count) }
-            for sector in dirty {
-                let start = sector * SimulatedDisk.sector
-                let end = min(start + SimulatedDisk.sector, cached.count)
-                if start < end { durable.replaceSubrange(start..<end, with: cached[start..<end]) }
-            }
-            dirty = []
-        }
-    }
-
-    enum NameChange {
-        case set(FileName, Int)
-        case rename(FileName, FileName)
-        case remove(FileName)
-    }
-
-    var files: [Int: File] = [:]
-    public private(set) var names: [FileName: Int] = [:]
-    private var durableNames: [FileName: Int] = [:]
-    private var changes: [NameChange] = []
-    private var filesMade = 0
-
-    /// Called before each operation. If it returns an error, the operation fails with it.
-    public var fault: ((DiskOperation) -> DiskError?)?
-
-    public init() {}
-
-    public static let sector = 512
+    public init(seed: UInt64 = 0) { chance = SplitMix64(seed: seed) }
 
     public mutating func perform(_ operation: DiskOperation) -> DiskCompletion {
-        if let failure = fault?(operation) {
-            // After a failed flush, Linux marks the pages as clean: they stay readable but are never written again.
-            if case .flush(_, let file) = operation, let inode = names[file] { files[inode]?.dirty = [] }
-            return .failed(operation.id, failure)
-        }
-        let missing = DiskCompletion.failed(operation.id, DiskError(kind: .notFound, errno: 2, call: "open"))
+        if let failure = faults.rejection(of: operation) { return reject(operation, with: failure) }
         switch operation {
-        case .create(let id, let file):
-            if let inode = names[file] { resize(inode, 0) } else { make(file) }
-            return .done(id)
-        case .zeroFill(let id, let file, let at, let count):
-            let inode = names[file] ?? make(file)
-            write([UInt8](repeating: 0, count: count), at, inode)
-            return .done(id)
-        case .write(let id, let file, let at, let bytes):
-            guard let inode = names[file] else { return missing }
-            write(bytes, at, inode)
-            return .done(id)
+        case .create(let id, let file): return completion(id, create(file))
+        case .zeroFill(let id, let file, let at, let count): return completion(id, zeroFill(file, at, count))
+        case .write(let id, let file, let at, let bytes): return completion(id, write(file, at, bytes))
         case .flush(let id, let file):
-            guard let inode = names[file] else { return missing }
-            writeBack(inode)
+            guard let file = names.look(for: file) else { return .failed(id, .missingFile) }
+            files[file].flush(&stale)
             return .done(id)
-        case .rename(let id, let from, let to):
-            guard let inode = names[from] else { return missing }
-            names[from] = nil
-            names[to] = inode
-            changes.append(.rename(from, to))
-            return .done(id)
+        case .rename(let id, let from, let to): return completion(id, rename(from, to))
         case .flushDirectory(let id):
-            durableNames = names
-            changes = []
+            flushNames()
             return .done(id)
-        case .delete(let id, let file):
-            guard names[file] != nil else { return missing }
-            names[file] = nil
-            changes.append(.remove(file))
-            return .done(id)
+        case .delete(let id, let file): return completion(id, delete(file))
         case .list(let id):
-            return .listed(id, names.map { FileInfo(name: $0.key, bytes: files[$0.value]?.cached.count ?? 0) })
+            return .listed(id, names.entries.map { FileInfo(name: $0.name, bytes: files[$0.file].cached.count) })
         case .read(let id, let file, let at, let count), .reread(let id, let file, let at, let count):
-            guard let inode = names[file], let bytes = files[inode]?.cached else { return missing }
-            let start = min(max(at, 0), bytes.count)
-            return .read(id, Array(bytes[start..<min(bytes.count, start + count)]))
+            guard let position = names.look(for: file) else { return .failed(id, .missingFile) }
+            let bytes = read(position, at, count)
+            guard !bytes.isEmpty, let misreading = faults.misreading(of: file) else { return .read(id, bytes) }
+            return .read(id, misread(bytes, of: position, misreading))
         }
     }
 
-    public mutating func crash(_ mode: Crash, _ random: inout some RandomNumberGenerator) {
-        for inode in files.keys.sorted() {
-            guard var file = files[inode] else { continue }
-            switch mode {
-            case .losesAll: break
-            case .keepsAll: file.writeBack()
-            case .tears: tear(&file, &random)
-            }
-            file.cached = file.durable
-            file.dirty = []
-            files[inode] = file
+    /// Fails the operation with all its consequences: a failed flush drops the data that it should have written.
+    public mutating func reject(_ operation: DiskOperation, with failure: DiskError) -> DiskCompletion {
+        if case .flush(_, let file) = operation, let file = names.look(for: file) {
+            files[file].failFlush(writingSome: faults.failedFlushWritesSome, &stale, &chance)
         }
-        var kept = durableNames
-        for change in changes {
-            switch mode {
-            case .losesAll: continue
-            case .keepsAll: break
-            case .tears: if Bool.random(using: &random) { continue }
-            }
-            switch change {
-            case .set(let name, let inode): kept[name] = inode
-            case .rename(let from, let to):
-                guard let inode = kept[from] else { continue }
-                kept[from] = nil
-                kept[to] = inode
-            case .remove(let name): kept[name] = nil
-            }
-        }
-        names = kept
-        let named = Set(kept.values)
-        files = files.filter { named.contains($0.key) }
-        durableNames = kept
-        changes = []
+        return .failed(operation.id, failure)
     }
 
-    private func tear(_ file: inout File, _ random: inout some RandomNumberGenerator) {
-        if file.durable.count != file.cached.count {
-            let sectors = (file.cached.count + Self.sector - 1) / Self.sector
-            let length = min(file.cached.count, Int.random(in: 0...sectors, using: &random) * Self.sector)
-            if file.durable.count < length {
-                file.durable += [UInt8](repeating: 0, count: length - file.durable.count)
-            } else if file.cached.count < file.durable.count, Bool.random(using: &random) {
-                file.durable.removeLast(file.durable.count - file.cached.count)
-            }
-        }
-        for sector in file.dirty.sorted() where Bool.random(using: &random) {
-            let start = sector * Self.sector
-            let end = min(start + Self.sector, min(file.cached.count, file.durable.count))
-            if start < end { file.durable.replaceSubrange(start..<end, with: file.cached[start..<end]) }
-        }
-    }
-
-    private mutating func writeBack(_ inode: Int) {
-        guard var file = files.removeValue(forKey: inode) else { return }
-        file.writeBack()
-        files[inode] = file
-    }
-
+    /// Cuts the power, which loses the cache. The configured faults stay active.
     @discardableResult
-    private mutating func make(_ file: FileName) -> Int {
-        filesMade += 1
-        files[filesMade] = File()
-        names[file] = filesMade
-        changes.append(.set(file, filesMade))
-        return filesMade
+    public mutating func crash(_ mode: DiskCrash, using random: inout SplitMix64) -> DiskCrashReport {
+        var report = DiskCrashReport()
+        for file in files.indices { files[file].crash(mode, &stale, &report, &random) }
+        names.crash(mode, &report, &random)
+        forgetUnreachable()
+        recountUsedBytes()
+        return report
     }
 
-    private mutating func resize(_ inode: Int, _ count: Int) {
-        files[inode]?.cached = [UInt8](repeating: 0, count: count)
+    // MARK: Operations
+
+    private func completion(_ id: OperationID, _ failure: DiskError?) -> DiskCompletion {
+        if let failure { return .failed(id, failure) }
+        return .done(id)
     }
 
-    private mutating func write(_ bytes: [UInt8], _ at: Int, _ inode: Int) {
-        var file = files[inode] ?? File()
-        files[inode] = nil
-        let end = at + bytes.count
-        if file.cached.count < end { file.cached += [UInt8](repeating: 0, count: end - file.cached.count) }
-        file.cached.replaceSubrange(at..<end, with: bytes)
-        if !bytes.isEmpty { file.dirty.formUnion((at / Self.sector)...((end - 1) / Self.sector)) }
-        files[inode] = file
+    private mutating func create(_ name: FileName) -> DiskError? {
+        guard let file = names.look(for: name) else { return make(name) == nil ? .fullDisk : nil }
+        release(file)
+        files[file].empty()
+        return nil
     }
-}
 
-// Corruption that tests inject. It is durable at once.
-extension SimulatedDisk {
-    public func contents(_ name: FileName) -> [UInt8]? { names[name].flatMap { files[$0]?.cached } }
+    private mutating func zeroFill(_ name: FileName, _ offset: Int, _ count: Int) -> DiskError? {
+        guard let file = names.look(for: name) ?? make(name) else { return .fullDisk }
+        guard count > 0 else { return nil }
+        let end = reserve(offset..<offset + count, of: file)
+        if offset < end { files[file].zeroFill(offset..<end) }
+        return end < offset + count ? .fullDisk : nil
+    }
 
-    public mutating func replace(_ name: FileName, with bytes: [UInt8]?) {
-        if let bytes {
-            make(name)
-            if let inode = names[name] { files[inode] = File(cached: bytes, durable: bytes) }
-        } else {
-            names[name] = nil
+    private mutating func write(_ name: FileName, _ offset: Int, _ bytes: [UInt8]) -> DiskError? {
+        guard let file = names.look(for: name) else { return .missingFile }
+        guard !bytes.isEmpty else { return nil }
+        let end = reserve(offset..<offset + bytes.count, of: file)
+        if offset < end { files[file].write(bytes[..<(end - offset)], at: offset) }
+        return end < offset + bytes.count ? .fullDisk : nil
+    }
+
+    private mutating func rename(_ from: FileName, _ target: FileName) -> DiskError? {
+        guard let file = names.look(for: from) else { return .missingFile }
+        if let replaced = names.look(for: target), replaced != file { release(replaced) }
+        names.rename(from, to: target, file: file)
+        return nil
+    }
+
+    private mutating func delete(_ name: FileName) -> DiskError? {
+        guard let file = names.look(for: name) else { return .missingFile }
+        release(file)
+        names.remove(name)
+        return nil
+    }
+
+    private func read(_ file: Int, _ offset: Int, _ count: Int) -> [UInt8] {
+        let length = files[file].cached.count
+        let start = min(max(offset, 0), length)
+        return Array(files[file].cached[start..<start + min(max(count, 0), length - start)])
+    }
+
+    private mutating func misread(_ bytes: [UInt8], of file: Int, _ misreading: DiskFaults.Misreading) -> [UInt8] {
+        switch misreading {
+        case .bit:
+            var wrong = bytes
+            wrong[chance.draw(below: bytes.count)] ^= 1 << UInt8(chance.draw(below: 8))
+            return wrong
+        case .place:
+            let places = (files[file].cached.count - bytes.count) / Self.sectorBytes + 1
+            return read(file, chance.draw(below: places) * Self.sectorBytes, bytes.count)
         }
-        durableNames = names
-        changes = []
     }
 
-    public var listing: [FileName] { names.keys.sorted() }
+    // MARK: Files and space
 
-    public var image: [FileName: [UInt8]] { names.compactMapValues { files[$0]?.cached } }
+    /// Reserves space for a range of the file. Returns the end of the part that fits.
+    private mutating func reserve(_ range: Range<Int>, of file: Int) -> Int {
+        let length = files[file].cached.count
+        guard range.upperBound > length else { return range.upperBound }
+        let held = DiskFile.sectors(length)
+        let wanted = DiskFile.sectors(range.upperBound) - held
+        let granted = min(wanted, max(0, faults.capacityBytes - usedBytes) / Self.sectorBytes)
+        let end = granted == wanted ? range.upperBound : (held + granted) * Self.sectorBytes
+        // If not even the first byte fits, the file keeps its length.
+        if end > range.lowerBound { usedBytes += granted * Self.sectorBytes }
+        return end
+    }
+
+    /// Creates an empty file; nil if there is no free sector.
+    private mutating func make(_ name: FileName) -> Int? {
+        guard faults.capacityBytes - usedBytes >= Self.sectorBytes else { return nil }
+        let file = add(contents: [])
+        names.set(name, to: file)
+        return file
+    }
+
+    /// Creates a file without a name.
+    mutating func add(contents: [UInt8]) -> Int {
+        filesMade += 1
+        let file = DiskFile(number: filesMade, contents: contents)
+        guard let position = unusedFiles.popLast() else {
+            files.append(file)
+            return files.count - 1
+        }
+        files[position] = file
+        return position
+    }
+
+    /// Frees the file's blocks. Files that reuse them may show the old contents.
+    mutating func release(_ file: Int) {
+        let contents = files[file].cached
+        usedBytes -= DiskFile.sectors(contents.count) * Self.sectorBytes
+        let sectors = contents.count / Self.sectorBytes
+        let step = max(1, sectors / StaleSectors.perRemovedFileMax)
+        contents.withUnsafeBytes { bytes in
+            for sector in stride(from: 0, to: sectors, by: step).prefix(StaleSectors.perRemovedFileMax) {
+                let start = sector * Self.sectorBytes
+                stale.remember(
+                    StaleSectors.Place(file: StaleSectors.removed, sector: sector),
+                    UnsafeRawBufferPointer(rebasing: bytes[start..<start + Self.sectorBytes]))
+            }
+        }
+    }
+
+    mutating func flushNames() {
+        if names.flush() { forgetUnreachable() }
+    }
+
+    private mutating func forgetUnreachable() {
+        for file in files.indices where !names.isReachable(file) && !unusedFiles.contains(file) {
+            files[file] = DiskFile(number: StaleSectors.removed)
+            unusedFiles.append(file)
+        }
+    }
+
+    private mutating func recountUsedBytes() {
+        usedBytes = names.entries.reduce(0) {
+            $0 + DiskFile.sectors(files[$1.file].cached.count) * Self.sectorBytes
+        }
+    }
 }

@@ -161,7 +161,7 @@ struct RandomRun {
     }
 
     private mutating func crash(_ id: MemberID) {
-        cluster.crash(id, SimulatedDisk.Crash.allCases.randomElement(using: &random) ?? .tears)
+        cluster.crash(id, DiskCrash.allCases.randomElement(using: &random) ?? .tears)
     }
 
     private mutating func disturbDisk(_ id: MemberID) {

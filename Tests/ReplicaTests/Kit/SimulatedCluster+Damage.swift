@@ -19,13 +19,13 @@ extension SimulatedCluster {
     }
 
     func segments(of id: MemberID) -> [FileName] {
-        machine(id).disk.listing.filter { $0.rawValue.hasPrefix("wal-") }
+        machine(id).disk.fileNames.filter { $0.rawValue.hasPrefix("wal-") }
     }
 
     /// All entries in all segments, in order. An entry that was written twice is listed twice.
     func records(of id: MemberID) -> [Record] {
         segments(of: id).flatMap { file -> [Record] in
-            let bytes = machine(id).disk.contents(file) ?? []
+            let bytes = machine(id).disk.contents(of: file) ?? []
             var records: [Record] = []
             var at = 0
             var batch = 0
@@ -57,7 +57,7 @@ extension SimulatedCluster {
     /// Flips a bit in every copy of the entry.
     mutating func flip(_ index: UInt64, of id: MemberID, byte: Int = 70) {
         for record in records(of: id) where record.index == index {
-            var bytes = machine(id).disk.contents(record.file) ?? []
+            var bytes = machine(id).disk.contents(of: record.file) ?? []
             bytes[record.offset + byte % record.bytes] ^= 0x10
             machine(id).disk.replace(record.file, with: bytes)
         }
@@ -133,7 +133,11 @@ extension SimulatedCluster {
     }
 
     mutating func replaceSegment(_ file: FileName, of id: MemberID, _ change: ([UInt8]) -> [UInt8]?) {
-        machine(id).disk.replace(file, with: change(machine(id).disk.contents(file) ?? []))
+        if let changed = change(machine(id).disk.contents(of: file) ?? []) {
+            machine(id).disk.replace(file, with: changed)
+        } else {
+            machine(id).disk.remove(file)
+        }
     }
 
     /// Whether all members of the cluster are running with complete logs.

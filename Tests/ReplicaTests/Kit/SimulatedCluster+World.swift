@@ -109,7 +109,7 @@ extension SimulatedCluster {
     mutating func operate(_ id: MemberID, _ lane: Int) {
         guard !machine(id).queues[lane].isEmpty else { return }
         let operation = machine(id).queues[lane].removeFirst()
-        let completion = machine(id).disk.perform(operation)
+        let completion = machine(id).perform(operation)
         machine(id).operationsDone += 1
         if !machine(id).queues[lane].isEmpty { awaitDisk(id, lane) }
         if let progress = machine(id).recovery?.completed([completion], now: machine(id).clock(at: now)) {
@@ -120,7 +120,7 @@ extension SimulatedCluster {
     }
 
     mutating func fillDisk(_ id: MemberID) {
-        machine(id).disk.fault = { operation in
+        machine(id).diskFault = { operation in
             switch operation {
             case .create, .zeroFill, .write: DiskError(kind: .noSpace, errno: 28, call: "pwrite")
             case .flush, .rename, .flushDirectory, .delete, .list, .read, .reread: nil
@@ -129,7 +129,7 @@ extension SimulatedCluster {
     }
 
     mutating func breakDisk(_ id: MemberID) {
-        machine(id).disk.fault = { operation in
+        machine(id).diskFault = { operation in
             switch operation {
             case .flush: DiskError(kind: .ioError, errno: 5, call: "fdatasync")
             case .create, .zeroFill, .write, .rename, .flushDirectory, .delete, .list, .read, .reread: nil
@@ -138,7 +138,7 @@ extension SimulatedCluster {
     }
 
     mutating func repairDisk(_ id: MemberID) {
-        machine(id).disk.fault = nil
+        machine(id).diskFault = nil
         machine(id).diskNanoseconds = nil
     }
 }

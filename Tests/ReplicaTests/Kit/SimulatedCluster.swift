@@ -298,8 +298,8 @@ struct SimulatedCluster {
     }
 
     /// Simulates a power failure.
-    mutating func crash(_ id: MemberID, _ mode: SimulatedDisk.Crash) {
+    mutating func crash(_ id: MemberID, _ mode: DiskCrash) {
         stop(id)
-        machine(id).disk.crash(mode, &random)
+        machine(id).disk.crash(mode, using: &random)
     }
 }

@@ -15,6 +15,8 @@ final class SimulatedMember {
     var node: ReplicaNode?
     var recovery: ReplicaRecovery?
     var disk = SimulatedDisk()
+    /// Called before each disk operation. If it returns an error, the operation fails with it.
+    var diskFault: ((DiskOperation) -> DiskError?)?
     /// Pending disk operations by queue.
     var queues: [[DiskOperation]] = [[], []]
     /// Incremented at each start and stop. Events for an earlier value are ignored.
@@ -50,6 +52,10 @@ final class SimulatedMember {
     func clock(at moment: Instant) -> Instant {
         let elapsed = Int64(clamping: moment.nanoseconds)
         return Instant(nanoseconds: clockStart + UInt64(elapsed + elapsed / 1000 * drift))
+    }
+
+    func perform(_ operation: DiskOperation) -> DiskCompletion {
+        diskFault?(operation).map { disk.reject(operation, with: $0) } ?? disk.perform(operation)
     }
 
     func step(_ input: Replica.Input, at moment: Instant) -> Replica.Effects? {

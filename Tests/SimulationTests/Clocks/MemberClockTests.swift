@@ -105,7 +105,7 @@ import Testing
             : .strobe(first: rate(), second: rate(), halfPeriod: 1 + random.draw(below: 40))
     }
 
-    @Test("at every nanosecond of a random history the clock equals a simple counter", arguments: seeds(40))
+    @Test("at every nanosecond of a random history the clock equals a simple counter", arguments: UInt64(0)..<40)
     func counted(_ seed: UInt64) {
         var random = SplitMix64(seed: seed)
         let drift = Self.someDrift(&random)
@@ -151,7 +151,7 @@ import Testing
         }
     }
 
-    @Test("readings never go back", arguments: seeds(10))
+    @Test("readings never go back", arguments: UInt64(0)..<10)
     func forwards(_ seed: UInt64) {
         var random = SplitMix64(seed: seed)
         var clock = MemberClock(drift: Self.someDrift(&random), granularity: 1 + random.draw(below: 1_000))

@@ -5,7 +5,7 @@ import Testing
 @testable import Simulation
 
 @Suite struct DiskLatencyTests {
-    private static let id = SimulatedDisk.id
+    private static let id = OperationID(lane: .log, number: 1)
     private static let now = Instant(nanoseconds: 1_000)
     private static let flush = DiskOperation.flush(id, file: FileName("wal-1"))
 

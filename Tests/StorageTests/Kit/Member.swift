@@ -1,3 +1,4 @@
+import Determinism
 import Raft
 import Storage
 import StorageTestKit
@@ -5,6 +6,8 @@ import StorageTestKit
 /// A log on a simulated disk, together with the model.
 struct Member {
     var disk = SimulatedDisk()
+    /// Called before each disk operation. If it returns an error, the operation fails with it.
+    var diskFault: ((DiskOperation) -> DiskError?)?
     var log: DurableLog
     var model = Model()
     var operations: [DiskOperation] = []
@@ -62,7 +65,8 @@ struct Member {
             interleaving = random
         }
         let operation = operations.remove(at: next)
-        input(.completed(disk.perform(operation)))
+        let completion = diskFault?(operation).map { disk.reject(operation, with: $0) } ?? disk.perform(operation)
+        input(.completed(completion))
         return true
     }
 
@@ -84,8 +88,8 @@ struct Member {
         input(.recover)
     }
 
-    mutating func crash(_ mode: SimulatedDisk.Crash, _ random: inout SplitMix64) {
-        disk.crash(mode, &random)
+    mutating func crash(_ mode: DiskCrash, _ random: inout SplitMix64) {
+        disk.crash(mode, using: &random)
     }
 
     var recovered: RecoveredLog? {
@@ -155,6 +159,13 @@ struct Member {
             }
         }
         return nil
+    }
+}
+
+extension SimulatedDisk {
+    /// Replaces the contents of a file, or removes the file if they are nil.
+    mutating func set(_ name: FileName, to contents: [UInt8]?) {
+        if let contents { replace(name, with: contents) } else { remove(name) }
     }
 }
 

@@ -38,7 +38,7 @@ enum MemberDirectory {
                     configuration: configuration),
                 [UInt8](repeating: 5, count: 250))
         }
-        return run.disk.image
+        return Dictionary(uniqueKeysWithValues: run.disk.image.files.map { ($0.name, $0.contents) })
     }()
 
     static func entry(_ index: UInt64, _ term: Term, bytes: Int) -> Entry {

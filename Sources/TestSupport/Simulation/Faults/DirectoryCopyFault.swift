@@ -2,6 +2,7 @@ internal import Determinism
 internal import Raft
 internal import Replica
 internal import Storage
+internal import StorageTestKit
 
 /// A copy of a member's directory, started on another machine.
 private struct StartedCopy {

@@ -1,6 +1,7 @@
 internal import Determinism
 internal import Raft
 internal import Storage
+internal import StorageTestKit
 
 /// Disk faults and damage.
 extension FaultInjector {
@@ -91,7 +92,7 @@ extension FaultInjector {
         let before = member.disk
         guard let done = member.disk.damage(kind, in: roles, aim: aim, using: &chance) else { return }
         // The loss of all files is a separate fault.
-        guard !member.oracle.isBeyondModel(done), !member.disk.names.entries.isEmpty else {
+        guard !member.oracle.isBeyondModel(done), !member.disk.fileNames.isEmpty else {
             member.disk = before
             return
         }

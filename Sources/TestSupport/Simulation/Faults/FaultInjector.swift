@@ -1,6 +1,7 @@
 internal import Determinism
 internal import Raft
 internal import Replica
+internal import StorageTestKit
 
 /// Begins and ends the planned faults. A fault is identified by its index in ``plan``.
 ///

@@ -1,6 +1,7 @@
 internal import Determinism
 internal import Raft
 internal import Storage
+internal import StorageTestKit
 
 /// Sets disks back to an earlier copy.
 ///

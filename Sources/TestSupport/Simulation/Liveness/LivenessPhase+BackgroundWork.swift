@@ -3,6 +3,7 @@ internal import Determinism
 internal import Raft
 internal import Replica
 internal import Storage
+internal import StorageTestKit
 
 /// Work that members must finish without any request: repairs, the feature level, and the expiry of leases.
 extension LivenessPhase {

@@ -3,6 +3,7 @@ internal import Determinism
 internal import Raft
 internal import Replica
 internal import Storage
+internal import StorageTestKit
 
 /// The last phase of every run. A majority recovers from all faults, the rest stay impaired, and the cluster must work.
 struct LivenessPhase: WorldPart {

@@ -3,6 +3,7 @@ internal import ModelChecking
 internal import Raft
 internal import Replica
 internal import Storage
+internal import StorageTestKit
 
 /// Checks the invariants of consensus while a run happens. It checks steps itself; ``messages`` and ``disks`` check what members send and write.
 final class ConsensusChecker: WorldPart {

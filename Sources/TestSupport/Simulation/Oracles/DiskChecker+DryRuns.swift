@@ -1,6 +1,7 @@
 internal import Determinism
 internal import Raft
 internal import Storage
+internal import StorageTestKit
 
 /// Starts from copies of disks: they show what a member would find if it started now.
 extension DiskChecker {

@@ -1,4 +1,5 @@
 internal import Storage
+internal import StorageTestKit
 
 /// Decides which damage a log can detect.
 extension DiskOracle {

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Raft
 internal import Storage
+internal import StorageTestKit
 
 /// The expected contents of one member's disk, computed only from the operations that the disk executed.
 ///

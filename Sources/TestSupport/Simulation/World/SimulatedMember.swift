@@ -3,6 +3,7 @@ internal import Raft
 internal import Replica
 internal import ModelChecking
 internal import Storage
+internal import StorageTestKit
 
 /// The machine of one member. Its disk survives its process, and its clock runs at its own speed.
 final class SimulatedMember {

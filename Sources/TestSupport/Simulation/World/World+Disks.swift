@@ -1,6 +1,7 @@
 internal import Determinism
 internal import Replica
 internal import Storage
+internal import StorageTestKit
 
 /// Disks: each operation takes some time, and the operations of a lane run one after the other.
 extension World {

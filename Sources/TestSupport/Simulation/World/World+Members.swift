@@ -4,6 +4,7 @@ internal import MVCC
 internal import Raft
 internal import Replica
 internal import Storage
+internal import StorageTestKit
 
 /// Processes: start, steps, stop and crash.
 extension World {

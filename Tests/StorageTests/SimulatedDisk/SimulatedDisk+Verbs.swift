@@ -2,7 +2,7 @@ import Determinism
 import Storage
 import Testing
 
-@testable import Simulation
+@testable import StorageTestKit
 
 /// One function per operation. Operations that should succeed are expected to.
 extension SimulatedDisk {

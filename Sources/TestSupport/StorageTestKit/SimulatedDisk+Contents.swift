@@ -41,4 +41,7 @@ public struct DiskImage: Hashable, Sendable {
     public var files: [File]
 
     public init(files: [File]) { self.files = files.sorted { $0.name < $1.name } }
+
+    /// The contents of a file; nil if it does not exist.
+    public subscript(name: FileName) -> [UInt8]? { files.first { $0.name == name }?.contents }
 }

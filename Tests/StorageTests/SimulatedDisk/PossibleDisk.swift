@@ -1,4 +1,4 @@
-import Simulation
+import StorageTestKit
 import Storage
 
 /// All possible results of a crash, stored in the simplest way: the lengths of each file and the contents of each sector since the last flush of the

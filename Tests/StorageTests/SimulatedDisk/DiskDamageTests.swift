@@ -2,7 +2,7 @@ import Determinism
 import Storage
 import Testing
 
-@testable import Simulation
+@testable import StorageTestKit
 
 @Suite struct DiskDamageTests {
     private static let segment = "wal-0000000000000001"

@@ -2,7 +2,7 @@ import Determinism
 import Storage
 import Testing
 
-@testable import Simulation
+@testable import StorageTestKit
 
 @Suite struct DiskCrashTests {
     @Test("what was flushed survives every crash", arguments: DiskCrash.allCases)

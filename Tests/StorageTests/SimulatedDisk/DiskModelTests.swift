@@ -2,7 +2,7 @@ import Determinism
 import Storage
 import Testing
 
-@testable import Simulation
+@testable import StorageTestKit
 
 /// Compares the disk with a model that lists all possible results of a crash.
 @Suite struct DiskModelTests {

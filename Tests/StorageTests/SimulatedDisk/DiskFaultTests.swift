@@ -1,7 +1,7 @@
 import Determinism
 import Testing
 
-@testable import Simulation
+@testable import StorageTestKit
 @testable import Storage
 
 @Suite struct DiskFaultTests {
