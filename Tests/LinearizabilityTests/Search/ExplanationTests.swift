@@ -40,46 +40,9 @@ import Testing
         let lines = explanation.text(placementsMax: 5).split(separator: "\n")
         #expect(lines.count == 1 + 1 + 5 + 3)
         #expect(lines[1].hasSuffix("95 before these"))
-        #expect(explanation.svg(placementsMax: 5).contains("95 placed before these are not shown"))
     }
 
-    @Test("The diagram has every operation and every placement, is the same each time, and needs nothing beside itself")
-    func picture() throws {
-        let explanation = try #require(Self.lostUpdate.explanation)
-        let svg = explanation.svg()
-        #expect(svg == Self.lostUpdate.explanation?.svg())
-        #expect(svg.hasPrefix("<svg xmlns=\"http://www.w3.org/2000/svg\""))
-        #expect(svg.matches(of: /<circle/).count == 3)
-        #expect(svg.matches(of: /<rect [^>]*class="placed"/).count == 3)
-        #expect(svg.matches(of: /<rect [^>]*class="blocked"/).count == 1)
-        #expect(svg.matches(of: /<polyline/).count == 1)
-        #expect(!svg.contains("href"))
-    }
-
-    @Test("Text in a diagram cannot break out of it")
-    func escaping() throws {
-        func text(_ string: String) -> TextModel.Text { TextModel.Text(Array(string.utf8)) }
-        let key = Array("<k>".utf8)
-        let operations: [ClientOperation<TextModel.Input, TextModel.Output>] = [
-            ClientOperation(
-                id: 0, client: 1, call: 0, input: TextModel.Input(key, .put(text("<b>&\"\u{1}"))),
-                ending: .completed(.done, at: 1)),
-            ClientOperation(
-                id: 1, client: 1, call: 2, input: TextModel.Input(key, .get),
-                ending: .completed(.value(text("")), at: 3)
-            ),
-        ]
-        guard case .violated(let explanation) = LinearizabilityChecker(model: TextModel()).check(operations) else {
-            Issue.record("the read was explained")
-            return
-        }
-        let svg = explanation.svg()
-        #expect(svg.contains("put &quot;&lt;b&gt;&amp;&quot;\u{FFFD}&quot;"))
-        #expect(!svg.contains("<b>") && !svg.contains("<k>"))
-        #expect(!svg.unicodeScalars.contains("\u{1}"))
-    }
-
-    @Test("An operation of unknown outcome that the order needs is drawn to the edge")
+    @Test("An operation of unknown outcome is in the order if a response needs it")
     func openOperations() throws {
         var story = RegisterStory()
         story.openWrite(5, by: 4, from: 1)
@@ -88,6 +51,5 @@ import Testing
         let explanation = try #require(story.explanation)
         #expect(explanation.order.count == 2)
         #expect(explanation.responsesExplained == 1)
-        #expect(explanation.svg().contains("class=\"placed open\""))
     }
 }
