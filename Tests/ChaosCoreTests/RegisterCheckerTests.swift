@@ -154,6 +154,21 @@ import ChaosCore
         #expect(Story.kinds(history) == [.revisionReuse])
     }
 
+    @Test("without the members' histories, a revision that either of two unknown writes made hides no later anomaly")
+    func reuseAfterUnknownWrites() {
+        var story = Story()
+        story.add(.put(key: "r1", value: "u"), .unknown("no answer in time"))
+        story.add(.put(key: "r1", value: "v"), .unknown("no answer in time"))
+        story.store("r1", "u")
+        story.put("r2", "a")
+        var history = story.history
+        history.evidence = []
+        var concurrent = history.operations[2]
+        (concurrent.client, concurrent.request) = (2, .put(key: "r3", value: "z"))
+        history.operations.append(concurrent)
+        #expect(Story.kinds(history) == [.revisionReuse])
+    }
+
     @Test("a value that no client wrote, or that was written to another key, is invented")
     func invented() {
         var story = beginning()
