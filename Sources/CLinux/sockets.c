@@ -114,8 +114,6 @@ int clinux_set_option(int descriptor, int option, int value) {
         [CLINUX_OPTION_KEEP_ALIVE_INTERVAL] = {IPPROTO_TCP, TCP_KEEPINTVL},
         [CLINUX_OPTION_KEEP_ALIVE_COUNT] = {IPPROTO_TCP, TCP_KEEPCNT},
         [CLINUX_OPTION_USER_TIMEOUT] = {IPPROTO_TCP, TCP_USER_TIMEOUT},
-        [CLINUX_OPTION_SEND_BUFFER] = {SOL_SOCKET, SO_SNDBUF},
-        [CLINUX_OPTION_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF},
     };
     return setsockopt(descriptor, options[option].level, options[option].name, &value, sizeof value);
 }

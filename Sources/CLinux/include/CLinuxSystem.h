@@ -114,8 +114,6 @@ enum {
     CLINUX_OPTION_KEEP_ALIVE_INTERVAL, // seconds
     CLINUX_OPTION_KEEP_ALIVE_COUNT,
     CLINUX_OPTION_USER_TIMEOUT, // milliseconds
-    CLINUX_OPTION_SEND_BUFFER,  // bytes
-    CLINUX_OPTION_RECEIVE_BUFFER,
 };
 
 // A non-blocking stream socket for addresses of that kind.

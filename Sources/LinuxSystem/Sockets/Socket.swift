@@ -139,12 +139,6 @@ extension Socket {
         try set(CLINUX_OPTION_KEEP_ALIVE_COUNT, count)
     }
 
-    /// Sets the sizes of the kernel's buffers. The kernel doubles and limits them.
-    public borrowing func setBuffers(sendBytes: Int32, receiveBytes: Int32) throws(SystemError) {
-        try set(CLINUX_OPTION_SEND_BUFFER, sendBytes)
-        try set(CLINUX_OPTION_RECEIVE_BUFFER, receiveBytes)
-    }
-
     private borrowing func set(_ option: Int, _ value: Int32) throws(SystemError) {
         _ = try withRaw { (raw) throws(SystemError) in
             try Syscall.perform("setsockopt") { clinux_set_option(raw, Int32(option), value) }

@@ -16,8 +16,6 @@ struct KeyDeletion: Sendable {
         writing.reserve(keys.count)
     }
 
-    var keysLeft: Int { keys.count - position }
-
     /// Deletes as many keys as the budget allows. Returns whether the deletion is complete.
     mutating func advance(in view: inout StoreView, _ budget: inout Int) -> Bool {
         while position < keys.count, budget > 0 {

@@ -20,9 +20,6 @@ struct TimerTable {
     /// The number of active timers.
     var count: Int { queue.count - leftovers }
 
-    /// The number of heap entries, including leftovers.
-    var heapCount: Int { queue.count }
-
     mutating func set(due: Instant, every period: Duration?, _ action: @escaping () -> Void) -> TimerID {
         let slot = free.popLast() ?? UInt32(slots.count)
         if slot == slots.count { slots.append(Slot()) }
