@@ -26,16 +26,15 @@ def expect(what: str, found: object, expected: object = True) -> None:
 
 def wait_until(what: str, condition: Callable[[], Found | None], seconds: float = DEADLINE_SECONDS) -> Found:
     """Returns the first true result of the condition."""
-    deadline, pause = time.monotonic() + seconds, 0.02
+    began = time.monotonic()
     while True:
         # Read first, so that the condition is tried once more after a stall of this process.
-        is_last = time.monotonic() > deadline
+        waited = time.monotonic() - began
         if found := condition():
             return found
-        if is_last:
+        if waited > seconds:
             raise Failure(f"not within {seconds} s: {what}")
-        time.sleep(pause)
-        pause = min(pause * 1.5, 0.2)
+        time.sleep(min(max(waited / 20, 0.02), 0.5))
 
 
 def attempt(*command: Word, stdin: str = "", environment: Mapping[str, str] | None = None,

@@ -46,10 +46,11 @@ class RunningPart:
         # `nice` would not do: under root, `swift build` starts its compilers with the normal priority.
         priority = ["chrt", "--idle", "0"] if part.load is Load.COMPUTES else []
         with open(self.log, "wb") as log:
-            # `env` turns a missing program into an exit code and a message.
+            # Tests end programs with SIGINT, which is ignored if the run is a background job of a shell.
+            command = ["env", "--default-signal=INT,QUIT", *priority, *part.command]
             self.process = subprocess.Popen(
-                ["env", *priority, *part.command], stdin=subprocess.DEVNULL, stdout=None if is_shown else log,
-                stderr=subprocess.STDOUT, env={**environment, "SKIPS_FILE": str(self.skips)}, process_group=0)
+                command, stdin=subprocess.DEVNULL, stdout=None if is_shown else log, stderr=subprocess.STDOUT,
+                env={**environment, "SKIPS_FILE": str(self.skips)}, process_group=0)
 
     def result(self) -> Result | None:
         """None while it runs."""

@@ -19,7 +19,7 @@ DEBIAN = {
     "dpkg-shlibdeps": "dpkg-dev", "etcd": "etcd-server", "etcdctl": "etcd-client", "fish": "fish", "go": "golang-go",
     "groff": "groff-base", "h2load": "nghttp2-client", "ip": "iproute2", "nghttp": "nghttp2-client",
     "openssl": "openssl", "prometheus": "prometheus", "protoc": "protobuf-compiler", "skopeo": "skopeo",
-    "strace": "strace", "strip": "binutils", "valgrind": "valgrind", "zsh": "zsh",
+    "strace": "strace", "strip": "binutils", "systemd-analyze": "systemd", "valgrind": "valgrind", "zsh": "zsh",
     # It brings the sources of gRPC and protoc-gen-go, too.
     "clientv3": "golang-etcd-server-dev",
 }

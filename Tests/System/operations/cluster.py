@@ -18,8 +18,7 @@ def as_in_readme(program: str) -> list[str]:
 
 
 def start(lab: Lab, *command: str) -> Process:
-    # A run in the background of a shell inherits that SIGINT is ignored.
-    cluster = lab.start("cluster", "env", "--default-signal=INT", *command, "--data", lab.folder / "data")
+    cluster = lab.start("cluster", *command, "--data", lab.folder / "data")
     wait_until("the cluster serves", lambda: not cluster.is_running() or FIRST.is_healthy())
     expect(f"{' '.join(command)} serves", cluster.is_running())
     return cluster

@@ -31,8 +31,7 @@ def run_scripts(*commands: list[Word]) -> None:
     for script, *arguments in commands:
         began = time.monotonic()
         command = [sys.executable, Path(__file__).with_name(str(script)), *map(str, arguments)]
-        # Scripts end etcdctl with SIGINT, which a shell's background jobs and their children ignore.
-        if subprocess.call(["env", "--default-signal=INT", *command]) != 0:
+        if subprocess.call(command) != 0:
             failed.append(script)
         print(f"    {time.monotonic() - began:.0f} s: {script}", flush=True)
     expect("no script has failed", failed, [])
