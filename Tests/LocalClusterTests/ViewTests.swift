@@ -41,7 +41,7 @@ import Testing
         let built = ProgramFolder(path: "/my $1/release", isOnSearchPath: false, hasHoldfast: true)
         #expect(built.preparation == [#"export PATH='/my $1/release':"$PATH""#])
         let alone = ProgramFolder(path: "/release", isOnSearchPath: false, hasHoldfast: false)
-        #expect(alone.preparation == ["swift build -c release", #"export PATH=/release:"$PATH""#])
+        #expect(alone.preparation == ["swift build -c release --product holdfast", #"export PATH=/release:"$PATH""#])
         #expect(ProgramFolder(path: "/usr/bin", isOnSearchPath: true, hasHoldfast: true).preparation == [])
     }
 

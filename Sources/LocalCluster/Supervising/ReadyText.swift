@@ -51,7 +51,7 @@ struct ProgramFolder: Hashable, Sendable {
     /// The commands to run first, so that the printed examples work.
     var preparation: [String] {
         var commands: [String] = []
-        if !hasHoldfast { commands.append("swift build -c release") }
+        if !hasHoldfast { commands.append("swift build -c release --product holdfast") }
         if !isOnSearchPath, let path { commands.append("export PATH=\(ShellWord.quoted(path)):\"$PATH\"") }
         return commands
     }
