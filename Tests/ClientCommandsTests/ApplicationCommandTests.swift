@@ -4,7 +4,7 @@ import Testing
 import TimeTestKit
 
 extension ServedCommands {
-    /// `.ci/applications` runs the commands that do not end, while processes are killed.
+    /// The system test `applications` runs the commands that do not end, while processes are killed.
     @Suite struct ApplicationCommandTests {
         @Test func `a write with a request ID happens once, and its outcome can be asked for`() async throws {
             try await TestServer.run { server in

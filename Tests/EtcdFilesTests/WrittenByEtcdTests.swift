@@ -7,7 +7,7 @@ import Testing
 
 @testable import EtcdFiles
 
-/// A backup of Holdfast after an etcd was restored from it and has changed it. `.ci/etcd-files` does the same with a real etcd.
+/// A backup of Holdfast after an etcd was restored from it and has changed it. The system test `etcd-files` does the same with a real etcd.
 @Suite struct WrittenByEtcdTests {
     private var ours = CoordinationState()
     private var file: BoltContents

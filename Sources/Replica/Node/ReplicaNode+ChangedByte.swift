@@ -3,7 +3,7 @@
     internal import Coordination
     internal import MVCC
 
-    /// Simulates memory corruption, for `.ci/corrupt`.
+    /// Simulates memory corruption, for the system test `corrupt`.
     extension ReplicaNode {
         /// Flips one bit in the value of a key in memory, without any notification. Returns false if that is currently not possible.
         ///

@@ -97,7 +97,7 @@ enum FuzzCommand {
               fuzz TARGET [-FLAG=N…] [FOLDER…]  run libFuzzer with its own flags, such as -max_total_time=60
               fuzz targets                      print the names of the targets
 
-            This build \(withCoverage ? "contains libFuzzer" : "does not contain libFuzzer; .ci/fuzz builds one that does").
+            This build \(withCoverage ? "contains libFuzzer" : "does not contain libFuzzer; Tests/System/run.py fuzz builds one that does").
             libFuzzer keeps inputs in .build/fuzz-corpus/TARGET unless you give folders, and findings in .build/fuzz-findings.
 
             Exit codes: 0 pass, 1 a property was violated or the command failed, 2 invalid command line. A parser that crashes

@@ -29,7 +29,8 @@ enum FuzzProgram {
         case .mutate(let targets, let options): return MutationRun.run(targets, options)
         case .fuzz(let target, let flags, let folders):
             guard LibFuzzer.isThere else {
-                throw FuzzError("this build does not contain libFuzzer; use .ci/fuzz, or --runs N", exitCode: 2)
+                throw FuzzError(
+                    "this build does not contain libFuzzer; use Tests/System/run.py fuzz, or --runs N", exitCode: 2)
             }
             try LibFuzzer.begin(target, flags, folders)
         }

@@ -2,7 +2,7 @@ internal import Fuzzing
 internal import Glibc
 internal import LinuxSystem
 
-/// Runs libFuzzer. Only the build of `.ci/fuzz` links it, so its entry point is looked up at run time.
+/// Runs libFuzzer. Only the build of `Tests/System/run.py fuzz` links it, so its entry point is looked up at run time.
 enum LibFuzzer {
     private typealias Arguments = UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>
     private typealias Driver =

@@ -1,6 +1,6 @@
 /// What the API servers of a Kubernetes cluster ask of its store.
 ///
-/// Calls and sizes were recorded from kube-apiserver 1.34 (`.ci/speed kubernetes-calls`). The periods are the kubelet's defaults, except that of pods.
+/// Calls and sizes were recorded from kube-apiserver 1.34 (`Tests/System/run.py speed -- kubernetes-calls`). The periods are the kubelet's defaults, except that of pods.
 struct KubernetesMix: Hashable, Sendable {
     /// Something that happens in the cluster and causes a series of calls.
     enum Activity: CaseIterable, Sendable {
