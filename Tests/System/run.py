@@ -70,7 +70,7 @@ def main() -> int:
     options = parse(sys.argv[1:])
     if options.list:
         for part in PARTS:
-            print(f"{part.name:22} {part.runs.value:10} {' '.join(part.command[-1:])}")
+            print(f"{part.name:22} {part.runs.value:10} {' '.join(part.command).replace(f'{ROOT}/', '')}")
         return 0
     programs = options.programs and options.programs.resolve()
     os.chdir(ROOT)

@@ -73,6 +73,8 @@ PARTS = [
     Part("names", tests("operations/names.py"), GATE, after=RELEASE),
     Part("cluster", tests("operations/cluster.py"), GATE, after=RELEASE, needs=["etcdctl", "ip"]),
 
+    Part("selftest", tests("selftest/suite.py"), GATE),
+
     Part("budget", script("performance/budget/budget.py"), GATE, ALONE, after=RELEASE, needs=["valgrind", "strip"]),
     Part("speed", script("performance/speed/report.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=600,
          needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip"]),
