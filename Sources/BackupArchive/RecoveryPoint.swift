@@ -15,7 +15,7 @@ public struct RecoveryPoint: Sendable {
         case time(Int64)
     }
 
-    public let state: CoordinationState
+    @Indirect public private(set) var state: CoordinationState
     public let clusterID: UInt64
     /// The path of the backup, and the number of log entries that were applied to it.
     public let backup: String
@@ -68,10 +68,10 @@ public struct RecoveryPoint: Sendable {
 
 /// Applies log entries as a member does.
 private struct Replay {
-    var state: CoordinationState
+    @Indirect var state: CoordinationState
     let target: RecoveryPoint.Target
     /// The state at the target. It counts once the rest of its chunk has given the right hash.
-    var found: CoordinationState?
+    @Indirect var found: CoordinationState?
 
     var isAtRevision: Bool { target == .revision(state.revision.number) }
 

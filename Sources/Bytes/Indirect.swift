@@ -2,6 +2,10 @@
 /// A change copies the value only if the storage is shared.
 ///
 /// For large parts of values that are passed on much more often than they are read.
+///
+/// Also for a member's whole state inside a value that requests do not pass through. The compiler generates code that
+/// copies, moves and destroys each field of such a value, and optimising that code takes seconds for each type.
+@propertyWrapper
 public struct Indirect<Value: Sendable>: Sendable {
     /// Sendable because a `Box` is changed only while it has a single reference.
     @usableFromInline
@@ -18,6 +22,15 @@ public struct Indirect<Value: Sendable>: Sendable {
 
     @inlinable
     public init(_ value: Value) { box = Box(value) }
+
+    @inlinable
+    public init(wrappedValue: Value) { self.init(wrappedValue) }
+
+    @inlinable
+    public var wrappedValue: Value {
+        _read { yield value }
+        _modify { yield &value }
+    }
 
     @inlinable
     public var value: Value {

@@ -11,7 +11,7 @@ public struct BackupReader: Sendable {
     private var stateLeft = 0
     private var paddingLeft = 0
     private var hash = SHA256()
-    private var decoder = StateSnapshotDecoder()
+    @Indirect private var decoder = StateSnapshotDecoder()
     /// An error in the state. It is reported only if the file is otherwise intact.
     private var stateError: BackupError?
 
@@ -101,7 +101,7 @@ public struct BackupReader: Sendable {
 /// A backup that was read completely.
 public struct Backup: Sendable {
     public let header: BackupHeader
-    public let state: CoordinationState
+    @Indirect public private(set) var state: CoordinationState
     /// The SHA-256 hash at the end of the file.
     public let digest: SHA256Digest
 

@@ -16,10 +16,10 @@ public struct BackupWriter: Sendable {
 
     private enum Phase: Sendable { case counting, writing, hash, ended }
 
-    private let state: CoordinationState
+    @Indirect private var state: CoordinationState
     private let clusterID: UInt64
     private var phase = Phase.counting
-    private var encoder: StateSnapshotEncoder
+    @Indirect private var encoder: StateSnapshotEncoder
     private var stateBytes = 0
     /// Bytes that were encoded but not returned yet.
     private var pending: [UInt8] = []

@@ -2,7 +2,7 @@
     internal import Mutations
 #endif
 
-internal import Bytes
+public import Bytes
 internal import MVCC
 
 /// Decodes a state from the bytes of a ``StateSnapshotEncoder``, in pieces of any size. Like ``SnapshotDecoder``, it never traps, whatever the bytes.
@@ -15,7 +15,7 @@ public struct StateSnapshotDecoder: Sendable {
     }
 
     /// The state, once it is complete.
-    public private(set) var state: CoordinationState?
+    @Indirect public private(set) var state: CoordinationState?
     private var stage = Stage.format
     /// The bytes of a section that is still incomplete.
     private var pending: [UInt8] = []
@@ -28,10 +28,10 @@ public struct StateSnapshotDecoder: Sendable {
     private var auth: AuthStore?
     private var registryHistory: RegistryHistory?
     private var operations: ClientRequestTable?
-    private var migration: Migration?
+    @Indirect private var migration: Migration?
     private var quotas: QuotaTable?
     private var audit: AuditLog?
-    private var store = SnapshotDecoder()
+    @Indirect private var store = SnapshotDecoder()
     private var failure: StateSnapshotError?
 
     private enum Stage: Sendable { case format, sections, checksum, store }
@@ -86,20 +86,21 @@ public struct StateSnapshotDecoder: Sendable {
         case .malformed: return reject(.malformed)
         case .complete(let rest):
             guard let place, let members, let (view, leases) = storeAndLeases() else { return reject(.malformed) }
-            state = CoordinationState(
+            var decoded = CoordinationState(
                 appliedIndex: place.appliedIndex, appliedTerm: place.appliedTerm, time: place.time, hash: place.hash,
                 featureLevel: place.featureLevel, members: members, store: VersionedStore(view), leases: leases,
                 alarms: alarms ?? AlarmTable())
-            state?.migration = migration
+            decoded.migration = migration
             quotas?.recount(in: view)
-            if let quotas { state?.quotas = quotas }
-            if let audit { state?.audit = audit }
-            if let auth { state?.auth = auth }
+            if let quotas { decoded.quotas = quotas }
+            if let audit { decoded.audit = audit }
+            if let auth { decoded.auth = auth }
             #if Mutations
                 if operations != nil, hasMutation(.snapshotLacksRequestTable) { operations = nil }
             #endif
-            if let registryHistory { state?.registryHistory = registryHistory }
-            if let operations { state?.operations = operations }
+            if let registryHistory { decoded.registryHistory = registryHistory }
+            if let operations { decoded.operations = operations }
+            state = decoded
             return .complete(rest: rest)
         }
     }

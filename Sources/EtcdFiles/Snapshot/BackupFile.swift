@@ -34,7 +34,7 @@ public struct BackupFile: Sendable {
         }
     }
 
-    public let state: CoordinationState
+    @Indirect public private(set) var state: CoordinationState
     public let source: Source
     /// The revision of the cluster when the file was written.
     public let revision: Revision

@@ -79,7 +79,7 @@ public struct EtcdSnapshotWriter: Sendable {
 private struct SnapshotRecords: Sendable {
     private static let pieceBytes = 64 << 10
 
-    private let state: CoordinationState
+    @Indirect private var state: CoordinationState
     private var versions: VersionsByRevision
     private var leases: LeasesByID
     private var own: BackupWriter

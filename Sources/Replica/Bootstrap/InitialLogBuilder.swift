@@ -1,3 +1,4 @@
+internal import Bytes
 public import Coordination
 public import Raft
 public import Storage
@@ -21,8 +22,8 @@ public struct InitialLogBuilder: Sendable {
     }
 
     private let metadata: SnapshotMetadata
-    private var storage: DurableLog
-    private var encoder: StateSnapshotEncoder
+    @Indirect private var storage: DurableLog
+    @Indirect private var encoder: StateSnapshotEncoder
     /// The next chunk to store; nil at the end.
     private var next: [UInt8]?
     private var offset = 0

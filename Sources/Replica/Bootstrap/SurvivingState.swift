@@ -1,4 +1,4 @@
-internal import Bytes
+public import Bytes
 public import Coordination
 public import Raft
 public import Storage
@@ -21,7 +21,7 @@ public struct SurvivingState: Sendable {
     }
 
     /// The state as of ``last``.
-    public let state: CoordinationState
+    @Indirect public private(set) var state: CoordinationState
     /// The latest configuration in the log, committed or not.
     public let configuration: Configuration
     /// The index of the last entry in the log.

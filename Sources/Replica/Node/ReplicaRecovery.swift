@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 public import Determinism
 public import Raft
@@ -12,7 +13,7 @@ public struct ReplicaRecovery: Sendable {
         /// Carry out these operations and report their completions.
         case working([DiskOperation])
         /// The member can take part. `recovered` describes the stored data. The node continues the returned operations.
-        case ready(ReplicaNode, recovered: RecoveredLog, [DiskOperation])
+        indirect case ready(ReplicaNode, recovered: RecoveredLog, [DiskOperation])
         /// The directory cannot be used. Acknowledged data was not changed.
         case failed(ReplicaError)
     }
@@ -22,8 +23,8 @@ public struct ReplicaRecovery: Sendable {
     private let start: ClusterStart
     private let description: MemberDescription
     private let seed: UInt64
-    private var storage: DurableLog
-    private var decoder = StateSnapshotDecoder()
+    @Indirect private var storage: DurableLog
+    @Indirect private var decoder = StateSnapshotDecoder()
     private var snapshotBytes = 0
     /// Whether the disk is too full to start.
     public private(set) var isOutOfSpace = false

@@ -15,7 +15,7 @@ struct Listings {
     /// The keys of a lease with more than these are not examined.
     static let leaseKeysMax = 64
 
-    let state: CoordinationState
+    @Indirect var state: CoordinationState
     let view: StoreView
     let times: RevisionTimes
     let now: UInt64
