@@ -62,6 +62,7 @@ let basics: [Target] = [
     .target(name: "CFaultInjection", path: "chaos/Kernel"),
     .target(name: "COpenSSL"),
     .target(name: "CZlib"),
+    .target(name: "CWebPage", exclude: ["Files"]),
     module("Bytes", ["CLinux", mutations]),
     module("Determinism"),
     module("Identifiers"),
@@ -69,11 +70,6 @@ let basics: [Target] = [
 ]
 
 // MARK: Pure cores
-
-let webFiles = [
-    "index.html", "style.css", "icon.svg", "app.js", "dom.js", "format.js", "stream.js", "overview.js", "keys.js",
-    "values.js", "coordination.js", "registries.js", "policies.js",
-]
 
 let cores: [Target] = [
     module("Raft", ["Determinism", "Bytes", "Identifiers", mutations]),
@@ -96,8 +92,7 @@ let cores: [Target] = [
     module("Security", ["JSON", "Bytes"]),
     module("YAML").unoptimised,
     module("Arguments", ["Bytes"]).unoptimised,
-    .target(name: "WebPage", resources: webFiles.map { .embedInCode("Files/\($0)") }, swiftSettings: strict)
-        .unoptimised,
+    module("WebPage", ["CWebPage"]).unoptimised,
     module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
 ]
 

@@ -1,3 +1,5 @@
+internal import CWebPage
+
 /// A file of the web page, compiled into the program.
 public struct PageFile: Equatable, Sendable {
     public let bytes: [UInt8]
@@ -9,23 +11,23 @@ public struct PageFile: Equatable, Sendable {
         self = file
     }
 
-    private init(_ bytes: [UInt8], _ type: String = "text/javascript") {
-        (self.bytes, contentType) = (bytes, "\(type); charset=utf-8")
+    private init(_ file: cwebpage_file, type: String) {
+        bytes = Array(UnsafeBufferPointer(start: file.bytes, count: file.count))
+        contentType = "\(type); charset=utf-8"
     }
 
-    private static let all = [
-        "/": PageFile(PackageResources.index_html, "text/html"),
-        "/ui/style.css": PageFile(PackageResources.style_css, "text/css"),
-        "/ui/icon.svg": PageFile(PackageResources.icon_svg, "image/svg+xml"),
-        "/ui/app.js": PageFile(PackageResources.app_js),
-        "/ui/dom.js": PageFile(PackageResources.dom_js),
-        "/ui/format.js": PageFile(PackageResources.format_js),
-        "/ui/stream.js": PageFile(PackageResources.stream_js),
-        "/ui/overview.js": PageFile(PackageResources.overview_js),
-        "/ui/keys.js": PageFile(PackageResources.keys_js),
-        "/ui/values.js": PageFile(PackageResources.values_js),
-        "/ui/coordination.js": PageFile(PackageResources.coordination_js),
-        "/ui/registries.js": PageFile(PackageResources.registries_js),
-        "/ui/policies.js": PageFile(PackageResources.policies_js),
+    private static let types = [
+        ".html": "text/html", ".css": "text/css", ".svg": "image/svg+xml", ".js": "text/javascript",
     ]
+
+    private static let all = {
+        var files: [String: PageFile] = [:]
+        for index in 0... {
+            guard let file = cwebpage_file_at(index)?.pointee else { break }
+            let name = String(cString: file.name)
+            let type = types.first { name.hasSuffix($0.key) }?.value ?? "text/plain"
+            files[name == "index.html" ? "/" : "/ui/\(name)"] = PageFile(file, type: type)
+        }
+        return files
+    }()
 }
