@@ -13,13 +13,16 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
     // Backtraces need only the line tables, and release builds take less time without the rest.
     .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
+    // Two passes of LLVM that take a tenth of a release build. One checks the compiler, the other finds little to vectorise.
+    .unsafeFlags(
+        ["-Xfrontend", "-disable-llvm-verify", "-Xllvm", "-vectorize-slp=false"], .when(configuration: .release)),
     // The run-time checks of exclusive access cost time on every request. Debug builds and those with mutations keep them.
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
     .unsafeFlags(["-enforce-exclusivity=checked"], .when(traits: ["Mutations"])),
 ]
 
 extension Target {
-    /// For code that runs once, when a program starts. Optimising it would take three quarters of its build time.
+    /// For code that runs seldom, or only calls optimised code. Optimising it would take three quarters of its build time.
     var unoptimised: Target { optimised("-Onone") }
 
     /// For code that no request to a member passes through. It builds faster this way.
@@ -82,9 +85,10 @@ let cores: [Target] = [
     module("HTTP2", ["HPACK", "Bytes"]),
     module("GRPC", ["HTTP2", "HPACK", "Bytes"]),
     module("Protobuf", ["Bytes"]),
+    module("EtcdCoreAPI", ["Protobuf"]),
     // Its `Protos` is a link for scripts that know the former place of `holdfast.proto`.
-    module("EtcdAPI", ["Protobuf"], exclude: ["Protos"]),
-    module("HoldfastAPI", ["EtcdAPI", "Protobuf"], exclude: ["Protos"]),
+    module("EtcdAPI", ["EtcdCoreAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
+    module("HoldfastAPI", ["EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
     module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
     module("JSON", ["Bytes"]),
     module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
@@ -152,7 +156,7 @@ let shells: [Target] = [
         ]
     ).unoptimised,
     module("LocalCluster", ["Arguments", "Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf"])
-        .optimisedForSize,
+        .unoptimised,
 ]
 
 // MARK: Test support

@@ -1,5 +1,5 @@
 public import EtcdAPI
-internal import Protobuf
+public import Protobuf
 
 // holdfast.v1.Topics: reading.
 
@@ -60,6 +60,7 @@ public struct PublishedMessage: DescribedMessage {
     ]
 
     /// Appends one element of ``SubscribeResponse/messages`` from borrowed memory, because many messages are sent to many subscribers.
+    @inlinable @inline(__always)
     public static func encodeElement(
         topic: [UInt8], offset: Int64, revision: Int64, payload: UnsafeRawBufferPointer, milliseconds: UInt64,
         user: [UInt8], to bytes: inout [UInt8]

@@ -3,8 +3,8 @@
 /// A row is `| path | JSON paths | tests | scripts |`, each in back quotes: tests are files of `Tests`, scripts files of the system
 /// tests `compat` and `registries`.
 enum MethodTableCheck {
-    static let list = "Sources/EtcdAPI/Methods/EtcdMethod.swift"
-    static let gatewayList = "Sources/EtcdAPI/Methods/EtcdMethod+Gateway.swift"
+    static let list = "Sources/EtcdCoreAPI/Methods/EtcdMethod.swift"
+    static let gatewayList = "Sources/EtcdCoreAPI/Methods/EtcdMethod+Gateway.swift"
     static let page = "Sources/Manual/methods.md"
 
     static func violations(in repository: Repository) -> [String] {

@@ -4,7 +4,7 @@ enum ModuleLayers {
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
         "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "Gateway", "Linearizability", "Security", "YAML",
-        "WebSocket", "Identifiers", "EtcdFiles", "Arguments",
+        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "EtcdCoreAPI",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -33,7 +33,8 @@ enum ModuleLayers {
         "HTTP2": ["HPACK", "Bytes"],
         "GRPC": ["HTTP2", "HPACK", "Bytes"],
         "Protobuf": ["Bytes"],
-        "EtcdAPI": ["Protobuf", "Bytes"],
+        "EtcdCoreAPI": ["Protobuf", "Bytes"],
+        "EtcdAPI": ["EtcdCoreAPI", "Protobuf", "Bytes"],
         "HoldfastAPI": ["EtcdAPI", "Protobuf", "Bytes"],
         "EtcdFiles": ["Coordination", "MVCC", "EtcdAPI", "Protobuf", "Bytes"],
         "JSON": ["Bytes"],
