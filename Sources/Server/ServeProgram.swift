@@ -10,6 +10,7 @@ public enum ServeProgram {
     ///
     /// Returns the exit code of the process: 0 after a requested stop,
     /// 1 after a failed start or another failure, 2 for invalid settings, 74 after a disk failure.
+    @_optimize(none)
     public static func run(
         arguments: [String], environment: [String: String], as dialect: ServeDialect = .holdfast
     ) -> Int32 {
@@ -46,6 +47,7 @@ public enum ServeProgram {
         return 2
     }
 
+    @_optimize(none)
     private static func configurationFile(of request: SettingsRequest) throws(SettingsError) -> ConfigurationFile? {
         guard let file = request.configurationFile else { return nil }
         let bytes: [UInt8]?
@@ -60,6 +62,7 @@ public enum ServeProgram {
         return try ConfigurationFile(bytes, path: file.value)
     }
 
+    @_optimize(none)
     private static func serve(_ settings: ServerSettings, _ notes: [SettingsNote]) -> Int32 {
         Signal.ignoreBrokenPipe()
         let log = Logger(

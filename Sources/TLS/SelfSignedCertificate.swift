@@ -27,6 +27,7 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     private static let textBytesMax = 64 << 10
 
     /// Creates both files unless they exist.
+    @_optimize(none)
     func makeIfMissing() throws(TLSError) {
         do throws(SystemError) {
             let directory = try Directory.create(folder)
@@ -39,6 +40,7 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     }
 
     /// Creates both files and replaces existing ones.
+    @_optimize(none)
     func make() throws(TLSError) {
         var certificate = [CChar](repeating: 0, count: Self.textBytesMax)
         var key = certificate

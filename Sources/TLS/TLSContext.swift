@@ -21,6 +21,7 @@ public final class TLSContext {
 
     /// Loads the files again if they have changed, and returns whether they have. New connections use the new files. If they are invalid, the old
     /// ones stay in use.
+    @_optimize(none)
     public func refresh() throws(TLSError) -> Bool {
         let found = try Self.stamps(of: options.files)
         guard found != stamps else { return false }
@@ -57,6 +58,7 @@ public final class TLSContext {
 
     // MARK: Loading
 
+    @_optimize(none)
     private static func stamps(of files: [String]) throws(TLSError) -> [FileStamp] {
         var stamps: [FileStamp] = []
         for file in files {
@@ -69,6 +71,7 @@ public final class TLSContext {
         return stamps
     }
 
+    @_optimize(none)
     private static func make(_ options: TLSOptions) throws(TLSError) -> OpaquePointer {
         let (lowest, highest) = (options.versions.lowerBound.rawValue, options.versions.upperBound.rawValue)
         guard let raw = copenssl_context_new(options.role == .server ? 1 : 0, Int32(lowest), Int32(highest)) else {
@@ -84,6 +87,7 @@ public final class TLSContext {
         }
     }
 
+    @_optimize(none)
     private static func fill(_ raw: OpaquePointer, _ options: TLSOptions) throws(TLSError) {
         if let certificate = options.selfSigned?.certificateFile ?? options.certificateFile {
             try identify(raw, certificate, options.selfSigned?.keyFile ?? options.keyFile ?? certificate)
@@ -109,6 +113,7 @@ public final class TLSContext {
         try restrict(raw, options)
     }
 
+    @_optimize(none)
     private static func identify(_ raw: OpaquePointer, _ certificate: String, _ key: String) throws(TLSError) {
         let (chain, secret) = (try CredentialText(certificate, .certificates), try CredentialText(key, .key))
         switch copenssl_context_identify(raw, chain.bytes, chain.bytes.count, secret.bytes, secret.bytes.count) {
@@ -123,6 +128,7 @@ public final class TLSContext {
     }
 
     /// Applies the revocation lists and the allowed names, which reject some certificates from trusted CAs.
+    @_optimize(none)
     private static func restrict(_ raw: OpaquePointer, _ options: TLSOptions) throws(TLSError) {
         if let file = options.revocationsFile {
             let lists = try CredentialText(file, .revocations)
@@ -143,6 +149,7 @@ public final class TLSContext {
         }
     }
 
+    @_optimize(none)
     private static func choose(_ suites: [String], _ raw: OpaquePointer) throws(TLSError) {
         var names: [String] = []
         for suite in suites {

@@ -28,6 +28,7 @@ enum AtomicDirectorySwap {
     }
 
     /// Completes a replacement that was committed. Returns false if there is none.
+    @_optimize(none)
     static func finish(in directory: borrowing Directory) throws(SystemError) -> Bool {
         try removeUnfinished(in: directory)
         let names = try directory.items().map(\.name)
@@ -46,6 +47,7 @@ enum AtomicDirectorySwap {
         return true
     }
 
+    @_optimize(none)
     private static func setOldAside(in directory: borrowing Directory) throws(SystemError) {
         let new = try directory.createDirectory(ready)
         guard let kept = try new.items().first(where: { $0.kind == .directory })?.name else {

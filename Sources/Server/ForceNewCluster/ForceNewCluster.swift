@@ -19,6 +19,7 @@ enum ForceNewCluster {
     static let markName = "force-new-cluster.done"
 
     /// Call this at every start, before anything else in the directory is read.
+    @_optimize(none)
     static func prepare(
         _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(StartError) {
@@ -59,6 +60,7 @@ enum ForceNewCluster {
         }
     }
 
+    @_optimize(none)
     private static func force(
         _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(SnapshotError) {
@@ -89,6 +91,7 @@ enum ForceNewCluster {
     }
 
     /// The member's identity. The one in its directory has precedence over the flags, whatever `--initial-cluster-state` is.
+    @_optimize(none)
     private static func origin(
         in directory: borrowing Directory, _ settings: ServerSettings
     ) throws(SnapshotError) -> MemberIdentity {
@@ -111,6 +114,7 @@ enum ForceNewCluster {
     }
 
     /// Opens the log as every start does.
+    @_optimize(none)
     private static func survivingState(
         _ old: MemberIdentity, _ settings: ServerSettings
     ) throws(SnapshotError) -> SurvivingState {
@@ -155,6 +159,7 @@ enum ForceNewCluster {
     private static let waysBack =
         "use another remaining member, or restore a backup (holdfast snapshot restore)"
 
+    @_optimize(none)
     private static func describe(_ failure: SurvivingState.Failure) -> String {
         switch failure {
         case .empty: "this member has never joined the cluster and has no data"
@@ -167,6 +172,7 @@ enum ForceNewCluster {
     }
 
     /// Creates the new files and replaces the old ones.
+    @_optimize(none)
     private static func replace(
         _ directory: borrowing Directory, with state: CoordinationState, as origin: MemberIdentity,
         keeping kept: String,

@@ -24,6 +24,7 @@ public struct HealthFacts: Hashable, Sendable {
     /// A read that the leader confirmed; nil when none was made.
     public var linearizableRead: ReadResult?
 
+    @_optimize(none)
     public init(
         hasLeader: Bool, isLearner: Bool = false, alarms: [Alarm] = [], diskFullReason: String? = nil,
         lossReason: String? = nil, serializableRead: ReadResult? = nil, linearizableRead: ReadResult? = nil

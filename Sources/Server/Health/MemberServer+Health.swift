@@ -13,6 +13,7 @@ extension MemberServer {
     /// Timeout of a probe's linearizable read.
     private static let probeTimeout: Duration = .seconds(5)
 
+    @_optimize(none)
     func serveHealth(_ request: HTTP1Request, of session: HTTPSession) {
         var facts = healthFacts()
         let reads = HealthEndpoints.reads(for: request, given: facts)
@@ -40,6 +41,7 @@ extension MemberServer {
         }
     }
 
+    @_optimize(none)
     func healthFacts() -> HealthFacts {
         guard let node = host.node else { return HealthFacts(hasLeader: false) }
         var facts = HealthFacts(

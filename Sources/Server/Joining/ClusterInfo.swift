@@ -30,6 +30,7 @@ struct ClusterInfo: Hashable {
         self.started = started
     }
 
+    @_optimize(none)
     init?(decoding bytes: [UInt8]) {
         let decoded: ClusterInfo? = bytes.withUnsafeBytes { buffer in
             var cursor = ByteCursor(buffer)

@@ -31,6 +31,7 @@ final class JoinProbe {
 
     private static let pauseBetweenRounds: Duration = .milliseconds(200)
 
+    @_optimize(none)
     init(
         _ settings: ServerSettings, _ certificates: Certificates, on loop: EventLoop, timeLimit: Duration,
         completion: @escaping (Outcome) -> Void
@@ -42,6 +43,7 @@ final class JoinProbe {
         self.completion = completion
     }
 
+    @_optimize(none)
     func begin() {
         pause = nil
         let urls = settings.initialCluster.members.filter { !$0.name.utf8.elementsEqual(settings.name.utf8) }
@@ -71,6 +73,7 @@ final class JoinProbe {
             ClusterInfoRequest(of: address, on: loop) { [weak self] outcome in self?.take(outcome, of: url, place) })
     }
 
+    @_optimize(none)
     private func take(_ outcome: ClusterInfoRequest.Outcome, of url: Endpoint, _ place: Int) {
         switch outcome {
         case .failed(let text): note(text, of: url, place)
@@ -112,6 +115,7 @@ enum JoinDecision: Hashable {
     /// The member can never join.
     case rejected(String)
 
+    @_optimize(none)
     init(_ account: ClusterInfo, for name: String, in list: InitialCluster) {
         guard let own = list.member(named: name).map({ Self.spelled($0.peerURLs) }),
             let present = account.configuration.addresses.first(where: { Self.sorted($0.peerURLs) == own })

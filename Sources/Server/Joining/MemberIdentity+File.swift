@@ -21,6 +21,7 @@ extension MemberIdentity {
         case newerFormat(UInt32)
     }
 
+    @_optimize(none)
     var encoded: [UInt8] {
         var bytes = Self.magic
         bytes.appendBigEndian(Self.version)
@@ -32,6 +33,7 @@ extension MemberIdentity {
         return bytes
     }
 
+    @_optimize(none)
     init(decoding bytes: [UInt8]) throws(Failure) {
         let decoded = bytes.withUnsafeBytes { buffer -> Result<MemberIdentity, Failure> in
             guard buffer.count >= Self.magic.count + 8, buffer.starts(with: Self.magic) else {
@@ -55,6 +57,7 @@ extension MemberIdentity {
     }
 
     /// The identity in the directory; nil if there is none.
+    @_optimize(none)
     static func read(in directory: borrowing Directory) throws(StartError) -> MemberIdentity? {
         let bytes: [UInt8]
         do throws(SystemError) {

@@ -45,6 +45,7 @@ struct MemberIdentity: Hashable {
     }
 
     /// The flags that contradict this identity, and so have no effect.
+    @_optimize(none)
     func overruledFlags(in settings: ServerSettings) -> [String] {
         let listed = settings.initialCluster.members.map { $0.peerURLs.map(\.description).sorted() }
         let isOtherList =

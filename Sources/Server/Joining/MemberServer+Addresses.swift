@@ -13,6 +13,7 @@ extension MemberServer {
     private static let addressSearchPause: Duration = .seconds(2)
 
     /// A peer could not be reached: the others may know its new address.
+    @_optimize(none)
     func searchAddresses() {
         guard addressSearch == nil, loop.now >= addressSearchNext, let links, let known = knownConfiguration else {
             return
@@ -29,6 +30,7 @@ extension MemberServer {
     }
 
     /// If another member has a newer log, dials unreachable peers at the addresses in it.
+    @_optimize(none)
     private func follow(_ account: ClusterInfo) {
         guard let node = host.node, let links, let known = knownConfiguration,
             account.commitIndex > node.raft.commitIndex

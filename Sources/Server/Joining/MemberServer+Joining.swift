@@ -14,6 +14,7 @@ extension MemberServer {
     /// The identity, before anything of the log is read; nil if the other members must be asked.
     ///
     /// The directory has precedence over the flags, which may be those of the first start or of any other time.
+    @_optimize(none)
     static func origin(
         in directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(StartError) -> MemberIdentity? {
@@ -54,6 +55,7 @@ extension MemberServer {
         return try bootstrapping(settings)
     }
 
+    @_optimize(none)
     private static func firstOrigin(
         in directory: borrowing Directory, _ items: [DirectoryItem], _ settings: ServerSettings, _ log: Logger
     ) throws(StartError) -> MemberIdentity? {
@@ -78,6 +80,7 @@ extension MemberServer {
     }
 
     /// If the disk is full, the log waits for space. It may then be created without this file, and the next start uses the flags again.
+    @_optimize(none)
     private static func keep(
         _ origin: MemberIdentity, in directory: borrowing Directory
     ) throws(StartError) {
@@ -99,6 +102,7 @@ extension MemberServer {
 
     /// Compares what the log records about this member with its flags. The directory of another member is rejected.
     /// An address that the cluster does not know is reported with the command that changes it.
+    @_optimize(none)
     func checkFlags(against node: ReplicaNode) throws(StartError) {
         // The opened log proves that a directory without this file is this member's.
         if let origin, let directory = try? Directory.open(settings.dataDirectory),
@@ -134,6 +138,7 @@ extension MemberServer {
     }
 
     /// Asks the other members for this member's identity, and continues when it is known.
+    @_optimize(none)
     func join() {
         log.info(
             "joining the cluster: requesting this member's ID from the other members",
@@ -151,6 +156,7 @@ extension MemberServer {
         loop.schedule(after: .zero) { search.begin() }
     }
 
+    @_optimize(none)
     private func joined(_ origin: MemberIdentity) {
         do throws(SystemError) {
             try origin.write(in: try Directory.open(settings.dataDirectory))
@@ -184,6 +190,7 @@ enum PeerURLComparison {
     private static let pause: Duration = .seconds(1)
 
     /// Call this before the loop runs, because it blocks while names are resolved.
+    @_optimize(none)
     static func check(_ settings: ServerSettings, _ log: Logger) throws(StartError) {
         let listed = settings.advertisePeerURLs
         guard let stated = settings.statedPeerURLs, Set(stated) != Set(listed) else { return }

@@ -18,6 +18,7 @@ final class PeerAddressLookup {
     static let membersMax = 8
 
     /// `completion` receives the newest response from this cluster.
+    @_optimize(none)
     init(
         of places: [PeerEndpoint], in clusterID: UInt64, on loop: EventLoop,
         completion: @escaping (ClusterInfo?) -> Void

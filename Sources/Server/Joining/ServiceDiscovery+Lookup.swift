@@ -10,6 +10,7 @@ extension ServiceDiscovery {
 
     /// The settings with the members that were found. Blocks for up to half a minute,
     /// because the records may be as new as the member. Call this before the member's loop runs.
+    @_optimize(none)
     static func complete(_ settings: ServerSettings, _ log: Logger) throws(StartError) -> ServerSettings {
         guard let discovery = settings.discovery, !FormerDirectory.hasLog(settings.dataDirectory) else {
             return settings
@@ -36,6 +37,7 @@ extension ServiceDiscovery {
         throw StartError("--discovery-srv: \(reason)", code: 1)
     }
 
+    @_optimize(none)
     private func cluster(for settings: ServerSettings) throws(ResolveError) -> InitialCluster {
         var urls: [Endpoint] = []
         var failures: [String] = []
@@ -63,6 +65,7 @@ extension ServiceDiscovery {
 
     /// The cluster of the members at these URLs. This member has those that lead to one of its own peer URLs.
     /// As in etcd, a record is dropped if its scheme differs from that of the own URL.
+    @_optimize(none)
     func cluster(
         of urls: [Endpoint], for settings: ServerSettings, resolving: (Endpoint) -> Set<SocketAddress>
     ) throws(ResolveError) -> InitialCluster {

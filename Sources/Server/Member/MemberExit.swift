@@ -25,6 +25,7 @@ enum MemberExit {
         )
     }
 
+    @_optimize(none)
     init(_ failure: ReplicaError, member: MemberID, directory: String) {
         switch failure {
         case .storage(let storage):
@@ -81,6 +82,7 @@ enum StorageFailureText {
         return text + "; " + remedy(failure.remedy)
     }
 
+    @_optimize(none)
     private static func reason(_ reason: StorageError.Reason) -> String {
         switch reason {
         case .foreignDirectory(let cluster, let member, let group):
@@ -99,6 +101,7 @@ enum StorageFailureText {
         }
     }
 
+    @_optimize(none)
     private static func remedy(_ remedy: StorageError.Remedy) -> String {
         switch remedy {
         case .useTheRightDirectory: "nothing was changed; start the member with its own data directory"

@@ -16,6 +16,7 @@ extension MemberServer {
     /// How many applied entries of the maximum size stay in memory for members that lag.
     private static let largestRequestsRetained = 4
 
+    @_optimize(none)
     var replicaOptions: Replica.Options {
         var options = Replica.Options()
         let heartbeat = UInt64(settings.heartbeatMilliseconds) * 1_000_000
@@ -45,6 +46,7 @@ extension MemberServer {
     /// Limits of the log, given the free space of the file system at the start of the member.
     ///
     /// Segments are preallocated, so a small disk gets small ones: three of them should take at most half of the free space.
+    @_optimize(none)
     static func storageOptions(_ settings: ServerSettings, freeBytes: Int) -> StorageOptions {
         var options = StorageOptions()
         options.entryBytesMax =
@@ -68,6 +70,7 @@ extension MemberServer {
     private static let bindTries = 20
     private static let bindPause: Duration = .milliseconds(50)
 
+    @_optimize(none)
     static func listening<Result>(
         at address: SocketAddress, _ flag: String, _ listen: () throws(SystemError) -> Result
     ) throws(StartError) -> Result {
@@ -88,6 +91,7 @@ extension MemberServer {
 }
 
 extension Endpoint {
+    @_optimize(none)
     func socketAddress(_ flag: String) throws(StartError) -> SocketAddress {
         switch SocketAddress.resolve(place) {
         case .success(let addresses):

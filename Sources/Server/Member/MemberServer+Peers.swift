@@ -16,6 +16,7 @@ extension MemberServer {
     /// The ID of the Raft group. This release runs only one.
     static let group: UInt32 = 0
 
+    @_optimize(none)
     func openPeerPort() throws(StartError) {
         guard let node = host.node else { return }
         if StaleDirectoryMarker.exists(in: settings.dataDirectory) { markOutdated(node.incarnation) }
@@ -50,6 +51,7 @@ extension MemberServer {
         return configuration
     }
 
+    @_optimize(none)
     func connectPeers(_ configuration: Configuration) {
         guard let links else { return }
         var wanted: Set<MemberID> = []

@@ -88,6 +88,7 @@ final class MemberServer {
     /// Lower session numbers are the member's own.
     static let firstSession: UInt32 = 1
 
+    @_optimize(none)
     init(settings: ServerSettings, log: Logger) throws(StartError) {
         self.settings = settings
         self.log = log.scoped(to: "server", ["member": .text(settings.name)])
@@ -211,6 +212,7 @@ final class MemberServer {
 
     // MARK: Starting
 
+    @_optimize(none)
     func startRecovery() {
         guard let origin else { return }
         let identity = Identity(clusterID: clusterID, memberID: id, storeID: SystemRandom.seed())
@@ -290,6 +292,7 @@ final class MemberServer {
         }
     }
 
+    @_optimize(none)
     private func warnOfLoss(_ recovered: RecoveredLog) {
         let promised = recovered.hardState.promisedEnd
         for place in recovered.damage {
@@ -312,6 +315,7 @@ final class MemberServer {
             ])
     }
 
+    @_optimize(none)
     private func openPorts() {
         do throws(StartError) {
             try openPeerPort()
@@ -343,6 +347,7 @@ final class MemberServer {
         }
     }
 
+    @_optimize(none)
     private func listen(_ file: SocketFile, _ flag: String) throws(StartError) -> Listener {
         do throws(SystemError) {
             let address = try SocketFileKeeper.free(file.path)
@@ -359,6 +364,7 @@ final class MemberServer {
     private func tls(_ endpoint: Endpoint) -> TLSContext? { endpoint.isSecure ? certificates.clients : nil }
 
     /// Serves health and metrics on a separate port.
+    @_optimize(none)
     private func listenForProbes(_ endpoint: Endpoint) throws(StartError) -> Listener {
         let flag = "--listen-metrics-urls"
         let address = try endpoint.socketAddress(flag)
@@ -419,6 +425,7 @@ final class MemberServer {
     // MARK: Stopping
 
     /// Transfers leadership, completes waiting requests and stops. A second call stops the member at once.
+    @_optimize(none)
     func leave(because signal: Signal) {
         guard !isLeaving else {
             stop(.stopped)
@@ -440,6 +447,7 @@ final class MemberServer {
     private static let leavePollMilliseconds = 10
 
     /// Waits until another member is the leader, at most one election timeout, then closes the log.
+    @_optimize(none)
     private func closeWhenHandedOver(timeLimit: Int) {
         if host.node?.raft.isLeader == true, timeLimit > 0, (host.node?.raft.configuration.voters.count ?? 0) > 1 {
             loop.schedule(after: .milliseconds(MemberServer.leavePollMilliseconds)) { [unowned self] in

@@ -6,6 +6,7 @@ internal import Transport
 
 /// The output of `holdfast version`: the release, its commit, and the newest formats that it reads and writes.
 public enum VersionText {
+    @_optimize(none)
     public static var text: String {
         ServeDialect.holdfast.version + """
             commit: \(BuildStamp.commit ?? "not recorded; only packages have it")

@@ -26,6 +26,7 @@ struct ClusterHealth {
         overview.summary = summary(overview.severity)
     }
 
+    @_optimize(none)
     private func summary(_ severity: Severity) -> String {
         let (running, count) = (members.count(where: \.isReachable), members.count)
         guard let leader else {
@@ -40,6 +41,7 @@ struct ClusterHealth {
         }
     }
 
+    @_optimize(none)
     private var leadership: [Finding] {
         guard leader == nil else { return [] }
         let voters = members.filter(\.isVoter)
@@ -61,6 +63,7 @@ struct ClusterHealth {
                 ? Advice.noSpace(of: name) : Advice.corrupt(alarm.member == Alarm.everyone ? nil : name))
     }
 
+    @_optimize(none)
     private func findings(_ member: Member) -> [Finding] {
         let name = member.overview.name
         guard member.isReachable else {

@@ -29,6 +29,7 @@ extension MemberServer {
     private static let reportLevel: UInt32 = 4
 
     /// Call this once a second.
+    @_optimize(none)
     func sendReports() {
         guard let node = host.node, let links else { return }
         measureResources()
@@ -66,6 +67,7 @@ extension MemberServer {
         if !isUp { overviewState.observer.forget(member) }
     }
 
+    @_optimize(none)
     func overview() -> ClusterOverview {
         var overview = ClusterOverview()
         guard let node = host.node else { return overview }
@@ -87,6 +89,7 @@ extension MemberServer {
         node.state.members[member.rawValue]?.featureLevel ?? 0 >= Self.reportLevel
     }
 
+    @_optimize(none)
     private func describe(_ member: MemberID, _ node: ReplicaNode) -> ClusterHealth.Member {
         let published = member == id ? node.attributes : node.state.members[member.rawValue]
         var overview = MemberOverview()
@@ -118,6 +121,7 @@ extension MemberServer {
         return ClusterHealth.Member(overview: overview, isVoter: isVoter, isReachable: isReachable)
     }
 
+    @_optimize(none)
     private func ownReport(_ node: ReplicaNode) -> MemberReport {
         var report = MemberReport()
         (report.term, report.leader) = (node.raft.term.number, node.raft.leader?.rawValue ?? 0)

@@ -10,6 +10,7 @@ internal import Storage
 /// Creates a member's data directory atomically: under a temporary name beside its place, and then renames it.
 package enum RestoredDirectory {
     /// Rejects a path that exists already, unless it is an empty directory.
+    @_optimize(none)
     package static func checkIsFree(_ path: String) throws(SnapshotError) {
         do throws(SystemError) {
             let directory = try Directory.open(path)
@@ -22,6 +23,7 @@ package enum RestoredDirectory {
         }
     }
 
+    @_optimize(none)
     package static func make(
         at path: String, with state: CoordinationState, member: MemberID, settings: ServerSettings
     ) throws(SnapshotError) {
@@ -59,6 +61,7 @@ package enum RestoredDirectory {
     }
 
     /// Rejects a state whose keys and values alone are more than the disk has free, before anything is created.
+    @_optimize(none)
     private static func checkSpace(for state: CoordinationState, in path: String) throws(SnapshotError) {
         guard let free = try? Directory.open(path).freeBytes() else {
             let parent = split(path).parent

@@ -1,6 +1,7 @@
 /// Formats the sizes of backups.
 package enum SizeText {
     /// In units of a thousand, with one decimal.
+    @_optimize(none)
     package static func decimal(_ bytes: Int) -> String {
         guard bytes >= 1_000 else { return "\(bytes) B" }
         var (tenths, unit) = (bytes / 100, 0)

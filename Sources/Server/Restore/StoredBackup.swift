@@ -25,6 +25,7 @@ package struct StoredBackup {
     /// Reads the whole file. Error messages begin with its path.
     ///
     /// - Parameter path: a file, a data directory of etcd, or the file `member/snap/db` in one.
+    @_optimize(none)
     package init(_ path: String, _ options: BackupFile.Options = BackupFile.Options()) throws(SnapshotError) {
         let isDirectory = (try? Directory.open(path)) != nil
         let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path

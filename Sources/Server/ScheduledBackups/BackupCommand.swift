@@ -10,6 +10,7 @@ struct BackupCommand: Sendable {
     let secondsMax: Int
 
     /// Runs the program with the path of a backup, and waits for it. Returns why it failed, or nil.
+    @_optimize(none)
     func run(_ backup: ArchiveFolder.Backup, in folder: ArchiveFolder, isCancelled: () -> Bool) -> String? {
         do {
             let input = try File.open("/dev/null", .read)

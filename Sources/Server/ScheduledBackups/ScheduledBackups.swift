@@ -50,6 +50,7 @@ final class ScheduledBackups {
     private var idleSeconds = 0
     private var beginsFile = false
 
+    @_optimize(none)
     init(_ settings: BackupSettings, storeID: UInt64, of member: MemberServer) throws(SystemError) {
         (self.member, self.settings) = (member, settings)
         folder = ArchiveFolder(in: settings.directory, member: member.settings.name, storeID: storeID)
@@ -101,6 +102,7 @@ final class ScheduledBackups {
     }
 
     /// Writes the last entries. A disk that hangs delays the end of the process by at most three seconds.
+    @_optimize(none)
     func stop() {
         writeChunk()
         shared.isStopping.store(true, ordering: .relaxed)
@@ -164,6 +166,7 @@ final class ScheduledBackups {
 
     // MARK: Backups
 
+    @_optimize(none)
     private func save(_ state: CoordinationState) {
         let (now, began) = (Self.unixSeconds, Clocks.monotonic())
         // Rounded up, so that a restore to a moment never begins with a backup that has later writes.
@@ -192,6 +195,7 @@ final class ScheduledBackups {
         }
     }
 
+    @_optimize(none)
     private func saved(_ backup: ArchiveFolder.Backup, after nanoseconds: UInt64) {
         metrics.failure = nil
         member.log.info(

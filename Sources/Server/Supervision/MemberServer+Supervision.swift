@@ -43,6 +43,7 @@ extension MemberServer {
     }
 
     /// Also called every second: a manager that was busy or restarting kills a member that does not report again.
+    @_optimize(none)
     func sendNotifications() {
         guard let manager = settings.serviceManager else { return }
         while let state = notifications.unsent.first {
@@ -61,6 +62,7 @@ extension MemberServer {
     }
 
     /// Why this member does not serve yet; nil if it does. As in etcd, it serves once the cluster has recorded its present incarnation.
+    @_optimize(none)
     private var obstacle: String? {
         guard let node = host.node else {
             if waitsForSpace { return "waiting for free disk space" }

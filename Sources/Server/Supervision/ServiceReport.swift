@@ -21,6 +21,7 @@ struct ServiceReport: Hashable, Sendable {
     static let checksPerRequest = 200
 
     /// `obstacle` is what the member waits for; nil if it serves. Returns the message to send now, if any.
+    @_optimize(none)
     mutating func check(obstacle: String?) -> String? {
         guard case .waiting(let before, let checks) = phase else { return nil }
         guard let obstacle else {

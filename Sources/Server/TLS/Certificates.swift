@@ -17,6 +17,7 @@ final class Certificates {
     /// The last logged validity of each certificate, by its file.
     private var validities: [String: CertificateValidity] = [:]
 
+    @_optimize(none)
     init(_ settings: ServerSettings, _ log: Logger) throws(StartError) {
         self.log = log
         clients = try Self.context(settings.clientTLS, "clients")
@@ -42,6 +43,7 @@ final class Certificates {
     }
 
     /// Loads files that have changed. Existing connections are kept.
+    @_optimize(none)
     func refresh() {
         for context in [clients, peers, dialling].compactMap(\.self) {
             do throws(TLSError) {
@@ -58,6 +60,7 @@ final class Certificates {
     }
 
     /// Clients and peers reject a certificate before it begins and after it ends, and this member does not notice that.
+    @_optimize(none)
     private func checkValidity(of context: TLSContext) {
         guard let (begins, ends) = context.validity else { return }
         let validity = CertificateValidity(begins: begins, ends: ends)
@@ -83,6 +86,7 @@ final class Certificates {
 
     /// The endpoint at which to dial a peer with this URL; nil if the URL is malformed,
     /// or if TLS is not available. A host name is resolved for each connection.
+    @_optimize(none)
     func place(_ url: String) -> PeerEndpoint? {
         guard let endpoint = try? Endpoint.read(url[...], hosts: .anyName) else { return nil }
         let destination = endpoint.destination

@@ -8,6 +8,7 @@ internal import WebPage
 
 /// The web page on the client port.
 extension MemberServer {
+    @_optimize(none)
     func serve(_ route: PageRoute, _ request: HTTP1Request, of session: HTTPSession) {
         do throws(GatewayError) {
             switch route {

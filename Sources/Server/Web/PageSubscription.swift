@@ -26,6 +26,7 @@ struct PageSubscription {
 
     private(set) var calls: [Call] = []
 
+    @_optimize(none)
     init(_ request: HTTP1Request, _ gateway: GatewayServices) throws(GatewayError) {
         guard request.body.count <= Self.bodyBytesMax else {
             throw .invalid("the request is larger than \(Self.bodyBytesMax) bytes")
@@ -47,6 +48,7 @@ struct PageSubscription {
         guard !calls.isEmpty else { throw .invalid("the request names no method") }
     }
 
+    @_optimize(none)
     private static func members(of body: UnsafeRawBufferPointer) throws(JSONError) -> [(String, [UInt8])] {
         var reader = JSONReader(body)
         var members: [(String, [UInt8])] = []

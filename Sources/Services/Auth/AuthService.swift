@@ -33,6 +33,7 @@ final class AuthService: Service {
         tokens = member.tokenIssuer
     }
 
+    @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         switch method {
         case .authenticate: try authenticate(member.decode(message), call)
@@ -53,6 +54,7 @@ final class AuthService: Service {
     // MARK: Changes
 
     /// The command of a method that needs only its request.
+    @_optimize(none)
     private func change(
         _ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call
     ) throws(RequestError) -> AuthCommand {
@@ -82,6 +84,7 @@ final class AuthService: Service {
         }
     }
 
+    @_optimize(none)
     private func grant(
         _ request: AuthRoleGrantPermissionRequest, _ call: Call
     ) throws(RequestError) -> AuthCommand {
@@ -107,6 +110,7 @@ final class AuthService: Service {
 
     // MARK: Reads
 
+    @_optimize(none)
     private func read(
         _ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call
     ) throws(RequestError) {

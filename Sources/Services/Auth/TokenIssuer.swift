@@ -22,6 +22,7 @@ enum TokenIssuer {
     }
 
     /// A token for this user; nil if none can be created, for example with only a public key.
+    @_optimize(none)
     func signedToken(of username: String, at revision: UInt64, now: UInt64) -> [UInt8]? {
         func token(_ seconds: UInt64) -> JSONWebToken {
             JSONWebToken(username: username, revision: revision, expiry: now + seconds)
@@ -44,6 +45,7 @@ enum TokenIssuer {
         }
     }
 
+    @_optimize(none)
     private static func key(of signing: TokenSettings.Signing) throws(StartError) -> SignatureKey {
         let (kind, digest): (SignatureKey.Kind, SignatureKey.Digest) =
             switch signing.algorithm {
@@ -70,6 +72,7 @@ enum TokenIssuer {
         }
     }
 
+    @_optimize(none)
     private static func key(in path: String) throws(StartError) -> Secret {
         let (bytes, permissions): ([UInt8], Int)
         do throws(SystemError) {

@@ -37,6 +37,7 @@ extension ClusterService {
     }
 
     /// Responds with the new list of members, once the change is committed.
+    @_optimize(none)
     private func change(
         _ step: MembershipChange.Step, _ call: Call, _ response: @escaping (ResponseHeader, [EtcdAPI.Member]) -> [UInt8]
     ) {
@@ -53,6 +54,7 @@ extension ClusterService {
     }
 
     /// A random ID that no present or removed member has. IDs are never reused.
+    @_optimize(none)
     private func newMemberID() -> MemberID {
         while true {
             let member = MemberID(SystemRandom.seed())

@@ -14,6 +14,7 @@ final class ClusterService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
+    @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         switch method {
         case .memberAdd: try add(member.decode(message), call)

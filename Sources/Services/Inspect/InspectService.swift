@@ -19,6 +19,7 @@ final class InspectService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
+    @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         let request: InspectRequest = try member.decode(message)
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil

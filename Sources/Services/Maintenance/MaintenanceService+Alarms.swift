@@ -9,6 +9,7 @@ internal import Replica
 
 /// etcdserverpb.Maintenance/Alarm.
 extension MaintenanceService {
+    @_optimize(none)
     func alarm(_ request: AlarmRequest, _ call: Call) throws(RequestError) {
         switch request.action {
         case .get:

@@ -20,6 +20,7 @@ final class MaintenanceService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
+    @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         switch method {
         case .alarm: try alarm(member.decode(message), call)
@@ -40,6 +41,7 @@ final class MaintenanceService: Service {
 
     func endTurn() { advanceHashings() }
 
+    @_optimize(none)
     private func status(_ facts: any MemberFacts) -> StatusResponse {
         var response = StatusResponse()
         response.header = member.header()
@@ -69,6 +71,7 @@ final class MaintenanceService: Service {
     }
 
     /// Only the leader accepts this call, as in etcd: the client must know which member loses leadership.
+    @_optimize(none)
     private func moveLeader(_ request: MoveLeaderRequest, _ call: Call) throws(RequestError) {
         guard member.node?.raft.isLeader == true else { throw RequestError(.notLeader) }
         let completion = { (reply: Reply) throws(RequestError) in

@@ -36,6 +36,7 @@ final class QuotasService: Service {
 
     private var table: QuotaTable { member.node?.state.quotas ?? QuotaTable() }
 
+    @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         guard method == .quotasSet else { return try list(call) }
         let request: TenantQuota = try member.decode(message)
@@ -52,6 +53,7 @@ final class QuotasService: Service {
         try member.write(.policy(.quota(quota)), call)
     }
 
+    @_optimize(none)
     private func list(_ call: Call) throws(RequestError) {
         guard let state = member.node?.state else { return }
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil

@@ -14,6 +14,7 @@ final class ReflectionService: Service {
 
     func open(_ method: EtcdMethod, _ call: Call) { call.beginResponse() }
 
+    @_optimize(none)
     func message(_ message: UnsafeRawBufferPointer, _ call: Call) {
         do throws(ProtobufError) {
             let response = reflection.respond(try ReflectionRequest(decoding: message)).encoded()

@@ -17,6 +17,7 @@ extension UniqueService {
     private static let definitionBytesMax = UniqueLimits.reservedBytesMax + 4_096
 
     /// Requires a linearizable read before.
+    @_optimize(none)
     func define(_ request: DefineNamespaceRequest, _ call: Call) throws(RequestError) {
         guard let requested = request.namespace else {
             throw RequestError(.invalidArgument, "holdfast: namespace is required")
@@ -136,6 +137,7 @@ extension UniqueService {
 }
 
 extension PolicyChange {
+    @_optimize(none)
     fileprivate var rejection: RegistryError? {
         if hasTooManyMoves {
             return RegistryError(

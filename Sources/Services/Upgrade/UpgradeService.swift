@@ -13,6 +13,7 @@ final class UpgradeService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
+    @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         guard method == .upgradeFinish, let level = member.node?.options.commandSet.level else {
             return member.read(call) { [unowned self] in respond(call) }
@@ -29,6 +30,7 @@ final class UpgradeService: Service {
             })
     }
 
+    @_optimize(none)
     private func respond(_ call: Call) {
         guard let node = member.node else { return }
         var response = UpgradeResponse()
