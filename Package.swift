@@ -13,9 +13,8 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
     // Backtraces need only the line tables, and release builds take less time without the rest.
     .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
-    // Two passes of LLVM that take a tenth of a release build. One checks the compiler, the other finds little to vectorise.
-    .unsafeFlags(
-        ["-Xfrontend", "-disable-llvm-verify", "-Xllvm", "-vectorize-slp=false"], .when(configuration: .release)),
+    // Two passes of LLVM that are not worth their time: one checks the compiler itself, the other finds little to vectorise.
+    .unsafeFlags(["-Xfrontend", "-disable-llvm-verify", "-Xllvm", "-vectorize-slp=false"]),
     // The run-time checks of exclusive access cost time on every request. Debug builds and those with mutations keep them.
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
     .unsafeFlags(["-enforce-exclusivity=checked"], .when(traits: ["Mutations"])),
@@ -23,6 +22,7 @@ let strict: [SwiftSetting] = [
 
 extension Target {
     /// For code that runs seldom, or only calls optimised code. Optimising it would take three quarters of its build time.
+    /// In other modules such functions have the attribute `@_optimize(none)`.
     var unoptimised: Target { optimised("-Onone") }
 
     /// For code that no request to a member passes through. It builds faster this way.
@@ -46,7 +46,9 @@ func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict)
+    // The line tables are enough for failures and backtraces, and tests build faster without the rest.
+    let settings = strict + [.unsafeFlags(["-Xfrontend", "-gline-tables-only"])]
+    return .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: settings)
 }
 
 /// A module that tests the product. It is not part of the server, and has its own folder.
@@ -194,7 +196,8 @@ let support: [Target] = [
             "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
             "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
             "Observability", "Forwarder", "ServerCommands", "Arguments",
-        ]),
+        ]
+    ).unoptimised,
 ]
 
 // MARK: Programs
