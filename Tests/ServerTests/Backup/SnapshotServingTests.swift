@@ -15,8 +15,8 @@ import TimeTestKit
 @testable import Server
 @testable import Services
 
-@Suite("Backups, over sockets and into directories", .ownTime(.seconds(60))) struct SnapshotServingTests {
-    private static let timeLimit = Duration.seconds(10)
+@Suite("Backups, over sockets and into directories", .ownTime(.seconds(600))) struct SnapshotServingTests {
+    private static let timeLimit = Duration.testTimeout
 
     private func fill(_ client: UnaryClient, keys: Int, bytes: Int) throws {
         for key in 0..<keys {

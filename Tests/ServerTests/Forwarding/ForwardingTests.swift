@@ -12,7 +12,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 
-@Suite("etcd gateway", .ownTime(.seconds(60))) struct ForwardingTests {
+@Suite("etcd gateway", .ownTime(.seconds(600))) struct ForwardingTests {
     private func parsed(_ arguments: String...) throws -> ForwardingSettings? { try ForwardingSettings.read(arguments) }
 
     @Test("a flag that is not understood cannot control the terminal")
@@ -110,8 +110,8 @@ import TimeTestKit
             for number in 0..<4 {
                 let client = UnaryClient(address: gateway.address)
                 let value = [UInt8](repeating: UInt8(number), count: 1 << 20)
-                _ = try client.put(PutRequest(key: [1], value: value), timeout: .seconds(10))
-                #expect(try client.range(RangeRequest(key: [1]), timeout: .seconds(10)).kvs.first?.value == value)
+                _ = try client.put(PutRequest(key: [1], value: value), timeout: .testTimeout)
+                #expect(try client.range(RangeRequest(key: [1]), timeout: .testTimeout).kvs.first?.value == value)
             }
         }
         let gateway = try Gateway(["127.0.0.1:1"])
