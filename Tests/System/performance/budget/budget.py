@@ -21,7 +21,7 @@ PROFILES = ROOT / ".build/budget"
 STAGES = {
     "sockets": ["Reactor", "LinuxSystem", "TLS"],
     "HTTP/2 and gRPC": ["HPACK", "HTTP2", "GRPC"],
-    "protobuf": ["Protobuf", "EtcdAPI", "HoldfastAPI"],
+    "protobuf": ["Protobuf", "EtcdCoreAPI", "EtcdAPI", "HoldfastAPI"],
     "services": ["Services", "Server", "Observability"],
     "replica": ["Replica"],
     "Raft and peers": ["Raft", "Transport"],
