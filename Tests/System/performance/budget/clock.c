@@ -4,6 +4,7 @@
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -25,4 +26,10 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
     if (!*is_stopped || last[clock].tv_sec == 0) syscall(SYS_clock_gettime, clock, &last[clock]);
     *time = last[clock];
     return 0;
+}
+
+// No timer expires while the clocks stand. A loop would wake for its next timer again and again, and the number of
+// these empty turns would depend on how near that timer is and on how long the measurement takes.
+int epoll_wait(int descriptor, struct epoll_event *events, int count, int milliseconds) {
+    return epoll_pwait(descriptor, events, count, is_stopped && *is_stopped && milliseconds > 0 ? -1 : milliseconds, NULL);
 }
