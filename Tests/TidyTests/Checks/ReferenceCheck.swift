@@ -10,6 +10,8 @@ enum ReferenceCheck {
         return repository.sources.compactMap { file in
             if file.isProgram || file.fileName == "Package.swift" { return nil }
             let names = declaredNames(in: file)
+            // Every importer of the module uses a file that only exports another module.
+            if names.isEmpty, file.code.holds("@_exported ") { return nil }
             let isUsed = names.contains { name in
                 filesWithWord[name]?.contains { $0 != file.path } == true
             }
