@@ -13,4 +13,10 @@ public struct SplitMix64: RandomNumberGenerator, Hashable, Sendable {
         mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
         return mixed ^ (mixed >> 31)
     }
+
+    /// A number from 0 to `bound` - 1, with a bias below bound / 2⁶⁴. Unlike `Int.random(in:using:)`, it is the same with every release of Swift.
+    @inlinable
+    public mutating func draw(below bound: Int) -> Int {
+        Int(truncatingIfNeeded: next().multipliedFullWidth(by: UInt64(bitPattern: Int64(bound))).high)
+    }
 }

@@ -1,3 +1,4 @@
+internal import Determinism
 internal import Raft
 
 /// V9: a member that the majority does not need is partly cut off, without any other fault. Clients are idle too: a member whose log falls behind

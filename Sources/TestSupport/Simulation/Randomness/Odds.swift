@@ -19,12 +19,6 @@ public struct Odds: Hashable, Comparable, Sendable {
 }
 
 extension SplitMix64 {
-    /// A number from 0 to `bound` - 1. The bias of the multiplication is below bound / 2⁶⁴.
-    @inlinable
-    public mutating func draw(below bound: Int) -> Int {
-        Int(truncatingIfNeeded: next().multipliedFullWidth(by: UInt64(bitPattern: Int64(bound))).high)
-    }
-
     /// Draws no random number if the probability is zero.
     @inlinable
     public mutating func happens(_ odds: Odds) -> Bool {
