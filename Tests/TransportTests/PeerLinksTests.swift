@@ -301,12 +301,12 @@ import TimeTestKit
     @Test("of several addresses each is tried until one responds, and a lost link is made again where it was")
     func severalAddresses() throws {
         let loop = try EventLoop()
-        let nobody = try ReservedPort()
-        defer { withExtendedLifetime(nobody) {} }
+        let closedPort = try ReservedPort()
+        defer { withExtendedLifetime(closedPort) {} }
         let one = try TestMember(1, on: loop)
         let two = try TestMember(2, on: loop)
         one.links.setPeer(
-            MemberID(2), at: [PeerEndpoint(SocketAddress.loopback(port: nobody.number)), PeerEndpoint(two.address)])
+            MemberID(2), at: [PeerEndpoint(SocketAddress.loopback(port: closedPort.number)), PeerEndpoint(two.address)])
         #expect(try loop.turn { one.events == ["linked 2"] })
         two.links.dropIncoming(from: MemberID(1))
         #expect(try loop.turn { one.events.count == 3 })
