@@ -3,6 +3,7 @@
 import contextlib
 import re
 import shutil
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -10,6 +11,8 @@ from harness import Cluster, Lab, Member, attempt, expect, run, wait_until
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
 COPY_ERROR = re.compile(r"^holdfast: member .* is already running: .* is a copy of its data directory", re.MULTILINE)
+# Twice the "about ten seconds" of the manual, for the start and the end of the process.
+COPY_SECONDS = 20
 SET_BACK = "set back to an earlier copy"
 
 
@@ -39,9 +42,12 @@ def start_copy(member: Member) -> Member:
 
 def check_copies_end(lab: Lab, writer: Writer, *members: Member) -> None:
     with Baseline(lab, lab.holdfast) as baseline:
-        for copy in [start_copy(member) for member in members]:
+        copies = [start_copy(member) for member in members]
+        began = time.monotonic()
+        for copy in copies:
             expect(f"the copy of {copy.name} ends by itself with exit code 1", copy.process.exit_code(), 1)
             expect("it prints the reason", bool(COPY_ERROR.search(copy.process.output())))
+        baseline.expect_within("the time until the copies end", time.monotonic() - began, COPY_SECONDS)
         expect("the copied members continue", all(member.is_running() for member in members))
         baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
 

@@ -1,15 +1,20 @@
 """Clusters that use only TLS, for clients and for peers."""
 
 import ssl
+import time
+from collections.abc import Callable
 from pathlib import Path
 from subprocess import CompletedProcess
 
 from harness import Cluster, Lab, Member, attempt, expect, run, wait_until
 from harness.certificates import Authority
+from harness.writer import Baseline
 
 # Other parts use TLS without connection threads, which is the default on two cores.
 THREADS = ["--connection-threads", "2"]
 CURL = ["curl", "-sS", "--max-time", "60"]
+# Twice the ten seconds of the manual, for the programs that look.
+RELOAD_SECONDS = 20
 
 
 def revoke(authority: Authority, serial: int) -> None:
@@ -106,6 +111,12 @@ def served_serial(member: Member) -> int:
     return int(run("openssl", "x509", "-noout", "-serial", stdin=shown).removeprefix("serial="), 16)
 
 
+def expect_reload(baseline: Baseline, what: str, condition: Callable[[], bool]) -> None:
+    began = time.monotonic()
+    wait_until(what, condition)
+    baseline.expect_within(what, time.monotonic() - began, RELOAD_SECONDS)
+
+
 def test_client_certificates(lab: Lab) -> None:
     clients, peers, strangers = (Authority(lab.folder, name) for name in ["clients", "peers", "strangers"])
     clients.issue("member")
@@ -122,12 +133,13 @@ def test_client_certificates(lab: Lab) -> None:
     check_members(cluster)
     check_users(lab, cluster)
 
-    renewed = clients.issue("member")
-    wait_until("the new certificate is served without a restart", lambda: served_serial(cluster[0]) == renewed.serial)
-    expect("clients read after the renewal", read(cluster.endpoints, "ann"), "by root")
-    revoke(clients, ann.serial)
-    wait_until("all members reject a revoked certificate",
-               lambda: all(fails(*CURL, *credentials("ann"), f"{member.url}/health") for member in cluster))
+    with Baseline(lab, lab.holdfast) as baseline:
+        renewed = clients.issue("member")
+        expect_reload(baseline, "the new certificate is served", lambda: served_serial(cluster[0]) == renewed.serial)
+        expect("clients read after the renewal", read(cluster.endpoints, "ann"), "by root")
+        revoke(clients, ann.serial)
+        expect_reload(baseline, "all members reject a revoked certificate",
+                      lambda: all(fails(*CURL, *credentials("ann"), f"{member.url}/health") for member in cluster))
     expect("rejected: a revoked certificate", is_rejected(cluster, "ann"))
     expect("other certificates stay valid", read(cluster.endpoints, "root"), "by root")
     expect("all stop cleanly", {member.stop() for member in cluster}, {0})
