@@ -27,6 +27,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--long", action="store_true", help="run all parts at full size")
+    parser.add_argument("--also", action="append", default=[], metavar="PART", help="run this part beside the others")
     parser.add_argument("--allow-skips", action="store_true", help="pass although a tool or a permission is missing")
     parser.add_argument("--programs", type=Path, metavar="DIR", help="test the programs in DIR, and build nothing")
     parser.add_argument("--install", action="store_true", help="only install the tools, and the linters")
@@ -34,7 +35,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     end = words.index("--") if "--" in words else len(words)
     options = parser.parse_intermixed_args(words[:end])
     options.arguments = words[end + 1:]
-    if unknown := set(options.parts) - {part.name for part in PARTS}:
+    if unknown := {*options.parts, *options.also} - {part.name for part in PARTS}:
         parser.error(f"there is no part {', '.join(sorted(unknown))}; --list prints the parts")
     if options.arguments and len(options.parts) != 1:
         parser.error("arguments after -- are for exactly one part")
@@ -49,7 +50,7 @@ def choose(options: argparse.Namespace) -> list[Part]:
         arguments = {part.name: [] for part in PARTS if part.runs is not Runs.ON_DEMAND}
     else:
         arguments = {part.name: part.short for part in PARTS if part.runs is Runs.GATE}
-    parts = [part for part in PARTS if part.name in arguments]
+    parts = [part for part in PARTS if part.name in [*arguments, *options.also]]
     if not options.programs:
         parts = with_prerequisites(parts, PARTS)
     return [dataclasses.replace(part, command=[*part.command, *arguments.get(part.name, [])]) for part in parts]
@@ -83,13 +84,14 @@ def main() -> int:
         for tool, reason in missing.items():
             print(f"{tool} cannot be installed: {reason}")
         return 1 if missing and not options.allow_skips else 0
-    results = run_parts(parts, missing, LOGS, environment(programs), is_shown=len(options.parts) == 1)
+    is_shown = len(options.parts) == 1 and not options.also
+    results = run_parts(parts, missing, LOGS, environment(programs), is_shown)
     print("\nminutes  part", *results, f"{minutes(time.monotonic() - began):>7}  all", sep="\n")
     failed = [result for result in results if result.fails(options.allow_skips)]
     skipped = [result for result in results if result.skips and result not in failed]
     if any(not result.failure for result in failed):
         print("A skip fails the run unless it has --allow-skips.")
-    if failed and len(options.parts) != 1:
+    if failed and not is_shown:
         print(f"The logs are in {LOGS.relative_to(ROOT)}.")
     print(f"system: {len(results) - len(failed) - len(skipped)} passed, {len(failed)} failed, {len(skipped)} skipped")
     return 1 if failed else 0

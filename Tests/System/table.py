@@ -27,6 +27,9 @@ GO = ["go", "clientv3"]
 
 PARTS = [
     build("release-build", load=ALONE),
+    # For the `swift test` of .ci/run.
+    Part("debug-build", ["swift", "build", "--build-tests", "--explicit-target-dependency-import-check", "error"],
+         ON_DEMAND, COMPUTES, minutes=90),
     build("mutations-simulate", *MUTATIONS, "--product", "simulate", load=COMPUTES),
     build("mutations-holdfast", *MUTATIONS, "--product", "holdfast", load=COMPUTES),
     Part("released-build", script("operations/build_released.py"), ON_DEMAND, COMPUTES, minutes=60),
