@@ -86,7 +86,7 @@ def snapshot(bench):
             if all(now[1] > then[1] for now, then in zip(after, first)):
                 break
     heading("A million keys", "Seconds", "Puts/s", "Highest p99, ms", "Slowest put, ms")
-    for is_during, own in results.items():
+    for is_during, own in filter(lambda item: item[1], results.items()):
         row("during the snapshots" if is_during else "before", len(own), sum(result["rate"] for result in own) / len(own),
             max(result["p99"] for result in own), max(result["max"] for result in own))
 
