@@ -20,7 +20,7 @@ public struct User: DescribedMessage {
     }
 
     public static let name = "authpb.User"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bytes(2, "password", \.password), .strings(3, "roles", \.roles),
         .message(4, "options", \.options),
     ]
@@ -38,7 +38,7 @@ public struct UserAddOptions: DescribedMessage {
     }
 
     public static let name = "authpb.UserAddOptions"
-    public static let fields: [MessageField<Self>] = [.bool(1, "no_password", \.noPassword)]
+    public static let fields: MessageFields<Self> = [.bool(1, "no_password", \.noPassword)]
 }
 
 /// A named set of permissions.
@@ -54,7 +54,7 @@ public struct Role: DescribedMessage {
     }
 
     public static let name = "authpb.Role"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .messages(2, "keyPermission", \.keyPermissions),
     ]
 }
@@ -75,7 +75,7 @@ public struct Permission: DescribedMessage {
     }
 
     public static let name = "authpb.Permission"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "permType", "authpb.Permission.Type", \.kind), .bytes(2, "key", \.key),
         .bytes(3, "range_end", \.rangeEnd),
     ]

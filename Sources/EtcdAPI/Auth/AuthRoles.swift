@@ -13,7 +13,7 @@ public struct AuthRoleAddRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleAddRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name)]
 }
 
 /// The role was added.
@@ -34,7 +34,7 @@ public struct AuthRoleGetRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleGetRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "role", \.role)]
+    public static let fields: MessageFields<Self> = [.string(1, "role", \.role)]
 }
 
 /// The permissions of the role.
@@ -50,7 +50,7 @@ public struct AuthRoleGetResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleGetResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "perm", \.permissions)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "perm", \.permissions)]
 }
 
 /// Requests the names of all roles.
@@ -71,7 +71,7 @@ public struct AuthRoleListResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleListResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .strings(2, "roles", \.roles)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .strings(2, "roles", \.roles)]
 }
 
 /// Deletes a role and revokes it from all users.
@@ -85,7 +85,7 @@ public struct AuthRoleDeleteRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleDeleteRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "role", \.role)]
+    public static let fields: MessageFields<Self> = [.string(1, "role", \.role)]
 }
 
 /// The role was deleted.
@@ -108,7 +108,7 @@ public struct AuthRoleGrantPermissionRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleGrantPermissionRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name), .message(2, "perm", \.permission)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name), .message(2, "perm", \.permission)]
 }
 
 /// The role has the permission.
@@ -134,7 +134,7 @@ public struct AuthRoleRevokePermissionRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthRoleRevokePermissionRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "role", \.role), .bytes(2, "key", \.key), .bytes(3, "range_end", \.rangeEnd),
     ]
 }

@@ -47,7 +47,7 @@ public struct AuthStatusResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthStatusResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .responseHeader(\.header), .bool(2, "enabled", \.enabled), .uint64(3, "authRevision", \.authRevision),
     ]
 }
@@ -65,7 +65,7 @@ public struct AuthenticateRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthenticateRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name), .string(2, "password", \.password)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name), .string(2, "password", \.password)]
 }
 
 /// The token to send as `token` metadata with every call.
@@ -81,5 +81,5 @@ public struct AuthenticateResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthenticateResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .string(2, "token", \.token)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .string(2, "token", \.token)]
 }

@@ -22,7 +22,7 @@ public struct AuthUserAddRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserAddRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "name", \.name), .string(2, "password", \.password), .message(3, "options", \.options),
         .string(4, "hashedPassword", \.hashedPassword),
     ]
@@ -46,7 +46,7 @@ public struct AuthUserGetRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserGetRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name)]
 }
 
 /// The roles of the user.
@@ -62,7 +62,7 @@ public struct AuthUserGetResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserGetResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .strings(2, "roles", \.roles)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .strings(2, "roles", \.roles)]
 }
 
 /// Requests the names of all users.
@@ -83,7 +83,7 @@ public struct AuthUserListResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserListResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .strings(2, "users", \.users)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .strings(2, "users", \.users)]
 }
 
 /// Deletes a user.
@@ -97,7 +97,7 @@ public struct AuthUserDeleteRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserDeleteRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name)]
 }
 
 /// The user was deleted.
@@ -123,7 +123,7 @@ public struct AuthUserChangePasswordRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserChangePasswordRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "name", \.name), .string(2, "password", \.password), .string(3, "hashedPassword", \.hashedPassword),
     ]
 }
@@ -148,7 +148,7 @@ public struct AuthUserGrantRoleRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserGrantRoleRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "user", \.user), .string(2, "role", \.role)]
+    public static let fields: MessageFields<Self> = [.string(1, "user", \.user), .string(2, "role", \.role)]
 }
 
 /// The user has the role.
@@ -171,7 +171,7 @@ public struct AuthUserRevokeRoleRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AuthUserRevokeRoleRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name), .string(2, "role", \.role)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name), .string(2, "role", \.role)]
 }
 
 /// The user no longer has the role.

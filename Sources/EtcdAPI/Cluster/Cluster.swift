@@ -25,7 +25,7 @@ public struct Member: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.Member"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "ID", \.id), .string(2, "name", \.name), .strings(3, "peerURLs", \.peerURLs),
         .strings(4, "clientURLs", \.clientURLs), .bool(5, "isLearner", \.isLearner),
     ]
@@ -44,7 +44,7 @@ public struct MemberAddRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberAddRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .strings(1, "peerURLs", \.peerURLs), .bool(2, "isLearner", \.isLearner),
     ]
 }
@@ -64,7 +64,7 @@ public struct MemberAddResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberAddResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .responseHeader(\.header), .message(2, "member", \.member), .messages(3, "members", \.members),
     ]
 }
@@ -80,7 +80,7 @@ public struct MemberRemoveRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberRemoveRequest"
-    public static let fields: [MessageField<Self>] = [.uint64(1, "ID", \.id)]
+    public static let fields: MessageFields<Self> = [.uint64(1, "ID", \.id)]
 }
 
 /// The remaining members.
@@ -96,7 +96,7 @@ public struct MemberRemoveResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberRemoveResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "members", \.members)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "members", \.members)]
 }
 
 /// Changes the peer addresses of a member.
@@ -112,7 +112,7 @@ public struct MemberUpdateRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberUpdateRequest"
-    public static let fields: [MessageField<Self>] = [.uint64(1, "ID", \.id), .strings(2, "peerURLs", \.peerURLs)]
+    public static let fields: MessageFields<Self> = [.uint64(1, "ID", \.id), .strings(2, "peerURLs", \.peerURLs)]
 }
 
 /// All members after the change.
@@ -128,7 +128,7 @@ public struct MemberUpdateResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberUpdateResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "members", \.members)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "members", \.members)]
 }
 
 /// Requests all members.
@@ -143,7 +143,7 @@ public struct MemberListRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberListRequest"
-    public static let fields: [MessageField<Self>] = [.bool(1, "linearizable", \.linearizable)]
+    public static let fields: MessageFields<Self> = [.bool(1, "linearizable", \.linearizable)]
 }
 
 /// All members.
@@ -159,7 +159,7 @@ public struct MemberListResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberListResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "members", \.members)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "members", \.members)]
 }
 
 /// Promotes a learner to a voter.
@@ -173,7 +173,7 @@ public struct MemberPromoteRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberPromoteRequest"
-    public static let fields: [MessageField<Self>] = [.uint64(1, "ID", \.id)]
+    public static let fields: MessageFields<Self> = [.uint64(1, "ID", \.id)]
 }
 
 /// All members after the promotion.
@@ -189,5 +189,5 @@ public struct MemberPromoteResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MemberPromoteResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "members", \.members)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "members", \.members)]
 }

@@ -20,7 +20,7 @@ public struct CampaignRequest: DescribedMessage {
     }
 
     public static let name = "v3electionpb.CampaignRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .int64(2, "lease", \.lease), .bytes(3, "value", \.value),
     ]
 }
@@ -38,7 +38,7 @@ public struct CampaignResponse: DescribedMessage {
     }
 
     public static let name = "v3electionpb.CampaignResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .message(2, "leader", \.leader)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .message(2, "leader", \.leader)]
 }
 
 /// Identifies a leadership. It is valid while the key exists with this create revision.
@@ -59,7 +59,7 @@ public struct LeaderKey: DescribedMessage {
     }
 
     public static let name = "v3electionpb.LeaderKey"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bytes(2, "key", \.key), .int64(3, "rev", \.revision), .int64(4, "lease", \.lease),
     ]
 }
@@ -75,7 +75,7 @@ public struct LeaderRequest: DescribedMessage {
     }
 
     public static let name = "v3electionpb.LeaderRequest"
-    public static let fields: [MessageField<Self>] = [.bytes(1, "name", \.name)]
+    public static let fields: MessageFields<Self> = [.bytes(1, "name", \.name)]
 }
 
 /// The leader's key and proclaimed value.
@@ -119,7 +119,7 @@ public struct ProclaimRequest: DescribedMessage {
     }
 
     public static let name = "v3electionpb.ProclaimRequest"
-    public static let fields: [MessageField<Self>] = [.message(1, "leader", \.leader), .bytes(2, "value", \.value)]
+    public static let fields: MessageFields<Self> = [.message(1, "leader", \.leader), .bytes(2, "value", \.value)]
 }
 
 /// The new value is proclaimed.
@@ -140,7 +140,7 @@ public struct ResignRequest: DescribedMessage {
     }
 
     public static let name = "v3electionpb.ResignRequest"
-    public static let fields: [MessageField<Self>] = [.message(1, "leader", \.leader)]
+    public static let fields: MessageFields<Self> = [.message(1, "leader", \.leader)]
 }
 
 /// The caller is no longer the leader.

@@ -35,7 +35,7 @@ public struct AlarmRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AlarmRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "action", "etcdserverpb.AlarmRequest.AlarmAction", \.action),
         .uint64(2, "memberID", \.memberID), .enumeration(3, "alarm", "etcdserverpb.AlarmType", \.alarm),
     ]
@@ -69,7 +69,7 @@ public struct AlarmMember: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AlarmMember"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "memberID", \.memberID), .enumeration(2, "alarm", "etcdserverpb.AlarmType", \.alarm),
     ]
 }
@@ -87,5 +87,5 @@ public struct AlarmResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.AlarmResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "alarms", \.alarms)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "alarms", \.alarms)]
 }

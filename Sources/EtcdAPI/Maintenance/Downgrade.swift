@@ -16,7 +16,7 @@ public struct DowngradeRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.DowngradeRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "action", "etcdserverpb.DowngradeRequest.DowngradeAction", \.action),
         .string(2, "version", \.version),
     ]
@@ -51,7 +51,7 @@ public struct DowngradeResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.DowngradeResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .string(2, "version", \.version)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .string(2, "version", \.version)]
 }
 
 /// Whether a downgrade is in progress.
@@ -67,7 +67,7 @@ public struct DowngradeInfo: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.DowngradeInfo"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bool(1, "enabled", \.enabled), .string(2, "targetVersion", \.targetVersion),
     ]
 }
@@ -83,5 +83,5 @@ public struct DowngradeVersionTestRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.DowngradeVersionTestRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "ver", \.version)]
+    public static let fields: MessageFields<Self> = [.string(1, "ver", \.version)]
 }

@@ -20,7 +20,7 @@ public struct HashResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.HashResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .uint32(2, "hash", \.hash)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .uint32(2, "hash", \.hash)]
 }
 
 /// Requests a hash of all keys and versions of one member, up to a revision.
@@ -35,7 +35,7 @@ public struct HashKVRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.HashKVRequest"
-    public static let fields: [MessageField<Self>] = [.int64(1, "revision", \.revision)]
+    public static let fields: MessageFields<Self> = [.int64(1, "revision", \.revision)]
 }
 
 /// A hash that is equal on members for the same revision and compaction.
@@ -60,7 +60,7 @@ public struct HashKVResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.HashKVResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .responseHeader(\.header), .uint32(2, "hash", \.hash), .int64(3, "compact_revision", \.compactRevision),
         .int64(4, "hash_revision", \.hashRevision),
     ]

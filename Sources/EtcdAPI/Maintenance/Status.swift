@@ -56,7 +56,7 @@ public struct StatusResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.StatusResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .responseHeader(\.header), .string(2, "version", \.version), .int64(3, "dbSize", \.dbSize),
         .uint64(4, "leader", \.leader), .uint64(5, "raftIndex", \.raftIndex), .uint64(6, "raftTerm", \.raftTerm),
         .uint64(7, "raftAppliedIndex", \.raftAppliedIndex), .strings(8, "errors", \.errors),

@@ -25,7 +25,7 @@ public struct MoveLeaderRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.MoveLeaderRequest"
-    public static let fields: [MessageField<Self>] = [.uint64(1, "targetID", \.targetID)]
+    public static let fields: MessageFields<Self> = [.uint64(1, "targetID", \.targetID)]
 }
 
 /// Leadership was transferred. Servers leave out the header.

@@ -7,15 +7,15 @@ public protocol DescribedMessage: ProtobufMessage {
     /// The full name, `package.Message`.
     static var name: String { get }
     /// The fields, in the order of their numbers.
-    static var fields: [MessageField<Self>] { get }
+    static var fields: MessageFields<Self> { get }
 }
 
 extension DescribedMessage {
     public mutating func merge(from reader: inout ProtobufReader) throws(ProtobufError) {
         let fields = Self.fields
         while let number = try reader.nextField() {
-            if let field = fields.first(where: { $0.descriptor.number == number }) {
-                try field.read(&self, &reader)
+            if let place = fields.numbers.firstIndex(of: number) {
+                try fields.readers[place](&self, &reader)
             } else {
                 try reader.skipField()
             }
@@ -23,8 +23,9 @@ extension DescribedMessage {
     }
 
     public func encode(to bytes: inout [UInt8]) {
-        for field in Self.fields { field.write(self, &bytes) }
+        let writers = Self.fields.writers
+        for place in 0..<writers.count { writers[place](self, &bytes) }
     }
 
-    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.map(\.descriptor)) }
+    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptors) }
 }

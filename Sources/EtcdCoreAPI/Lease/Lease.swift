@@ -17,7 +17,7 @@ public struct LeaseGrantRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseGrantRequest"
-    public static let fields: [MessageField<Self>] = [.int64(1, "TTL", \.ttl), .int64(2, "ID", \.id)]
+    public static let fields: MessageFields<Self> = [.int64(1, "TTL", \.ttl), .int64(2, "ID", \.id)]
 }
 
 /// The granted lease.
@@ -39,7 +39,7 @@ public struct LeaseGrantResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseGrantResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .responseHeader(\.header), .int64(2, "ID", \.id), .int64(3, "TTL", \.ttl), .string(4, "error", \.error),
     ]
 }
@@ -55,7 +55,7 @@ public struct LeaseRevokeRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseRevokeRequest"
-    public static let fields: [MessageField<Self>] = [.int64(1, "ID", \.id)]
+    public static let fields: MessageFields<Self> = [.int64(1, "ID", \.id)]
 }
 
 /// The lease and its keys were deleted.
@@ -136,7 +136,7 @@ public struct LeaseTimeToLiveRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseTimeToLiveRequest"
-    public static let fields: [MessageField<Self>] = [.int64(1, "ID", \.id), .bool(2, "keys", \.keys)]
+    public static let fields: MessageFields<Self> = [.int64(1, "ID", \.id), .bool(2, "keys", \.keys)]
 }
 
 /// The remaining time of a lease. A time to live of −1 means that there is no such lease.
@@ -162,7 +162,7 @@ public struct LeaseTimeToLiveResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseTimeToLiveResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .responseHeader(\.header), .int64(2, "ID", \.id), .int64(3, "TTL", \.ttl),
         .int64(4, "grantedTTL", \.grantedTTL), .byteStrings(5, "keys", \.keys),
     ]
@@ -186,7 +186,7 @@ public struct LeaseLeasesResponse: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseLeasesResponse"
-    public static let fields: [MessageField<Self>] = [.responseHeader(\.header), .messages(2, "leases", \.leases)]
+    public static let fields: MessageFields<Self> = [.responseHeader(\.header), .messages(2, "leases", \.leases)]
 }
 
 /// One element of the list of leases.
@@ -200,5 +200,5 @@ public struct LeaseStatus: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseStatus"
-    public static let fields: [MessageField<Self>] = [.int64(1, "ID", \.id)]
+    public static let fields: MessageFields<Self> = [.int64(1, "ID", \.id)]
 }

@@ -16,7 +16,7 @@ public struct LeaseCheckpoint: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseCheckpoint"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .int64(1, "ID", \.id), .int64(2, "remaining_TTL", \.remainingTTL),
     ]
 }
@@ -32,7 +32,7 @@ public struct LeaseCheckpointRequest: DescribedMessage {
     }
 
     public static let name = "etcdserverpb.LeaseCheckpointRequest"
-    public static let fields: [MessageField<Self>] = [.messages(1, "checkpoints", \.checkpoints)]
+    public static let fields: MessageFields<Self> = [.messages(1, "checkpoints", \.checkpoints)]
 }
 
 /// The checkpoints were recorded.

@@ -11,7 +11,7 @@ public struct FenceRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.FenceRequest"
-    public static let fields: [MessageField<Self>] = [.bytes(1, "resource", \.resource), .int64(2, "token", \.token)]
+    public static let fields: MessageFields<Self> = [.bytes(1, "resource", \.resource), .int64(2, "token", \.token)]
 }
 
 /// The token is valid: no higher one was seen before. A lower token is rejected with an error.
@@ -23,5 +23,5 @@ public struct FenceResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.FenceResponse"
-    public static let fields: [MessageField<Self>] = [.header(\.header), .int64(2, "highest", \.highest)]
+    public static let fields: MessageFields<Self> = [.header(\.header), .int64(2, "highest", \.highest)]
 }

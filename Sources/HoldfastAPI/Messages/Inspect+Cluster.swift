@@ -27,7 +27,7 @@ public struct InspectRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.InspectRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bytes(2, "from", \.from), .bool(3, "exact", \.exact),
     ]
 }
@@ -53,7 +53,7 @@ public struct ClusterOverview: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ClusterOverview"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .enumeration(2, "severity", "holdfast.v1.Severity", \.severity),
         .string(3, "summary", \.summary), .messages(4, "findings", \.findings), .messages(5, "members", \.members),
         .messages(6, "traffic", \.traffic), .messages(7, "events", \.events), .string(8, "user", \.user),
@@ -69,7 +69,7 @@ public struct Finding: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.Finding"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "severity", "holdfast.v1.Severity", \.severity), .string(2, "text", \.text),
     ]
 }
@@ -89,7 +89,7 @@ public struct MemberOverview: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MemberOverview"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "id", \.id), .string(2, "name", \.name), .strings(3, "client_urls", \.clientURLs),
         .string(4, "version", \.version), .string(5, "role", \.role), .uint64(6, "entries_behind", \.entriesBehind),
         .message(7, "report", \.report),
@@ -122,7 +122,7 @@ public struct MemberReport: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MemberReport"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "term", \.term), .uint64(2, "leader", \.leader), .bool(3, "campaigning", \.campaigning),
         .uint64(4, "applied", \.applied), .uint64(5, "store_bytes", \.storeBytes),
         .uint64(6, "quota_bytes", \.quotaBytes), .uint64(7, "disk_free_bytes", \.diskFreeBytes),
@@ -143,7 +143,7 @@ public struct TrafficSample: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TrafficSample"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "unix_seconds", \.unixSeconds), .uint64(2, "requests", \.requests),
         .uint64(3, "failures", \.failures), .uint64(4, "p50_microseconds", \.p50Microseconds),
         .uint64(5, "p99_microseconds", \.p99Microseconds),
@@ -157,7 +157,7 @@ public struct ClusterEvent: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ClusterEvent"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "unix_milliseconds", \.unixMilliseconds), .string(2, "text", \.text),
     ]
 }

@@ -11,7 +11,7 @@ public struct KeyListing: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.KeyListing"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "entries", \.entries), .bytes(3, "next", \.next),
     ]
 }
@@ -27,7 +27,7 @@ public struct ListedKey: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ListedKey"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "key", \.key), .uint64(2, "count", \.count), .message(3, "current", \.current),
     ]
 }
@@ -46,7 +46,7 @@ public struct ListedVersion: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ListedVersion"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .int64(1, "revision", \.revision), .int64(2, "version", \.version), .int64(3, "lease", \.lease),
         .uint64(4, "value_bytes", \.valueBytes), .bytes(5, "value_start", \.valueStart),
         .uint64(6, "unix_seconds", \.unixSeconds),
@@ -65,7 +65,7 @@ public struct KeyHistory: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.KeyHistory"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "versions", \.versions), .bytes(3, "next", \.next),
         .int64(4, "compacted", \.compacted),
     ]
@@ -82,7 +82,7 @@ public struct LockListing: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.LockListing"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "locks", \.locks), .bytes(3, "next", \.next),
         .bool(4, "incomplete", \.incomplete),
     ]
@@ -100,7 +100,7 @@ public struct ListedLock: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ListedLock"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bool(2, "etcd", \.etcd), .uint64(3, "length", \.length),
         .messages(4, "entries", \.entries),
     ]
@@ -120,7 +120,7 @@ public struct ListedLockEntry: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ListedLockEntry"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .int64(1, "token", \.token), .bool(2, "held", \.held), .string(3, "mode", \.mode), .bytes(4, "label", \.label),
         .int64(5, "lease", \.lease), .uint64(6, "since_unix_seconds", \.sinceUnixSeconds),
     ]
@@ -135,7 +135,7 @@ public struct LeaseListing: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.LeaseListing"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "leases", \.leases), .bytes(3, "next", \.next),
     ]
 }
@@ -151,7 +151,7 @@ public struct ListedLease: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ListedLease"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .int64(1, "id", \.id), .uint64(2, "ttl_milliseconds", \.ttlMilliseconds),
         .uint64(3, "remaining_milliseconds", \.remainingMilliseconds), .uint64(4, "key_count", \.keyCount),
         .byteStrings(5, "keys", \.keys),
@@ -167,7 +167,7 @@ public struct GroupListing: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.GroupListing"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .strings(2, "groups", \.groups), .bytes(3, "next", \.next),
     ]
 }

@@ -34,7 +34,7 @@ public struct AcquireRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AcquireRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "name", \.name), .int64(2, "lease", \.lease),
         .enumeration(3, "mode", "holdfast.v1.LockMode", \.mode), .uint32(4, "permits", \.permits),
         .bool(5, "try_only", \.tryOnly), .uint64(6, "delay_milliseconds", \.delayMilliseconds),
@@ -56,7 +56,7 @@ public struct AcquireResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AcquireResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .int64(2, "token", \.token), .bool(3, "held", \.held), .uint64(4, "behind", \.behind),
         .bytes(15, "transaction", \.transaction),
     ]
@@ -71,7 +71,7 @@ public struct PlaceRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PlaceRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "name", \.name), .int64(2, "token", \.token), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -84,7 +84,7 @@ public struct PlaceResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PlaceResponse"
-    public static let fields: [MessageField<Self>] = [.header(\.header), .bytes(15, "transaction", \.transaction)]
+    public static let fields: MessageFields<Self> = [.header(\.header), .bytes(15, "transaction", \.transaction)]
 }
 
 /// Requests the holders and waiters of a lock.
@@ -94,7 +94,7 @@ public struct DescribeLockRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DescribeLockRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name)]
 }
 
 public struct LockPlace: DescribedMessage {
@@ -106,7 +106,7 @@ public struct LockPlace: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.LockPlace"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .int64(1, "token", \.token), .enumeration(2, "mode", "holdfast.v1.LockMode", \.mode),
         .bool(3, "held", \.held), .string(4, "label", \.label),
     ]
@@ -122,7 +122,7 @@ public struct DescribeLockResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DescribeLockResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "places", \.places),
         .uint64(3, "delayed_milliseconds", \.delayedMilliseconds),
     ]

@@ -7,7 +7,7 @@ public struct MigrationStatusRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MigrationStatusRequest"
-    public static let fields: [MessageField<Self>] = []
+    public static let fields: MessageFields<Self> = []
 }
 
 /// Proposes a command of a migration.
@@ -20,7 +20,7 @@ public struct MigrationApplyRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MigrationApplyRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "command", \.command), .uint64(2, "source_milliseconds", \.sourceMilliseconds),
     ]
 }
@@ -56,7 +56,7 @@ public struct MigrationResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MigrationResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .enumeration(2, "state", "holdfast.v1.MigrationResponse.State", \.state),
         .uint64(3, "source", \.source), .uint64(4, "attempt", \.attempt), .int64(5, "revision", \.revision),
         .bool(6, "mirror", \.mirror), .bytes(7, "prefix", \.prefix), .int64(8, "source_revision", \.sourceRevision),
@@ -71,7 +71,7 @@ public struct MigrationDigestRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MigrationDigestRequest"
-    public static let fields: [MessageField<Self>] = [.bytes(1, "key", \.key)]
+    public static let fields: MessageFields<Self> = [.bytes(1, "key", \.key)]
 }
 
 public struct MigrationDigestResponse: DescribedMessage {
@@ -84,7 +84,7 @@ public struct MigrationDigestResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MigrationDigestResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .bytes(2, "range_end", \.rangeEnd), .int64(3, "count", \.count), .uint64(4, "hash", \.hash),
     ]
 }

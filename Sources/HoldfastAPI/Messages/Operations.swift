@@ -8,7 +8,7 @@ public struct OpenRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.OpenRequest"
-    public static let fields: [MessageField<Self>] = []
+    public static let fields: MessageFields<Self> = []
 }
 
 public struct OpenResponse: DescribedMessage {
@@ -23,7 +23,7 @@ public struct OpenResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.OpenResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "client", \.client), .uint64(3, "idle_milliseconds", \.idleMilliseconds),
         .uint64(4, "sequences_kept", \.sequencesKept),
     ]
@@ -36,7 +36,7 @@ public struct CloseRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.CloseRequest"
-    public static let fields: [MessageField<Self>] = [.uint64(1, "client", \.client)]
+    public static let fields: MessageFields<Self> = [.uint64(1, "client", \.client)]
 }
 
 public struct CloseResponse: DescribedMessage {
@@ -47,7 +47,7 @@ public struct CloseResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.CloseResponse"
-    public static let fields: [MessageField<Self>] = [.header(\.header), .bool(2, "known", \.known)]
+    public static let fields: MessageFields<Self> = [.header(\.header), .bool(2, "known", \.known)]
 }
 
 /// Requests the outcome of a write. If the write has not been applied yet, this prevents that it is applied later.
@@ -58,7 +58,7 @@ public struct OutcomeRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.OutcomeRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "id", \.id)]
+    public static let fields: MessageFields<Self> = [.string(1, "id", \.id)]
 }
 
 public struct OutcomeResponse: DescribedMessage {
@@ -93,7 +93,7 @@ public struct OutcomeResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.OutcomeResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .enumeration(2, "state", "holdfast.v1.OutcomeResponse.State", \.state),
         .int64(3, "revision", \.revision), .uint32(4, "status", \.status), .string(5, "message", \.message),
         .string(6, "answer_type", \.responseType), .bytes(7, "answer", \.result), .bool(8, "shortened", \.shortened),
@@ -105,7 +105,7 @@ public struct TimeRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TimeRequest"
-    public static let fields: [MessageField<Self>] = []
+    public static let fields: MessageFields<Self> = []
 }
 
 public struct TimeResponse: DescribedMessage {
@@ -116,5 +116,5 @@ public struct TimeResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TimeResponse"
-    public static let fields: [MessageField<Self>] = [.header(\.header), .uint64(2, "milliseconds", \.milliseconds)]
+    public static let fields: MessageFields<Self> = [.header(\.header), .uint64(2, "milliseconds", \.milliseconds)]
 }

@@ -38,7 +38,7 @@ public struct PartitionSettingsMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionSettings"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint32(1, "partitions", \.partitions), .byteStrings(2, "boundaries", \.boundaries),
         .enumeration(3, "assignor", "holdfast.v1.PartitionSettings.Assignor", \.assignor),
         .enumeration(4, "approval", "holdfast.v1.PartitionSettings.Approval", \.approval),
@@ -57,7 +57,7 @@ public struct PartitionPinMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionPin"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint32(1, "first", \.first), .uint32(2, "last", \.last), .string(3, "member", \.member),
     ]
 }
@@ -72,7 +72,7 @@ public struct PartitionMemberMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionMember"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "name", \.memberName), .uint32(2, "weight", \.weight), .string(3, "zone", \.zone),
         .bytes(4, "metadata", \.metadata),
     ]
@@ -91,7 +91,7 @@ public struct PartitionBlockMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionBlock"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint32(1, "first", \.first), .uint32(2, "count", \.count), .int64s(3, "owners", \.owners),
         .int64s(4, "epochs", \.epochs), .int64s(5, "next", \.next), .int64s(6, "recalled", \.recalled),
         .int64s(7, "standbys", \.standbys),
@@ -118,7 +118,7 @@ public struct PartitionDecisionMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionDecision"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "verdict", "holdfast.v1.PartitionDecision.Verdict", \.verdict), .uint64(2, "plan", \.plan),
         .string(3, "note", \.note), .int64(4, "before", \.before), .string(5, "user", \.user),
     ]

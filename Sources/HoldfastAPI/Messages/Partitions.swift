@@ -11,7 +11,7 @@ public struct ConfigurePartitionsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ConfigurePartitionsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .message(2, "settings", \.settings), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -25,7 +25,7 @@ public struct JoinPartitionsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.JoinPartitionsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .message(2, "member", \.member), .int64(3, "lease", \.lease),
         .bytes(15, "transaction", \.transaction),
     ]
@@ -42,7 +42,7 @@ public struct ReleasePartitionsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ReleasePartitionsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .int64(2, "member", \.member), .uint64s(3, "partitions", \.partitions),
         .int64s(4, "epochs", \.epochs), .bool(5, "leave", \.leave), .bytes(15, "transaction", \.transaction),
     ]
@@ -56,7 +56,7 @@ public struct DecidePartitionsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DecidePartitionsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .message(2, "decision", \.decision), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -68,7 +68,7 @@ public struct RemovePartitionsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.RemovePartitionsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -83,7 +83,7 @@ public struct PartitionsResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionsResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .int64(2, "member", \.member), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -97,7 +97,7 @@ public struct PartitionsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .uint64s(2, "partitions", \.partitions), .bytes(3, "key", \.key),
     ]
 }
@@ -117,7 +117,7 @@ public struct PartitionTableResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionTableResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .bytes(2, "prefix", \.prefix), .message(3, "settings", \.settings),
         .int64s(4, "numbers", \.numbers), .messages(5, "members", \.members), .messages(6, "blocks", \.blocks),
         .message(7, "decision", \.decision),
@@ -133,7 +133,7 @@ public struct PartitionPlanResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionPlanResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "plan", \.plan), .messages(3, "moves", \.moves),
     ]
 }
@@ -147,7 +147,7 @@ public struct PartitionMoveMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionMove"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint32(1, "partition", \.partition), .string(2, "from", \.from), .string(3, "to", \.to),
         .string(4, "reason", \.reason),
     ]
@@ -161,7 +161,7 @@ public struct FindPartitionsResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.FindPartitionsResponse"
-    public static let fields: [MessageField<Self>] = [.header(\.header), .messages(2, "places", \.places)]
+    public static let fields: MessageFields<Self> = [.header(\.header), .messages(2, "places", \.places)]
 }
 
 public struct PartitionPlaceMessage: DescribedMessage {
@@ -174,7 +174,7 @@ public struct PartitionPlaceMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PartitionPlace"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint32(1, "partition", \.partition), .int64(2, "epoch", \.epoch), .message(3, "owner", \.owner),
         .messages(4, "standbys", \.standbys), .string(5, "explanation", \.explanation),
     ]

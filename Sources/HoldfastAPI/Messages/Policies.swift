@@ -20,7 +20,7 @@ public struct AuditedRange: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AuditedRange"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "prefix", \.prefix), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "bytes", \.bytes),
         .bool(4, "values", \.values), .bool(5, "disabled", \.disabled), .uint64(6, "records", \.records),
         .uint64(7, "used_bytes", \.usedBytes),
@@ -32,7 +32,7 @@ public struct PolicyListRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PolicyListRequest"
-    public static let fields: [MessageField<Self>] = []
+    public static let fields: MessageFields<Self> = []
 }
 
 public struct PolicyResponse: DescribedMessage {
@@ -41,7 +41,7 @@ public struct PolicyResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PolicyResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header)
     ]
 }
@@ -53,7 +53,7 @@ public struct AuditedRanges: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AuditedRanges"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "ranges", \.ranges),
     ]
 }
@@ -75,7 +75,7 @@ public struct ReadAuditRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ReadAuditRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bool(2, "exact", \.exact), .uint64(3, "milliseconds", \.milliseconds),
         .uint64(4, "before", \.before), .uint64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
     ]
@@ -93,7 +93,7 @@ public struct ReadAuditResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ReadAuditResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "entries", \.entries), .uint64(3, "next", \.next),
         .bool(4, "audited", \.audited),
     ]
@@ -126,7 +126,7 @@ public struct AuditEntry: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AuditEntry"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "key", \.key), .string(2, "action", \.action), .int64(3, "revision", \.revision),
         .string(4, "user", \.user), .string(5, "certificate", \.certificate), .string(6, "address", \.address),
         .uint64(7, "member", \.member), .uint64(8, "unix_milliseconds", \.unixMilliseconds),
@@ -156,7 +156,7 @@ public struct TenantQuota: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TenantQuota"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "prefix", \.prefix), .string(2, "user", \.user), .uint64(3, "keys", \.keys),
         .uint64(4, "bytes", \.bytes), .uint64(5, "writes_per_second", \.writesPerSecond),
         .uint64(6, "watchers", \.watchers), .uint64(7, "used_keys", \.usedKeys), .uint64(8, "used_bytes", \.usedBytes),
@@ -171,7 +171,7 @@ public struct TenantQuotas: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TenantQuotas"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "quotas", \.quotas),
     ]
 }

@@ -10,7 +10,7 @@ public struct SubscribeRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.SubscribeRequest"
-    public static let fields: [MessageField<Self>] = [.messages(1, "topics", \.topics)]
+    public static let fields: MessageFields<Self> = [.messages(1, "topics", \.topics)]
 }
 
 /// The start position of a subscription in one topic.
@@ -24,7 +24,7 @@ public struct TopicPosition: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TopicPosition"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .int64(2, "offset", \.offset), .string(3, "consumer", \.consumer),
     ]
 }
@@ -37,7 +37,7 @@ public struct SubscribeResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.SubscribeResponse"
-    public static let fields: [MessageField<Self>] = [.header(\.header), .messages(2, "messages", \.messages)]
+    public static let fields: MessageFields<Self> = [.header(\.header), .messages(2, "messages", \.messages)]
 }
 
 public struct PublishedMessage: DescribedMessage {
@@ -54,7 +54,7 @@ public struct PublishedMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PublishedMessage"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .int64(2, "offset", \.offset), .int64(3, "revision", \.revision),
         .bytes(4, "payload", \.payload), .uint64(5, "milliseconds", \.milliseconds), .string(6, "user", \.user),
     ]
@@ -86,7 +86,7 @@ public struct DescribeTopicsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DescribeTopicsRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "topic", \.topic), .string(2, "after", \.after)]
+    public static let fields: MessageFields<Self> = [.string(1, "topic", \.topic), .string(2, "after", \.after)]
 }
 
 public struct DescribeTopicsResponse: DescribedMessage {
@@ -98,7 +98,7 @@ public struct DescribeTopicsResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DescribeTopicsResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "topics", \.topics), .bool(3, "more", \.more),
     ]
 }
@@ -119,7 +119,7 @@ public struct TopicDescription: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.TopicDescription"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .int64(2, "first", \.first), .int64(3, "next", \.next),
         .int64(4, "messages", \.messages), .uint64(5, "bytes", \.bytes), .message(6, "retention", \.retention),
         .messages(7, "consumers", \.consumers),
@@ -137,7 +137,7 @@ public struct ConsumerPosition: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ConsumerPosition"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "consumer", \.consumer), .int64(2, "offset", \.offset), .int64(3, "token", \.token),
     ]
 }
@@ -156,7 +156,7 @@ public struct AuditRecord: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AuditRecord"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .bytes(1, "subject", \.subject), .string(2, "request_id", \.requestID), .byteStrings(3, "put", \.put),
         .byteStrings(4, "deleted", \.deleted),
     ]

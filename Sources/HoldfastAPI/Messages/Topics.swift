@@ -17,7 +17,7 @@ public struct ConfigureTopicRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ConfigureTopicRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .uint64(2, "messages", \.messages), .uint64(3, "bytes", \.bytes),
         .uint64(4, "milliseconds", \.milliseconds), .bytes(15, "transaction", \.transaction),
     ]
@@ -32,7 +32,7 @@ public struct ConfigureTopicResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ConfigureTopicResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .bool(2, "created", \.created), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -46,7 +46,7 @@ public struct PublishRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PublishRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .byteStrings(2, "payloads", \.payloads),
         .bytes(15, "transaction", \.transaction),
     ]
@@ -61,7 +61,7 @@ public struct PublishResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.PublishResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .int64(2, "offset", \.offset), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -95,7 +95,7 @@ public struct CommitRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.CommitRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .string(2, "consumer", \.consumer), .int64(3, "offset", \.offset),
         .enumeration(4, "change", "holdfast.v1.CommitRequest.Change", \.change), .int64(5, "token", \.token),
         .bytes(15, "transaction", \.transaction),
@@ -111,7 +111,7 @@ public struct CommitResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.CommitResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .int64(2, "offset", \.offset), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -124,7 +124,7 @@ public struct DeleteTopicRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DeleteTopicRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -136,7 +136,7 @@ public struct DeleteTopicResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DeleteTopicResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .bytes(15, "transaction", \.transaction),
     ]
 }

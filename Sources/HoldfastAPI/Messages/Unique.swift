@@ -42,7 +42,7 @@ public struct ClaimChange: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ClaimChange"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "action", "holdfast.v1.ClaimChange.Action", \.action), .string(2, "namespace", \.namespace),
         .string(3, "value", \.value), .string(4, "owner", \.owner), .int64(5, "token", \.token),
         .int64(6, "lease", \.lease), .uint64(7, "milliseconds", \.milliseconds), .bytes(8, "metadata", \.metadata),
@@ -61,7 +61,7 @@ public struct ChangeClaimsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ChangeClaimsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .messages(1, "changes", \.changes), .string(2, "outcome_topic", \.outcomeTopic),
         .bytes(15, "transaction", \.transaction),
     ]
@@ -102,7 +102,7 @@ public struct ClaimMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.Claim"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .enumeration(1, "state", "holdfast.v1.Claim.State", \.state), .string(2, "namespace", \.namespace),
         .string(3, "value", \.value), .string(4, "original", \.original), .string(5, "owner", \.owner),
         .int64(6, "token", \.token), .int64(7, "lease", \.lease), .uint64(8, "ends_milliseconds", \.endsMilliseconds),
@@ -123,7 +123,7 @@ public struct ClaimsResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ClaimsResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "claims", \.claims), .string(3, "next", \.next),
         .int64(4, "outcome_offset", \.outcomeOffset),
         .bytes(15, "transaction", \.transaction),
@@ -143,7 +143,7 @@ public struct FindClaimsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.FindClaimsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "namespace", \.namespace), .strings(2, "values", \.values), .int64(3, "revision", \.revision),
         .bool(4, "serializable", \.serializable),
     ]
@@ -165,7 +165,7 @@ public struct ListClaimsRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ListClaimsRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "namespace", \.namespace), .string(2, "owner", \.owner), .string(3, "prefix", \.prefix),
         .string(4, "after", \.after), .int64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
     ]

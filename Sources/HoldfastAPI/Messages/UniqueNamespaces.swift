@@ -28,7 +28,7 @@ public struct NamespaceMessage: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.Namespace"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "name", \.name), .uint64(2, "version", \.version), .strings(3, "steps", \.steps),
         .string(4, "allowed", \.allowed), .uint32(5, "bytes_min", \.bytesMin), .uint32(6, "bytes_max", \.bytesMax),
         .strings(7, "reserved", \.reserved), .uint64(8, "claims_max", \.claimsMax),
@@ -47,7 +47,7 @@ public struct DefineNamespaceRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DefineNamespaceRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .message(1, "namespace", \.namespace), .bool(2, "dry_run", \.dryRun),
     ]
 }
@@ -64,7 +64,7 @@ public struct DefineNamespaceResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.DefineNamespaceResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "version", \.version), .uint64(3, "moved", \.moved),
         .messages(4, "collisions", \.collisions),
     ]
@@ -79,7 +79,7 @@ public struct NamespacesRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.NamespacesRequest"
-    public static let fields: [MessageField<Self>] = [.string(1, "name", \.name), .string(2, "after", \.after)]
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name), .string(2, "after", \.after)]
 }
 
 public struct NamespacesResponse: DescribedMessage {
@@ -91,7 +91,7 @@ public struct NamespacesResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.NamespacesResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "namespaces", \.namespaces), .bool(3, "more", \.more),
     ]
 }

@@ -13,7 +13,7 @@ public struct ClaimsOutcome: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ClaimsOutcome"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "request_id", \.requestID), .messages(2, "claims", \.claims), .messages(3, "refusals", \.rejections),
     ]
 }
@@ -29,7 +29,7 @@ public struct ClaimRejection: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.ClaimRefusal"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "code", \.code), .string(2, "reason", \.reason), .uint32(3, "change", \.change),
         .int64(4, "current", \.current),
     ]
@@ -46,7 +46,7 @@ public struct AllocateRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AllocateRequest"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .string(1, "sequence", \.sequence), .uint64(2, "count", \.count), .bytes(15, "transaction", \.transaction),
     ]
 }
@@ -60,7 +60,7 @@ public struct AllocateResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.AllocateResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "first", \.first), .bytes(15, "transaction", \.transaction),
     ]
 }

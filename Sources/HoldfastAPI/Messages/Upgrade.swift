@@ -6,7 +6,7 @@ public struct UpgradeRequest: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.UpgradeRequest"
-    public static let fields: [MessageField<Self>] = []
+    public static let fields: MessageFields<Self> = []
 }
 
 public struct UpgradeResponse: DescribedMessage {
@@ -18,7 +18,7 @@ public struct UpgradeResponse: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.UpgradeResponse"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "feature_level", \.featureLevel), .messages(3, "members", \.members),
     ]
 }
@@ -33,7 +33,7 @@ public struct MemberRelease: DescribedMessage {
     public init() {}
 
     public static let name = "holdfast.v1.MemberRelease"
-    public static let fields: [MessageField<Self>] = [
+    public static let fields: MessageFields<Self> = [
         .uint64(1, "id", \.id), .string(2, "name", \.memberName), .uint64(3, "feature_level", \.featureLevel),
     ]
 }

@@ -1,4 +1,4 @@
-internal import EtcdAPI
+public import EtcdAPI
 public import Protobuf
 
 /// A response of the reflection service, which is the same in both of its versions.

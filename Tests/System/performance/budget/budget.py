@@ -38,12 +38,14 @@ VALUE = field(2, bytes(64))
 # Connections, requests on each, rounds.
 MANY, SINGLE = (64, 4, 16), (1, 1, 256)
 LOADS = {
-    "put": ("Put", MANY, lambda key: field(1, key) + VALUE),
+    "put": ("KV/Put", MANY, lambda key: field(1, key) + VALUE),
     # If the key's version is greater than 0, put it, else read it.
-    "compare and put": ("Txn", MANY, lambda key: field(1, b"\x08\x01" + field(3, key) + b"\x20\x00")
+    "compare and put": ("KV/Txn", MANY, lambda key: field(1, b"\x08\x01" + field(3, key) + b"\x20\x00")
                         + field(2, field(2, field(1, key) + VALUE)) + field(3, field(1, field(1, key)))),
-    "range": ("Range", MANY, lambda key: field(1, key)),
-    "single put": ("Put", SINGLE, lambda key: field(1, key) + VALUE),
+    "range": ("KV/Range", MANY, lambda key: field(1, key)),
+    # A message of an unoptimised module, with a known and an unknown field that are repeated.
+    "2,000 fields": ("Cluster/MemberList", (4, 4, 4), lambda key: b"\x08\x00\x70\x00" * 1000),
+    "single put": ("KV/Put", SINGLE, lambda key: field(1, key) + VALUE),
 }
 
 
@@ -54,7 +56,7 @@ def stage(symbol):
 def count(cluster, members, name):
     """The number of requests, and a profile of each member while it serves them."""
     method, (connections, streams, measured), request = LOADS[name]
-    rounds = Rounds(members["leader"], f"/etcdserverpb.KV/{method}", request, connections, streams)
+    rounds = Rounds(members["leader"], f"/etcdserverpb.{method}", request, connections, streams)
     rounds.run(4)
     for member in members.values():
         run("callgrind_control", "--zero", str(member.process.pid))
@@ -103,7 +105,7 @@ def measure(lab):
     found = {}
     for name in LOADS:
         requests, profiles = count(cluster, members, name)
-        for role in ["leader"] if name == "range" else members:
+        for role in ["leader"] if name in ("range", "2,000 fields") else members:
             sums = report(f"{name}, {role}", profiles[role], requests)
             # For a single put, the number of turns depends on the order in which the disk and the followers respond.
             if LOADS[name][1] is not SINGLE:

@@ -1,4 +1,3 @@
-internal import EtcdAPI
 public import Protobuf
 
 /// A request of the reflection service, which is the same in both of its versions.

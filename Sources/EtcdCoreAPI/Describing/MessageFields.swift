@@ -1,0 +1,19 @@
+public import Protobuf
+
+/// The table of a ``DescribedMessage``, with one array for each column.
+///
+/// The code that reads it is not specialised for a message, and is slow with generic values. So it searches only plain numbers: a request can
+/// have hundreds of thousands of fields.
+public struct MessageFields<Message: ProtobufMessage>: ExpressibleByArrayLiteral, Sendable {
+    let numbers: [Int]
+    let descriptors: [FieldDescriptor]
+    let readers: [MessageField<Message>.Read]
+    let writers: [MessageField<Message>.Write]
+
+    public init(arrayLiteral fields: MessageField<Message>...) {
+        numbers = fields.map(\.descriptor.number)
+        descriptors = fields.map(\.descriptor)
+        readers = fields.map(\.read)
+        writers = fields.map(\.write)
+    }
+}
