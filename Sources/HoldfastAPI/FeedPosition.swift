@@ -1,6 +1,8 @@
 /// The position of a change feed: an ordinary key, which clients write and the leader reads before it compacts.
 ///
 /// The value is text: the revision, and the start and the end of the feed's range in hexadecimal digits, separated by spaces.
+///
+/// This module is not optimised. The functions that run for each feed are compiled into their callers, which are.
 public struct FeedPosition: Hashable, Sendable {
     /// The key of a feed is this prefix and its name.
     public static let prefix = Array("holdfast/feeds/".utf8)
@@ -21,6 +23,7 @@ public struct FeedPosition: Hashable, Sendable {
     }
 
     /// Nil if the value is not a position.
+    @_alwaysEmitIntoClient
     public init?(decoding value: [UInt8]) {
         let parts = value.split(separator: UInt8(ascii: " "), maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, let revision = Self.revision(in: value),
@@ -30,6 +33,7 @@ public struct FeedPosition: Hashable, Sendable {
     }
 
     /// Reads only the start of the value, so that a long one costs the leader no time.
+    @_alwaysEmitIntoClient
     public static func revision(in value: [UInt8]) -> Int64? {
         let digits = value.prefix(20).prefix { $0 != UInt8(ascii: " ") }
         return Int64(String(decoding: digits, as: UTF8.self)).flatMap { (1..<Int64.max).contains($0) ? $0 : nil }
@@ -40,7 +44,8 @@ public struct FeedPosition: Hashable, Sendable {
         return Array("\(revision) \(digits(start)) \(digits(end))".utf8)
     }
 
-    private static func bytes(_ digits: ArraySlice<UInt8>) -> [UInt8]? {
+    @_alwaysEmitIntoClient
+    static func bytes(_ digits: ArraySlice<UInt8>) -> [UInt8]? {
         let values = digits.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
         guard values.count == digits.count, values.count.isMultiple(of: 2) else { return nil }
         return stride(from: 0, to: values.count, by: 2).map { UInt8(values[$0] << 4 | values[$0 + 1]) }
