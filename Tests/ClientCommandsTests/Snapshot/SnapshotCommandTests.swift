@@ -149,6 +149,9 @@ import Testing
         for wrong in ["", "0", "0.5s", "24h1s", "5 s"] {
             #expect(throws: UsageError.self) { try save("--timeout=\(wrong)") }
         }
+        #expect(usual.keepAliveTimeout == .seconds(3_600))
+        #expect(try save("--keepalive-timeout=5").configuration.keepAliveTimeout == .seconds(5))
+        #expect(try save("--dial-timeout=2.5").configuration.connectTimeout == .milliseconds(2_500))
         #expect(try save("--dial-timeout=20").configuration.connectTimeout == .seconds(20))
         #expect(try save(environment: ["ETCDCTL_DIAL_TIMEOUT": "1s"]).configuration.connectTimeout == .seconds(1))
     }
@@ -157,6 +160,11 @@ import Testing
     func tolerance() throws {
         let environment = ["ETCDCTL_API": "2", "HOLDFAST_WRITE_OUT": "fields"]
         #expect(try save("-w", "yaml", "--password=x", "--discovery-srv-name=x", environment: environment) == save())
+        for flag in ["--dial-timeout=", "--dial-timeout=0", "--dial-timeout=-1s", "--keepalive-time=", "--debug=x"] {
+            #expect(try save(flag) == save(), "\(flag)")
+        }
+        #expect(try save(environment: ["ETCDCTL_DIAL_TIMEOUT": "x", "ETCDCTL_DEBUG": "yes"]) == save())
+        #expect(try save("--endpoints= ,a:1, ").endpoints == ["a:1"])
         #expect(try save("--endpoints=nowhere,a:1").endpoints == ["a:1"])
         #expect(try save("--endpoints=a:1", "--endpoint=b:2").endpoints == ["b:2"])
     }
