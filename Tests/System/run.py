@@ -49,7 +49,8 @@ def choose(options: argparse.Namespace) -> list[Part]:
     elif options.long:
         arguments = {part.name: [] for part in PARTS if part.runs is not Runs.ON_DEMAND}
     else:
-        arguments = {part.name: part.short for part in PARTS if part.runs is Runs.GATE}
+        gate = [part for part in PARTS if part.runs is Runs.GATE]
+        arguments = {part.name: part.short for part in (gate if options.programs else with_prerequisites(gate, PARTS))}
     parts = [part for part in PARTS if part.name in [*arguments, *options.also]]
     if not options.programs:
         parts = with_prerequisites(parts, PARTS)

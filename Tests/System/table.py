@@ -1,5 +1,6 @@
 """The parts of the system tests. They start in this order, as soon as their builds are done and their load has room."""
 
+from harness import ROOT
 from harness.parts import Load, Part, Runs
 from harness.programs import with_mutations
 
@@ -16,22 +17,26 @@ def script(file: str) -> list[str]:
     return ["python3" if file.endswith(".py") else "bash", f"Tests/System/{file}"]
 
 
-def build(name: str, *flags: str, load: Load) -> Part:
-    return Part(name, ["swift", "build", "-c", "release", *flags], ON_DEMAND, load, minutes=60)
+def mutations_build(product: str) -> Part:
+    flags = ["--traits", "Mutations", "--scratch-path", ".build/mutations", "--product", product]
+    return Part(f"mutations-{product}", ["swift", "build", "-c", "release", *flags], ON_DEMAND, COMPUTES, minutes=60)
 
 
 RELEASE = ["release-build"]
 ETCD = ["etcd", "etcdctl", "etcd-3.5"]
-MUTATIONS = ["--traits", "Mutations", "--scratch-path", ".build/mutations"]
 GO = ["go", "clientv3"]
+# For the `swift test` of .ci/run. Whole modules without debug information for variables build faster from scratch.
+WHOLE_MODULES = ["-wmo", "-num-threads", "1", "-disable-batch-mode", "-Xfrontend", "-gline-tables-only"]
+DEBUG = ["--scratch-path", ".build/tests", "--explicit-target-dependency-import-check", "error",
+         *(word for flag in WHOLE_MODULES for word in ["-Xswiftc", flag])]
+PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glob("Sources/Manual/*.md"))]
 
 PARTS = [
-    build("release-build", load=ALONE),
-    # For the `swift test` of .ci/run.
-    Part("debug-build", ["swift", "build", "--build-tests", "--explicit-target-dependency-import-check", "error"],
-         ON_DEMAND, COMPUTES, minutes=90),
-    build("mutations-simulate", *MUTATIONS, "--product", "simulate", load=COMPUTES),
-    build("mutations-holdfast", *MUTATIONS, "--product", "holdfast", load=COMPUTES),
+    # `simulate` and `chaos` would take a third of its time, so the gate has no part that needs them.
+    Part("release-build", script("harness/build"), ON_DEMAND, ALONE, minutes=60, short=["holdfast", "cluster"]),
+    Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=90),
+    mutations_build("simulate"),
+    mutations_build("holdfast"),
     Part("released-build", script("operations/build_released.py"), ON_DEMAND, COMPUTES, minutes=60),
 
     Part("etcd-e2e", script("etcd/e2e"), after=RELEASE, needs=[*ETCD, *GO, "curl", "ip"], minutes=40),
@@ -43,13 +48,12 @@ PARTS = [
     Part("etcd-files", tests("etcd/files/suite.py"), GATE, after=RELEASE, needs=ETCD,
          short=["snapshot_files_3_5", "migrate_interrupted_3_5"]),
 
-    Part("chaos", tests("faults/chaos.py"), GATE, after=RELEASE, short=["process_faults"]),
+    Part("chaos", tests("faults/chaos.py"), after=RELEASE),
     Part("disks", tests("faults/disks.py"), GATE, after=RELEASE, short=["one_copy", "leader_set_back"]),
     Part("damage", tests("faults/damage.py"), GATE, after=RELEASE, short=["scrub"]),
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
-    Part("simulation", tests("faults/simulation.py"), GATE, COMPUTES, after=RELEASE, minutes=60,
-         short=["stored", "hundred"]),
+    Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=60),
     Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=60,
          after=["mutations-simulate"]),
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
@@ -66,7 +70,8 @@ PARTS = [
     Part("helm", script("packaging/helm/run"), after=RELEASE, needs=["helm", "kubernetes", "busybox", "ip", "openssl"]),
 
     Part("manual", script("operations/manual"), GATE, after=RELEASE,
-         needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish"]),
+         needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish"],
+         short=[page for page in PAGES if not page.endswith("/testing.md")]),
     Part("web", tests("operations/web.py"), after=RELEASE, needs=["chromium", "openssl"]),
     Part("monitoring", tests("operations/monitoring.py"), after=RELEASE, needs=["prometheus", "strace"]),
     Part("upgrade", tests("operations/upgrade.py"), after=[*RELEASE, "released-build"]),

@@ -15,14 +15,6 @@ def test_stored_seeds(_: Lab) -> None:
     expect(f"none of {len(stored)} stored seeds fails again", failed, [])
 
 
-def run_seeds(seeds: str) -> None:
-    expect(f"the seeds {seeds} pass", subprocess.run([SIMULATE, "--seeds", seeds]).returncode, 0)
-
-
-def test_hundred_seeds(_: Lab) -> None:
-    run_seeds("0..<100")
-
-
 def test_thousand_seeds(_: Lab) -> None:
     """As one range, because only a campaign of this size is checked for the faults and states that it has reached."""
-    run_seeds("0..<1000")
+    expect("the seeds pass", subprocess.run([SIMULATE, "--seeds", "0..<1000"]).returncode, 0)

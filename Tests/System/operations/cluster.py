@@ -14,8 +14,7 @@ def as_in_readme(program: str) -> list[str]:
     """`swift run` finds only the programs of .build/release."""
     if Path(programs.built(program)).parent.resolve() != (ROOT / ".build/release").resolve():
         return [programs.built(program)]
-    # The debug build may hold the lock of .build, and this command builds nothing.
-    return ["env", "--chdir", str(ROOT), "swift", "run", "-c", "release", "--skip-build", "--ignore-lock", program]
+    return ["env", "--chdir", str(ROOT), "swift", "run", "-c", "release", "--skip-build", program]
 
 
 def start(lab: Lab, *command: str) -> Process:
