@@ -109,6 +109,18 @@ import Testing
         #expect(cluster[member]?.raft.mayLead == true)
     }
 
+    @Test("a changed byte is detected although the followers report before the leader has applied the checkpoint")
+    func slowLeader() throws {
+        var (cluster, leader, followers) = try SimulatedCluster.led(options: options)
+        write(&cluster, at: leader)
+        cluster.machine(leader).diskNanoseconds = 20_000_000
+        let node = try #require(cluster[followers[0]])
+        cluster.machine(followers[0]).node?.state = try damaged(node.state, [UInt8](repeating: 0x44, count: 40))
+        let expected = [Alarm(member: followers[0].rawValue, kind: .corrupt)]
+        #expect(cluster.run(milliseconds: 10_000) { alarms($0, at: leader) == expected })
+        #expect(cluster.leader == leader)
+    }
+
     @Test("a checkpoint follows the configured number of entries, and none occurs while idle")
     func afterEntries() throws {
         var options = options

@@ -13,6 +13,8 @@ struct CorruptionCheck: Sendable {
     private(set) var hashes: [MemberID: UInt64] = [:]
     /// The sequence number of a proposed checkpoint that is not applied yet.
     private(set) var requested: UInt64?
+    /// Each member's last report while `requested` is set. A follower with a faster disk applies the checkpoint first.
+    private var earlyReports: [MemberID: (index: LogIndex, hash: UInt64)] = [:]
     private(set) var round: UInt64 = 0
     /// The key at which the next scan of the state in memory starts.
     private(set) var key: [UInt8] = []
@@ -37,17 +39,21 @@ struct CorruptionCheck: Sendable {
         if thorough { lastThoroughTick = tick }
     }
 
-    /// The leader's own checkpoint is applied. From now on it accepts the other members' hashes.
+    /// The leader's own checkpoint is applied, so it knows the index that reports must have.
     mutating func collect(at index: LogIndex, since tick: UInt64) {
         requested = nil
         lastIndex = index
         collecting = (index, tick)
-        hashes = [:]
+        hashes = earlyReports.compactMapValues { $0.index == index ? $0.hash : nil }
+        earlyReports = [:]
     }
 
     mutating func report(_ hash: UInt64, of member: MemberID, at index: LogIndex) {
-        guard index == collecting?.index else { return }
-        hashes[member] = hash
+        if requested != nil {
+            earlyReports[member] = (index, hash)
+        } else if index == collecting?.index {
+            hashes[member] = hash
+        }
     }
 
     mutating func looked(to next: [UInt8]) { key = next }
