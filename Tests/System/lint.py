@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from harness.programs import go_environment
-from harness.tools import VENV
+from harness.tools import VENV, install
 
 SYSTEM = Path("Tests/System")
 LINTERS = VENV / "bin"
@@ -52,7 +52,10 @@ def main() -> int:
         passes("shellcheck", LINTERS / "shellcheck", "--external-sources", *filter(is_shell, files)),
     ]
     # `go vet` takes whole packages.
-    for folder in sorted({file.parent for file in files if file.suffix == ".go"}):
+    packages = sorted({file.parent for file in files if file.suffix == ".go"})
+    for reason in install(["go", "clientv3"] if packages else []).values():
+        print(reason)
+    for folder in packages:
         results.append(passes(f"go vet {folder}", "go", "vet", ".", environment=go_environment(), cwd=folder))
     if "--no-swift" not in sys.argv:
         results.append(passes("swift format", "swift", "format", "lint", "--strict", "--parallel", "-r", *SWIFT))

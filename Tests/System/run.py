@@ -54,6 +54,8 @@ def choose(options: argparse.Namespace) -> list[Part]:
     parts = [part for part in PARTS if part.name in [*arguments, *options.also]]
     if not options.programs:
         parts = with_prerequisites(parts, PARTS)
+    if options.parts or options.long:
+        parts = [dataclasses.replace(part, needs=[*part.needs, *part.full_size_needs]) for part in parts]
     return [dataclasses.replace(part, command=[*part.command, *arguments.get(part.name, [])]) for part in parts]
 
 
@@ -79,7 +81,7 @@ def main() -> int:
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped by SIGTERM"))
     began, parts = time.monotonic(), choose(options)
-    linters = ["python", "go"] if options.install else []
+    linters = ["python"] if options.install else []
     missing = tools.install([*linters, *(tool for part in parts for tool in part.needs)])
     if options.install:
         for tool, reason in missing.items():

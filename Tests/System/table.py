@@ -41,8 +41,8 @@ PARTS = [
 
     Part("etcd-e2e", script("etcd/e2e"), after=RELEASE, needs=[*ETCD, *GO, "curl", "ip"], minutes=40),
     Part("compat", tests("etcd/compat/suite.py"), GATE, after=RELEASE, minutes=120,
-         needs=[*ETCD, *GO, "python", "curl", "nghttp", "h2load"],
-         short=["same_requests", "http_tools", "serve", "random_requests", "go_client"]),
+         needs=[*ETCD, "python", "curl", "nghttp", "h2load"], full_size_needs=GO,
+         short=["same_requests", "http_tools", "serve"]),
     Part("facts", script("etcd/facts/facts.py"), after=RELEASE, needs=["etcd-3.5", "python", "curl", "openssl", "ip"]),
     Part("ctl", script("etcd/ctl.py"), after=RELEASE, needs=["etcd-3.5"]),
     Part("etcd-files", tests("etcd/files/suite.py"), GATE, after=RELEASE, needs=ETCD,
@@ -59,7 +59,8 @@ PARTS = [
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
 
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),
-    Part("registries", tests("applications/registries/suite.py"), GATE, after=RELEASE, needs=[*GO, "python", "protoc"]),
+    Part("registries", tests("applications/registries/suite.py"), GATE, after=RELEASE, needs=["python", "protoc"],
+         full_size_needs=GO, short=["exactly_once", "fences", "locks", "partitions", "topics", "unique"]),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),
     Part("neighbours", tests("applications/neighbours.py"), after=RELEASE, needs=["neighbours", "etcdctl", "curl"]),

@@ -39,6 +39,8 @@ class Part:
     after: Sequence[str] = ()
     # Arguments that make it smaller in the gate.
     short: Sequence[str] = ()
+    # Tools that it needs only at full size.
+    full_size_needs: Sequence[str] = ()
 
 
 def with_prerequisites(chosen: Sequence[Part], table: Sequence[Part]) -> list[Part]:
