@@ -59,8 +59,7 @@ PARTS = [
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
 
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),
-    Part("registries", tests("applications/registries/suite.py"), GATE, after=RELEASE, needs=["python", "protoc"],
-         full_size_needs=GO, short=["exactly_once", "fences", "locks", "partitions", "topics", "unique"]),
+    Part("registries", tests("applications/registries/suite.py"), after=RELEASE, needs=[*GO, "python", "protoc"]),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),
     Part("neighbours", tests("applications/neighbours.py"), after=RELEASE, needs=["neighbours", "etcdctl", "curl"]),
@@ -84,7 +83,8 @@ PARTS = [
 
     Part("selftest", tests("selftest/suite.py"), GATE),
 
-    Part("budget", script("performance/budget/budget.py"), GATE, ALONE, after=RELEASE, needs=["valgrind", "strip"]),
+    # It counts instructions, which other load does not change.
+    Part("budget", script("performance/budget/budget.py"), GATE, after=RELEASE, needs=["valgrind", "strip"]),
     Part("speed", script("performance/speed/report.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=600,
          needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip"]),
     Part("feature-cost", script("performance/cost.py"), ON_DEMAND, ALONE, after=RELEASE, needs=["h2load"], minutes=60),
