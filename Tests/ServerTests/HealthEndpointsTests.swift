@@ -1,3 +1,4 @@
+import Coordination
 import HTTP1
 import Testing
 
@@ -16,6 +17,15 @@ import Testing
     private func respond(_ target: String, _ facts: HealthFacts = well, method: String = "GET") -> (Int, String) {
         let response = HealthEndpoints.respond(request(target, method), given: facts, versions: Self.versions)
         return (response.status, String(decoding: response.body, as: UTF8.self))
+    }
+
+    @Test("CORRUPT concerns only the member that it names, or all for member 0; NOSPACE concerns all")
+    func ownAlarms() {
+        func alarms(_ member: UInt64, _ kind: Coordination.Alarm.Kind) -> [HealthFacts.Alarm] {
+            HealthFacts.alarms([Coordination.Alarm(member: member, kind: kind)], concerning: 7)
+        }
+        #expect(alarms(8, .corrupt) == [] && alarms(7, .corrupt) == [.corrupt] && alarms(0, .corrupt) == [.corrupt])
+        #expect(alarms(8, .noSpace) == [.noSpace])
     }
 
     private func request(_ target: String, _ method: String = "GET") -> HTTP1Request {

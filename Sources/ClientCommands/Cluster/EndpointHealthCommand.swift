@@ -6,7 +6,7 @@ internal import JSON
 struct EndpointHealthCommand: ClientCommand {
     static let entry = CommandEntry(
         "health", [], "check whether each member serves requests, and how fast",
-        details: "Sends a linearizable read to each member. The exit code is 1 if one fails, or if an alarm is active.",
+        details: "Sends a linearizable read to each member. The exit code is 1 if one fails, or if an alarm concerns it.",
         flags: [EndpointSurvey.isWhole], examples: [.init("endpoint health --timeout 1s", "as a health probe")]
     ) { line throws(UsageError) in try EndpointHealthCommand(line) }
 
@@ -45,7 +45,11 @@ struct EndpointHealthCommand: ClientCommand {
             guard error.message == EtcdError.permissionDenied.message else { throw error }
             return nil
         }
-        let alarms = try await client.alarms()
+        var alarms = try await client.alarms()
+        if alarms.contains(where: { $0.kind == .corrupt }) {
+            let own = try await client.status().id
+            alarms.removeAll { $0.kind == .corrupt && $0.member != own && $0.member.number != 0 }
+        }
         return alarms.isEmpty ? nil : "Active Alarm(s): " + alarms.map { "\($0.kind.name) " }.joined()
     }
 

@@ -1,3 +1,5 @@
+internal import Coordination
+
 /// The state of a member for its health endpoints.
 public struct HealthFacts: Hashable, Sendable {
     public enum Alarm: String, Hashable, Sendable, CaseIterable {
@@ -13,7 +15,7 @@ public struct HealthFacts: Hashable, Sendable {
 
     public var hasLeader: Bool
     public var isLearner: Bool
-    /// Active alarms anywhere in the cluster.
+    /// Active alarms that concern this member.
     public var alarms: [Alarm]
     /// Why this member's disk accepts no more data; nil while it does.
     public var diskFullReason: String?
@@ -36,5 +38,18 @@ public struct HealthFacts: Hashable, Sendable {
         self.lossReason = lossReason
         self.serializableRead = serializableRead
         self.linearizableRead = linearizableRead
+    }
+}
+
+extension HealthFacts {
+    /// NOSPACE of any member stops the writes of all. CORRUPT of another member does not affect this one.
+    @_optimize(none)
+    static func alarms(_ raised: [Coordination.Alarm], concerning member: UInt64) -> [Alarm] {
+        raised.compactMap { alarm in
+            switch alarm.kind {
+            case .noSpace: .noSpace
+            case .corrupt: alarm.member == member || alarm.member == Coordination.Alarm.everyone ? .corrupt : nil
+            }
+        }
     }
 }

@@ -46,9 +46,7 @@ extension MemberServer {
         guard let node = host.node else { return HealthFacts(hasLeader: false) }
         var facts = HealthFacts(
             hasLeader: node.raft.leader != nil, isLearner: node.raft.configuration.learners.contains(id))
-        for kind in node.state.alarms.raised.map(\.alarm.kind) {
-            facts.alarms.append(kind == .noSpace ? .noSpace : .corrupt)
-        }
+        facts.alarms = HealthFacts.alarms(node.state.alarms.raised.map(\.alarm), concerning: id.rawValue)
         if node.isSetBack {
             facts.lossReason =
                 "the data directory was set back to an earlier copy: waiting for other members to report what is missing"
