@@ -17,7 +17,7 @@ import Testing
         guard case .transaction(let result) = try log.add(.transaction(acquisition.transaction)).result.get() else {
             throw Log.NotUnderstood()
         }
-        return acquisition.standing(in: result)
+        return try #require(acquisition.standing(in: result))
     }
 
     /// Whether no other entry of the queue comes before this one.

@@ -132,6 +132,13 @@ import Testing
         #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Raft/A.swift": text])) == [])
     }
 
+    @Test("an abort is a violation in a service, and none in a core")
+    func aborts() {
+        let line = "case .other: unreachable(reason)"
+        #expect(AbortCheck.violations(in: Repository(sample: ["Sources/Services/KV/A.swift": line])).count == 1)
+        #expect(AbortCheck.violations(in: Repository(sample: ["Sources/Raft/A.swift": line])) == [])
+    }
+
     // MARK: Leftovers
 
     @Test(

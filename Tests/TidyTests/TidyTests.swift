@@ -21,6 +21,9 @@ import Testing
     @Test("cores use only injected clocks and randomness")
     func ambient() { #expect(AmbientCheck.violations(in: repository) == []) }
 
+    @Test("code that handles a request cannot abort")
+    func aborts() { #expect(AbortCheck.violations(in: repository) == []) }
+
     @Test("the sources contain no leftovers of unfinished work")
     func leftovers() { #expect(LeftoverCheck.violations(in: repository) == []) }
 

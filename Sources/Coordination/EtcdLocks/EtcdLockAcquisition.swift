@@ -1,4 +1,3 @@
-internal import Bytes
 public import MVCC
 
 /// Adds a lease to an ``EtcdLockQueue``, once. One log entry creates the lease's key if it does not exist, and reads the oldest key.
@@ -53,18 +52,18 @@ public struct EtcdLockAcquisition: Hashable, Sendable {
         return transaction
     }
 
-    /// Reads the result of ``transaction``.
-    public func standing(in result: TransactionResult) -> Standing {
+    /// Reads the result of ``transaction``; nil for the result of another one.
+    public func standing(in result: TransactionResult) -> Standing? {
         guard result.results.count >= 2, case .range(let oldest, _) = result.results[result.results.count - 1] else {
-            unreachable("an acquisition ends with a look at the oldest key")
+            return nil
         }
         let created: Revision
         switch result.results[result.results.count - 2] {
         case .put(_, let revision): created = revision
         case .range(let own, _): created = own.keyValues.first?.created ?? .zero
-        case .deleteRange, .transaction: unreachable("an acquisition makes its key or reads it")
+        case .deleteRange, .transaction: return nil
         }
-        invariant(created > .zero, "an acquisition that was applied has its key")
+        guard created > .zero else { return nil }
         return Standing(
             place: EtcdLockEntry(key: key, created: created), isNew: result.succeeded,
             isHolder: oldest.keyValues.first?.created == created)

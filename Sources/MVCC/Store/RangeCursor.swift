@@ -21,12 +21,17 @@ public struct RangeCursor: Sendable {
     /// Throws for an empty key and for a revision that the view does not have.
     public init(_ query: RangeQuery, on view: StoreView) throws(StoreError) {
         try query.validate()
-        try self.init(validated: query, on: view, hasUnpublishedChanges: false)
+        try view.checkReadable(query.range, at: query.revision)
+        self.init(checked: query, on: view, hasUnpublishedChanges: false)
+    }
+
+    /// Reads the current versions of the keys in a range.
+    public init(reading range: KeyRange, on view: StoreView) {
+        self.init(checked: RangeQuery(range), on: view, hasUnpublishedChanges: false)
     }
 
     /// `hasUnpublishedChanges`: the view contains changes of a transaction that are newer than its revision.
-    init(validated query: RangeQuery, on view: StoreView, hasUnpublishedChanges: Bool) throws(StoreError) {
-        try view.checkReadable(query.range, at: query.revision)
+    init(checked query: RangeQuery, on view: StoreView, hasUnpublishedChanges: Bool) {
         self.query = query
         hasFilters = query.hasFilters
         let keyspace = view[keyspaceOf: query.range.key]

@@ -125,19 +125,15 @@ struct TransactionRun: Sendable {
         if let reading {
             cursor = reading
         } else {
-            do throws(StoreError) {
-                let changed = !writing.changes.isEmpty
-                #if Mutations
-                    if changed, let viewBefore, hasMutation(.transactionIgnoresOwnWrites) {
-                        var before = try RangeCursor(validated: query, on: viewBefore, hasUnpublishedChanges: false)
-                        var budget = Int.max
-                        return before.advance(&budget)
-                    }
-                #endif
-                cursor = try RangeCursor(validated: query, on: view, hasUnpublishedChanges: changed)
-            } catch {
-                unreachable("a range that was checked can be read")
-            }
+            let changed = !writing.changes.isEmpty
+            #if Mutations
+                if changed, let viewBefore, hasMutation(.transactionIgnoresOwnWrites) {
+                    var before = RangeCursor(checked: query, on: viewBefore, hasUnpublishedChanges: false)
+                    var budget = Int.max
+                    return before.advance(&budget)
+                }
+            #endif
+            cursor = RangeCursor(checked: query, on: view, hasUnpublishedChanges: changed)
         }
         reading = nil
         if let result = cursor.advance(&budget) { return result }

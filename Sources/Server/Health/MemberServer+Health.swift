@@ -35,7 +35,8 @@ extension MemberServer {
                 facts.linearizableRead = .failed(reason: "no clients are served until `holdfast migrate` has finished")
             case .readable: facts.linearizableRead = .succeeded
             case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)
-            case .applied, .configuration, .leader: unreachable("a read is made")
+            case .applied, .configuration, .leader:
+                facts.linearizableRead = .failed(reason: "the read has the result of another request")
             }
             session.respond(request, given: facts)
         }

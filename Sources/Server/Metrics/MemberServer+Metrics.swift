@@ -110,6 +110,9 @@ extension MemberServer {
             "etcd_server_slow_read_indexes_total", .counter,
             "Linearizable reads that timed out while waiting for a leader.", host.metrics.readsTimedOut)
         text.single(
+            "holdfast_internal_errors_total", .counter, "Requests that failed because of a bug; the log has each.",
+            host.metrics.internalErrors)
+        text.single(
             "etcd_debugging_auth_revision", .gauge, "Revision of users and roles.", node.state.auth.revision.number)
         write(node.state.view, node.state.store.counts, &text)
         write(node.state.leases, &text)

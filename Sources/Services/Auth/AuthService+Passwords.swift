@@ -99,7 +99,7 @@ extension AuthService {
                 failures.note(call.peer.origin, now: member.loop.now)
                 throw RequestError(EtcdError.authenticationFailed)
             case (.login, .hashed), (.addUser, .checked), (.changePassword, .checked):
-                unreachable("a login is checked and a new password hashed")
+                throw member.unexpected("a password was hashed instead of checked, or the reverse")
             }
         } catch {
             call.fail(error)
@@ -131,7 +131,7 @@ extension AuthService {
         let command = Command.auth(.authenticate(name, checkedAt: revision, new))
         let completion = { [unowned self] (outcome: Outcome) throws(RequestError) in
             guard case .auth(let result) = try outcome.success() else {
-                unreachable("a login has a result of its own kind")
+                throw member.unexpected("a login has the result of another command")
             }
             switch result {
             case .authenticated(let revision, let index):
@@ -142,7 +142,7 @@ extension AuthService {
                 let text = String(decoding: token, as: UTF8.self)
                 call.respond(AuthenticateResponse(header: member.header(outcome.revision), token: text).encoded())
             case .checkAgain: checkAgain(task, call)
-            case .done: unreachable("a login has a result of its own kind")
+            case .done: throw member.unexpected("a login has the result of another command")
             }
         }
         try member.propose(command, call, .write(completion))

@@ -134,7 +134,8 @@ enum HoldfastResponse {
             ("etcdserverpb.LeaseGrantResponse", EtcdResponse.grantLease(lease, timeToLive, header).encoded())
         case .revokeLease: ("etcdserverpb.LeaseRevokeResponse", LeaseRevokeResponse(header: header).encoded())
         case .registry(let result): registryMessage(result, header)
-        default: unreachable("no command with conditions has this result")
+        // No other result is stored.
+        default: ("", [])
         }
     }
 

@@ -18,7 +18,8 @@ extension Outcome {
 
 /// Encodes the results of writes as responses.
 enum WriteResponse {
-    static func encoded(_ response: CommandResult, _ header: ResponseHeader) -> [UInt8] {
+    /// Nil for errors, for results that have a response of their own, and for those of commands that no client sends.
+    static func encoded(_ response: CommandResult, _ header: ResponseHeader) -> [UInt8]? {
         switch response {
         case .put(let result): EtcdResponse.put(result, header).encoded()
         case .deleteRange(let result): EtcdResponse.deleteRange(result, header).encoded()
@@ -33,12 +34,9 @@ enum WriteResponse {
         case .policy: HoldfastResponse.headerAlone(header)
         case .operation(let result): HoldfastResponse.operation(result, header)
         case .registry(let result): HoldfastResponse.registry(result, header)
-        case .auth(.authenticated), .auth(.checkAgain): unreachable("a login has its own response")
-        case .migration: unreachable("a migration has its own response")
-        case .rejected, .denied: unreachable("an error is thrown")
-        case .publish, .raiseFeatureLevel, .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint,
-            .compareStates, .pledgeVote:
-            unreachable("no client asks for this command")
+        case .auth(.authenticated), .auth(.checkAgain), .migration, .rejected, .denied, .publish, .raiseFeatureLevel,
+            .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .pledgeVote:
+            nil
         }
     }
 }

@@ -47,7 +47,8 @@ extension ClusterService {
             case .configuration(let configuration):
                 call.respond(response(member.header(.zero), member.members(of: configuration)))
             case .rejected(let rejection): throw RequestError(rejection)
-            case .applied, .readable, .leader: unreachable("a change of the members returns their list")
+            case .applied, .readable, .leader: 
+                throw member.unexpected("a change of the members has the result of another request")
             }
         }
         member.submit(.changeMembership(MembershipChange([step])), call, .reply(completion))

@@ -46,22 +46,18 @@ extension EtcdLocksService {
         case (.read(let waiting), .readable): readable(waiting)
         case (.release, .applied): break
         case (_, .rejected(let rejection)): rejected(backgroundRequest, rejection)
-        case (_, .applied), (_, .readable), (_, .configuration), (_, .leader):
-            unreachable("a write is applied, and a read is made")
+        case (.grant(let waiting), _), (.entry(let waiting), _), (.read(let waiting), _):
+            end(waiting, member.unexpected("a lock's request has the result of another kind of request"))
+        case (.release, _): _ = member.unexpected("a lock's release has the result of another kind of request")
         }
     }
 
     private func granted(_ waiting: QueueCall, _ outcome: Outcome) {
         guard !waiting.hasEnded else { return }
-        switch outcome.result {
-        // The lease ID was free when it was picked, so an earlier attempt without a response has granted it.
-        case .success(.grantLease), .failure(.leaseExists): break
-        case .failure(let error): return end(waiting, RequestError(error))
-        case .success(.denied(let rejection)): return end(waiting, RequestError(rejection))
-        case .success: unreachable("a grant has a result of its own kind")
-        }
         guard case .acquire(let acquisition) = waiting.task else { return }
         do throws(RequestError) {
+            // The lease ID was free when it was picked, so an earlier attempt without a response has granted it.
+            if outcome.result != .failure(.leaseExists) { _ = try outcome.success() }
             waiting.command = try encoded(.transaction(acquisition.transaction), waiting.call)
             waiting.phase = .entering
             send(.entry(waiting))
@@ -72,14 +68,11 @@ extension EtcdLocksService {
 
     private func entered(_ waiting: QueueCall, _ outcome: Outcome) {
         guard case .acquire(let acquisition) = waiting.task else { return }
-        let result: TransactionResult
-        switch outcome.result {
-        case .success(.transaction(let response)): result = response
-        case .failure(let error): return end(waiting, RequestError(error))
-        case .success(.denied(let rejection)): return end(waiting, RequestError(rejection))
-        case .success: unreachable("a transaction has a result of its own kind")
+        let result: CommandResult
+        do throws(RequestError) { result = try outcome.success() } catch { return end(waiting, error) }
+        guard case .transaction(let transaction) = result, let standing = acquisition.standing(in: transaction) else {
+            return end(waiting, member.unexpected("a lock's entry has the result of another command"))
         }
-        let standing = acquisition.standing(in: result)
         guard !waiting.hasEnded else {
             // An entry that existed before may be needed by another call with the same lease.
             if standing.isNew { send(.release(EtcdLockWaiters.Release(place: standing.place, user: waiting.user))) }

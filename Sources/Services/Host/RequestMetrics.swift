@@ -10,6 +10,8 @@ public struct RequestMetrics {
     /// Reads that this member has served. The store counts those within transactions that write.
     public var ranges: UInt64 = 0
     public var readTransactions: UInt64 = 0
+    /// Requests that failed because of a bug.
+    public var internalErrors: UInt64 = 0
 
     /// A request that the replica rejected.
     mutating func rejected(isProposal: Bool, _ rejection: RequestFailureReason) {

@@ -121,14 +121,17 @@ extension ServiceHost {
         case (.response, .applied(let outcome)): try respond(outcome, call)
         case (.write(let body), .applied(let outcome)): try body(outcome)
         case (.read(let body), .readable): try body()
-        case (.response, _), (.write, _), (.read, _): unreachable("a write is applied, and a read is made")
+        case (.response, _), (.write, _), (.read, _):
+            throw unexpected("a request has the result of another kind of request")
         }
     }
 
     /// Responds with the result of a write.
     func respond(_ outcome: Outcome, _ call: Call) throws(RequestError) {
-        let response = try outcome.success()
-        call.respond(WriteResponse.encoded(response, header(outcome.revision)), again: outcome.replay)
+        guard let response = WriteResponse.encoded(try outcome.success(), header(outcome.revision)) else {
+            throw unexpected("a write has a result without a response")
+        }
+        call.respond(response, again: outcome.replay)
     }
 
     /// Continues a read that was postponed.

@@ -103,21 +103,24 @@ extension LeaseService {
     }
 
     private func completed(_ reply: Reply) {
-        switch reply {
-        case .applied(let outcome):
-            guard case .success(.renewLeases(let results)) = outcome.result else {
-                unreachable("a renewal has a result of its own kind")
+        if case .rejected(let rejection) = reply { return retryRenewals(after: rejection) }
+        do throws(RequestError) {
+            guard case .applied(let outcome) = reply, case .renewLeases(let results) = try outcome.success() else {
+                throw member.unexpected("a renewal has the result of another command")
             }
             respondToRenewals(results, member.header(outcome.revision))
-        case .rejected(let rejection): retryRenewals(after: rejection)
-        case .readable, .configuration, .leader: unreachable("a renewal is a write")
+        } catch {
+            failRenewals(error)
         }
     }
 
+    private func failRenewals(_ error: RequestError) {
+        guard let batch = keepAlives.renewals.finish() else { return }
+        for (stream, _) in batch.results { endKeepAlive(stream, error) }
+    }
+
     private func respondToRenewals(_ results: [TimeToLive?], _ header: ResponseHeader) {
-        guard let batch = keepAlives.renewals.finish() else {
-            unreachable("only a batch that is in flight has a result")
-        }
+        guard let batch = keepAlives.renewals.finish() else { return }
         for (stream, result) in batch.results {
             switch result {
             case .renewed(let position):
@@ -137,8 +140,7 @@ extension LeaseService {
     private func retryRenewals(after rejection: RequestFailureReason) {
         guard let batch = keepAlives.renewals.underway else { return }
         if mayBeRetried(rejection), batch.deadline > member.loop.now { return submit(batch.leases) }
-        _ = keepAlives.renewals.finish()
-        for (stream, _) in batch.results { endKeepAlive(stream, RequestError(rejection)) }
+        failRenewals(RequestError(rejection))
     }
 
     private func mayBeRetried(_ rejection: RequestFailureReason) -> Bool {

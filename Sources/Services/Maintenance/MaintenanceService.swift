@@ -74,12 +74,13 @@ final class MaintenanceService: Service {
     @_optimize(none)
     private func moveLeader(_ request: MoveLeaderRequest, _ call: Call) throws(RequestError) {
         guard member.node?.raft.isLeader == true else { throw RequestError(.notLeader) }
-        let completion = { (reply: Reply) throws(RequestError) in
+        let completion = { [unowned member] (reply: Reply) throws(RequestError) in
             switch reply {
             case .leader: call.respond(MoveLeaderResponse().encoded())
             case .rejected(.membership(.unknownMember)): throw RequestError(.badLeaderTransferee)
             case .rejected(let rejection): throw RequestError(rejection)
-            case .applied, .readable, .configuration: unreachable("a transfer returns the leader")
+            case .applied, .readable, .configuration: 
+                throw member.unexpected("a transfer of leadership has the result of another request")
             }
         }
         member.submit(.transferLeadership(to: MemberID(request.targetID)), call, .reply(completion))

@@ -28,7 +28,7 @@ extension PartitionsService {
             throw RequestError(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
         switch read.subject {
-        case .table: call.respond(table(read.group, group).encoded())
+        case .table: call.respond(try table(read.group, group).encoded())
         case .plan: call.respond(plan(group).encoded())
         case .key(let key): call.respond(try places([group.settings.partition(of: key)], group).encoded())
         case .partitions(let numbers):
@@ -36,7 +36,7 @@ extension PartitionsService {
         }
     }
 
-    private func table(_ name: [UInt8], _ group: PartitionGroup) -> PartitionTableResponse {
+    private func table(_ name: [UInt8], _ group: PartitionGroup) throws(RequestError) -> PartitionTableResponse {
         var response = PartitionTableResponse()
         response.header = member.header()
         response.prefix = PartitionGroup.range(of: name).key
@@ -51,7 +51,7 @@ extension PartitionsService {
                 response.decision = try PartitionDecisionMessage(decoding: decision.encoded)
             }
         } catch {
-            unreachable("the registry's records are messages")
+            throw self.member.unexpected("a record of the group cannot be decoded: \(error)")
         }
         return response
     }

@@ -48,14 +48,7 @@ struct PolicyChange {
     /// Starts a scan of the claims in `view`.
     mutating func begin(_ view: StoreView, at time: UInt64) {
         (claims, blocks, collisions, moveBytes) = ([], [], [], 0)
-        scan = Scan(view: view, time: time, cursor: Self.cursor(ClaimName.claims(in: name), view))
-    }
-
-    private static func cursor(_ prefix: [UInt8], _ view: StoreView) -> RangeCursor {
-        guard let cursor = try? RangeCursor(RangeQuery(.prefix(prefix)), on: view) else {
-            unreachable("the latest revision can be read")
-        }
-        return cursor
+        scan = Scan(view: view, time: time, cursor: RangeCursor(reading: .prefix(ClaimName.claims(in: name)), on: view))
     }
 
     var hasTooManyMoves: Bool {
@@ -74,7 +67,7 @@ struct PolicyChange {
         }
         if !scan.isOfBlocks {
             scan.isOfBlocks = true
-            scan.cursor = Self.cursor(ClaimName.blocks(in: name), scan.view)
+            scan.cursor = RangeCursor(reading: .prefix(ClaimName.blocks(in: name)), on: scan.view)
             self.scan = scan
             return false
         }

@@ -1,0 +1,18 @@
+/// Code that handles a request never stops the member: it returns `ServiceHost.unexpected`.
+enum AbortCheck {
+    private static let aborts = ["unreachable(", "invariant(", "fatalError(", "precondition", "assert("]
+    private static let folders = ["Services", "Server/Clients", "Server/Gateway", "Server/Health", "Server/Web"]
+    /// It runs once, at the start.
+    private static let exempt = "Sources/Services/ServiceTable.swift"
+
+    static func violations(in repository: Repository) -> [String] {
+        repository.sources.flatMap { file in
+            guard file.path != exempt, folders.contains(where: { file.path.hasPrefix("Sources/\($0)/") }) else {
+                return [String]()
+            }
+            return file.codeLines.enumerated().flatMap { number, line in
+                aborts.filter(line.contains).map { "\(file.path):\(number + 1) can abort with \($0)" }
+            }
+        }
+    }
+}
