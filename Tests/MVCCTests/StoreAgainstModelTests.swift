@@ -11,6 +11,8 @@ import Testing
         var requests = Requests(seed: seed, keyCount: [4, 12, 60][Int(seed % 3)])
         var model = Model()
         var store = VersionedStore()
+        // Results are the same whether their keys are kept or deferred.
+        store.keyBytesKept = [0, 10, 30, 100, FoundKeys.keyBytesKept][Int(seed % 5)]
         var views: [(view: StoreView, revision: Int64, state: [KeyValue])] = []
         for step in 0..<100 {
             let request = requests.write(around: model.revision)
@@ -25,6 +27,8 @@ import Testing
                 let query = requests.query(around: model.revision)
                 let (mine, expected) = (respond(query, store.view), respond(query, model))
                 try #require(mine == expected, "seed \(seed), step \(step): \(query)")
+                guard case .success(let result) = expected else { continue }
+                try checkDeferred(query, on: store, against: result)
             }
             if requests.random.oneIn(3) { store.sweep(budget: 1 + requests.random.below(9)) }
             if requests.random.oneIn(20) {
@@ -38,6 +42,20 @@ import Testing
         }
         while !store.view.isSwept { store.sweep(budget: 3) }
         try checkAllRevisions(of: store, against: model, seed: seed)
+    }
+
+    /// A range is deferred exactly if its keys exceed what is kept, and its measurement is an upper bound.
+    private func checkDeferred(_ query: RangeQuery, on store: VersionedStore, against expected: RangeResult) throws {
+        var cursor = try RangeCursor(query, on: store.view, keyBytesKept: store.keyBytesKept)
+        let finished = cursor.advance(keysMax: .max)
+        let result = try #require(finished)
+        try #require(result == expected, "\(query)")
+        let isLarge = expected.keyValues.reduce(0) { $0 + $1.key.count + 6 } > store.keyBytesKept
+        guard case .deferred(let read) = result.found else { return try #require(!isLarge, "\(query)") }
+        var measurement = DeferredRead.Measurement(read)
+        while !measurement.advance(keysMax: 3) {}
+        let bytes = expected.keyValues.reduce(0) { $0 + $1.key.count + $1.value.count }
+        try #require(isLarge && measurement.keys == expected.keyValues.count && measurement.bytes >= bytes, "\(query)")
     }
 
     private func respond(_ query: RangeQuery, _ view: StoreView) -> Result<RangeResult, StoreError> {

@@ -88,12 +88,19 @@ enum CachedResult {
 
 extension ClientRequestRecord {
     /// Creates the record of an outcome. If the result is too long, it omits the keys and values that were read.
-    init(_ outcome: Outcome, digest: UInt64) {
-        let whole = CachedResult.encode(outcome.result)
-        let isShort = whole.count <= ClientRequestLimits.responseBytesMax
-        self.init(
-            digest: digest, revision: outcome.revision,
-            result: isShort ? .whole(whole) : .shortened(CachedResult.encode(outcome.result.map(\.withoutKeyValues))))
+    ///
+    /// - Parameter keyBytesKept: a result with deferred keys has more bytes of keys than this.
+    init(_ outcome: Outcome, digest: UInt64, keyBytesKept: Int = FoundKeys.keyBytesKept) {
+        let read = (try? outcome.result.get())?.readSize ?? ReadSize()
+        let bytesAtLeast = max(read.bytes, read.hasDeferred ? keyBytesKept + 1 : 0)
+        if bytesAtLeast <= ClientRequestLimits.responseBytesMax, case let whole = CachedResult.encode(outcome.result),
+            whole.count <= ClientRequestLimits.responseBytesMax
+        {
+            self.init(digest: digest, revision: outcome.revision, result: .whole(whole))
+        } else {
+            let shortened = CachedResult.encode(outcome.result.map(\.withoutKeyValues))
+            self.init(digest: digest, revision: outcome.revision, result: .shortened(shortened))
+        }
     }
 
     /// The stored outcome, without changes.

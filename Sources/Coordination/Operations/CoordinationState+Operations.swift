@@ -61,7 +61,7 @@ extension CoordinationState {
     }
 
     mutating func remember(_ operation: PendingClientRequest, _ outcome: Outcome, _ hash: inout StableHash) {
-        let record = ClientRequestRecord(outcome, digest: operation.digest)
+        let record = ClientRequestRecord(outcome, digest: operation.digest, keyBytesKept: keyBytesKept)
         operation.id.add(to: &hash)
         record.add(to: &hash)
         operations.remember(operation.id, of: operation.user, record)

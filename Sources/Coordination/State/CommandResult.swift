@@ -31,6 +31,19 @@ public enum CommandResult: Hashable, Sendable {
     /// Users and roles do not allow the command: nothing was changed.
     indirect case denied(AuthError)
 
+    /// The keys and values that the command has read.
+    public var readSize: ReadSize {
+        var size = ReadSize()
+        switch self {
+        case .put(let result): if let previous = result.previous { size.add(previous) }
+        case .deleteRange(let result): size.add(result.found)
+        case .transaction(let result): size.add(result)
+        case .registry(let result): if let transaction = result.transaction { size.add(transaction) }
+        default: break
+        }
+        return size
+    }
+
     init(_ response: WriteResult) {
         switch response {
         case .put(let result): self = .put(result)

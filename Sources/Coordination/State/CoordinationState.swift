@@ -83,6 +83,12 @@ public struct CoordinationState: Sendable {
         set { operations.resultsKept = newValue }
     }
 
+    /// The bytes of keys that the result of a write keeps; the others are deferred. This is not part of the state, and members may differ.
+    public var keyBytesKept: Int {
+        get { store.keyBytesKept }
+        set { store.keyBytesKept = newValue }
+    }
+
     /// Whether an entry must be continued with ``continueApply(budget:)``.
     public var isApplying: Bool { unfinished != nil }
 

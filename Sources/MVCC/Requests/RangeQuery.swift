@@ -60,6 +60,9 @@ public struct RangeQuery: Hashable, Sendable {
         self.createdMax = createdMax
     }
 
+    /// The limit as a number of keys.
+    var keysMax: Int { limit > 0 ? Int(clamping: limit) : .max }
+
     /// Whether revision filters may exclude keys of the range.
     public var hasFilters: Bool {
         modifiedMin != .zero || modifiedMax != .zero || createdMin != .zero || createdMax != .zero

@@ -1,10 +1,14 @@
 public struct DeleteResult: Hashable, Sendable {
     public var deleted: Int64
     /// The deleted versions in order of keys, if they were requested.
-    public var previous: [KeyValue]
+    public var found: FoundKeys
 
     public init(deleted: Int64 = 0, previous: [KeyValue] = []) {
         self.deleted = deleted
-        self.previous = previous
+        found = .ready(previous)
     }
+
+    /// Reads them now if they are deferred.
+    @inlinable
+    public var previous: [KeyValue] { found.all }
 }

@@ -37,19 +37,12 @@ struct PendingRevision: Sendable {
     }
 
     /// Deletes the first keys of the range, at most `keysMax`, and returns their number. If it is less than `keysMax`, the range is empty.
-    mutating func delete(
-        _ operation: DeleteRangeOperation, atMost keysMax: Int, in view: inout StoreView, _ result: inout DeleteResult
-    ) -> Int {
+    mutating func delete(_ range: KeyRange, atMost keysMax: Int, in view: inout StoreView) -> Int {
         let order = order
-        let deleted = view.withKeyspace(of: operation.range.key) { keyspace in
-            keyspace.delete(operation.range, atMost: keysMax, modified: revision.number, order: order)
+        let deleted = view.withKeyspace(of: range.key) { keyspace in
+            keyspace.delete(range, atMost: keysMax, modified: revision.number, order: order)
         }
-        for (key, record) in deleted {
-            let previous = record.keyValue(key)
-            note(key, previous)
-            if operation.returnsPrevious { result.previous.append(previous) }
-        }
-        result.deleted += Int64(deleted.count)
+        for (key, record) in deleted { note(key, record.keyValue(key)) }
         return deleted.count
     }
 

@@ -13,16 +13,26 @@ public struct RangeCursor: Sendable {
     private var matched = 0
     private var found: [KeyValue] = []
     private var foundCount = 0
-    /// The keys that passed the filters, if the result is not in order of keys.
+    /// The bytes of the keys and values in `found`.
+    private var foundBytes = 0
+    /// The keys that passed the filters, if the result is not in order of keys: all of them, or the first ones if the result may be deferred.
     private var sorting: SortedRuns<RangeQuery>?
+    private var first: FirstKeys?
     /// With a limit of 1: the rank of the best key so far. Keys that cannot replace it are not copied.
     private var lowestRank = Int64.max
 
+    /// Where the walk began, if the result may be deferred.
+    private var start: VersionCursor?
+    /// How many more bytes of keys the result may keep. Below zero it is deferred, and the walk only counts.
+    private(set) var keyBytesLeft = Int.max
+
     /// Throws for an empty key and for a revision that the view does not have.
-    public init(_ query: RangeQuery, on view: StoreView) throws(StoreError) {
+    ///
+    /// - Parameter keyBytesKept: with more bytes of keys than this, the keys of the result are ``FoundKeys/deferred(_:)``.
+    public init(_ query: RangeQuery, on view: StoreView, keyBytesKept: Int? = nil) throws(StoreError) {
         try query.validate()
         try view.checkReadable(query.range, at: query.revision)
-        self.init(checked: query, on: view, hasUnpublishedChanges: false)
+        self.init(checked: query, on: view, hasUnpublishedChanges: false, keyBytesKept: keyBytesKept)
     }
 
     /// Reads the current versions of the keys in a range.
@@ -31,33 +41,45 @@ public struct RangeCursor: Sendable {
     }
 
     /// `hasUnpublishedChanges`: the view contains changes of a transaction that are newer than its revision.
-    init(checked query: RangeQuery, on view: StoreView, hasUnpublishedChanges: Bool) {
-        self.query = query
-        hasFilters = query.hasFilters
+    init(checked query: RangeQuery, on view: StoreView, hasUnpublishedChanges: Bool, keyBytesKept: Int? = nil) {
         let keyspace = view[keyspaceOf: query.range.key]
         let isLatest = query.revision <= .zero || (query.revision == view.revision && !hasUnpublishedChanges)
-        knownCount = isLatest ? keyspace.count(query.range) : nil
-        walk = VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace)
-        if !query.isInKeyOrder, !query.countOnly {
-            sorting = SortedRuns(query, limit: query.limit > 0 ? Int(clamping: query.limit) : .max)
+        self.init(
+            query, VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace),
+            knownCount: isLatest ? keyspace.count(query.range) : nil, keyBytesKept: keyBytesKept)
+    }
+
+    /// The count is not needed again, so any will do.
+    init(_ read: DeferredRead) { self.init(read.query, read.start, knownCount: 0, keyBytesKept: nil) }
+
+    private init(_ query: RangeQuery, _ walk: VersionCursor, knownCount: Int?, keyBytesKept: Int?) {
+        (self.query, self.walk, self.knownCount) = (query, walk, knownCount)
+        hasFilters = query.hasFilters
+        let isSorted = !query.isInKeyOrder && !query.countOnly
+        if let keyBytesKept {
+            (start, keyBytesLeft) = (walk, keyBytesKept)
+            if isSorted { first = FirstKeys(query, keyBytesMax: keyBytesKept) }
+        } else if isSorted {
+            sorting = SortedRuns(query, limit: query.keysMax)
         }
     }
 
-    /// Visits up to `keysMax` more keys. Returns the result once the read is complete.
-    public mutating func advance(keysMax: Int) -> RangeResult? {
+    /// Visits up to `keysMax` more keys, and stops when those that are ready have `bytesMax` with their values.
+    /// Returns the result once the read is complete.
+    public mutating func advance(keysMax: Int, bytesMax: Int = .max) -> RangeResult? {
         var budget = max(keysMax, 1)
-        return advance(&budget)
+        return advance(&budget, bytesMax: bytesMax)
     }
 
     /// Reduces the budget by one for each key that it visits.
-    mutating func advance(_ left: inout Int) -> RangeResult? {
+    mutating func advance(_ left: inout Int, bytesMax: Int = .max) -> RangeResult? {
         while !isWalkOver {
-            guard left > 0 else { return nil }
+            guard left > 0, foundBytes < bytesMax else { return nil }
             left -= 1
             lookAtNext()
         }
         while var sorted = sorting {
-            guard left > 0 else { return nil }
+            guard left > 0, foundBytes < bytesMax else { return nil }
             sorting = nil
             let next = hasAll ? nil : sorted.next()
             guard let next else { break }
@@ -65,34 +87,40 @@ public struct RangeCursor: Sendable {
             keep(next)
             sorting = sorted
         }
-        return RangeResult(
-            keyValues: takeKeyValues(),
-            more: query.limit > 0 && !query.countOnly && matched > query.limit,
+        if var sorted = first.take() {
+            for keyValue in sorted.sorted() { keep(keyValue) }
+        }
+        let matches = hasFilters ? matched : knownCount ?? matched
+        var result = RangeResult(
+            keyValues: takeKeyValues(), more: !query.countOnly && matches > query.keysMax,
             count: Int64(knownCount ?? walked))
+        if isDeferred, let start { result.found = .deferred(DeferredRead(query: query, start: start)) }
+        return result
     }
 
     /// Removes and returns the part of the result that is ready, in order.
     public mutating func takeKeyValues() -> [KeyValue] {
-        defer { found = [] }
+        defer { (found, foundBytes) = ([], 0) }
         return found
     }
 
-    private var hasAll: Bool { query.limit > 0 && foundCount >= query.limit }
+    private var isDeferred: Bool { keyBytesLeft < 0 }
+
+    private var hasAll: Bool { foundCount >= query.keysMax }
 
     /// Whether no further key can be part of the result.
-    private var hasEnoughToCut: Bool {
-        (sorting == nil || query.cutsBeforeSorting) && query.limit > 0 && matched > query.limit
-    }
+    private var hasEnoughToCut: Bool { matched > query.keysMax && (query.isInKeyOrder || query.cutsBeforeSorting) }
 
     /// Whether the rest of the range cannot change the result.
     private var isWalkOver: Bool {
         if walk.isAtEnd { return true }
         guard knownCount != nil else { return false }
+        if isDeferred { return !hasFilters || query.limit <= 0 || matched > query.keysMax }
         return query.countOnly || hasEnoughToCut
     }
 
     private mutating func lookAtNext() {
-        let wantsKey = !query.countOnly && (sorting != nil ? !hasEnoughToCut : !hasAll)
+        let wantsKey = !query.countOnly && !isDeferred && (query.isInKeyOrder ? !hasAll : !hasEnoughToCut)
         let seen = walk.next { key, record -> (matches: Bool, keyValue: KeyValue?) in
             guard !hasFilters || query.admits(record) else { return (false, nil) }
             guard wantsKey else { return (true, nil) }
@@ -107,12 +135,24 @@ public struct RangeCursor: Sendable {
         walked += 1
         if seen.matches { matched += 1 }
         guard let keyValue = seen.keyValue else { return }
-        if sorting != nil { sorting?.add(keyValue) } else { keep(keyValue) }
+        if sorting != nil {
+            sorting?.add(keyValue)
+        } else if first == nil {
+            keep(keyValue)
+        } else if min(matched, query.keysMax) * FoundKeys.overheadBytes <= keyBytesLeft {
+            first?.add(keyValue)
+        } else {
+            // So many keys are too much, whichever they are.
+            (first, keyBytesLeft) = (nil, -1)
+        }
     }
 
     private mutating func keep(_ keyValue: KeyValue) {
+        keyBytesLeft -= keyValue.key.count + FoundKeys.overheadBytes
+        guard !isDeferred else { return (found, foundBytes) = ([], 0) }
         found.append(keyValue)
         foundCount += 1
+        foundBytes += keyValue.key.count + (query.keysOnly ? 0 : keyValue.value.count)
         if query.keysOnly { found[found.count - 1].value = [] }
     }
 }

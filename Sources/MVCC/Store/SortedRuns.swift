@@ -35,8 +35,14 @@ public struct SortedRuns<Order: RunOrder>: Sendable {
             return
         }
         pending.append(element)
-        if pending.count == Self.runLength { closeRun() }
+        guard pending.count == Self.runLength else { return }
+        closeRun()
+        // With a low limit, the best elements so far begin the next run, and nothing else is kept.
+        if runLimit <= Self.runLength / 2 { (pending, places) = (runs.removeLast(), []) }
     }
+
+    /// The most elements that are held at once while `count` are sorted.
+    static func elementsHeld(of count: Int, limit: Int) -> Int { limit <= runLength / 2 ? min(count, runLength) : count }
 
     /// Returns the next element in order. No element may be added after the first call.
     public mutating func next() -> Order.Element? {

@@ -33,6 +33,8 @@ struct TransactionRun: Sendable {
     private var open: [TransactionResult] = []
     private var reading: RangeCursor?
     private var deleting: DeleteResult?
+    /// How many more bytes of keys the results may keep.
+    private var keyBytesLeft: Int
 
     #if Mutations
         /// The state before the first write.
@@ -41,7 +43,8 @@ struct TransactionRun: Sendable {
 
     private enum Phase: Sendable { case planning, checking, executing }
 
-    init(_ transaction: Transaction, after revision: Revision) {
+    init(_ transaction: Transaction, after revision: Revision, _ keyBytesKept: Int) {
+        keyBytesLeft = keyBytesKept
         plan = TransactionPlan(transaction)
         writing = PendingRevision(after: revision)
     }
@@ -133,20 +136,36 @@ struct TransactionRun: Sendable {
                     return before.advance(&budget)
                 }
             #endif
-            cursor = RangeCursor(checked: query, on: view, hasUnpublishedChanges: changed)
+            cursor = RangeCursor(checked: query, on: view, hasUnpublishedChanges: changed, keyBytesKept: keyBytesLeft)
         }
         reading = nil
-        if let result = cursor.advance(&budget) { return result }
-        reading = cursor
-        return nil
+        guard let result = cursor.advance(&budget) else {
+            reading = cursor
+            return nil
+        }
+        keyBytesLeft = max(cursor.keyBytesLeft, 0)
+        return result
+    }
+
+    /// The versions that a delete is about to remove. This visits only the keys that the result keeps.
+    private mutating func previous(in range: KeyRange, of view: StoreView) -> FoundKeys {
+        var unlimited = Int.max
+        return read(RangeQuery(range), on: view, &unlimited)?.found ?? .ready([])
     }
 
     private mutating func delete(
         _ operation: DeleteRangeOperation, in view: inout StoreView, _ budget: inout Int
     ) -> DeleteResult? {
         var result = deleting ?? DeleteResult()
+        if deleting == nil, operation.returnsPrevious { result.found = previous(in: operation.range, of: view) }
         deleting = nil
-        let deleted = writing.delete(operation, atMost: budget, in: &view, &result)
+        let deleted = writing.delete(operation.range, atMost: budget, in: &view)
+        result.deleted += Int64(deleted)
+        #if Mutations
+            if case .deferred = result.found, hasMutation(.defersReadPastDeletion) {
+                result.found = previous(in: operation.range, of: view)
+            }
+        #endif
         let isFinished = deleted < budget || operation.range.isSingleKey
         budget -= deleted
         if !isFinished { deleting = result }

@@ -9,6 +9,9 @@ public struct VersionedStore: Sendable {
     public private(set) var view: StoreView
     /// The number of operations executed since this store was created.
     public private(set) var counts = OperationCounts()
+    /// The bytes of keys that the result of a write keeps; see ``FoundKeys``. No result depends on it.
+    public var keyBytesKept = FoundKeys.keyBytesKept
+
     private var unfinished: Unfinished?
     private var deletion: KeyDeletion?
 
@@ -60,14 +63,14 @@ public struct VersionedStore: Sendable {
             case .compact(let compaction):
                 return .done(try compact(compaction, by: author))
             case .deleteRange(let operation):
-                let run = TransactionRun(Transaction(success: [.deleteRange(operation)]), after: revision)
+                let run = TransactionRun(Transaction(success: [.deleteRange(operation)]), after: revision, keyBytesKept)
                 var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
                 if budget >= transaction.comparisons.count + Self.stepsOfSimpleMax, transaction.isSimple {
                     return .done(try execute(simple: transaction, leaseExists, &budget))
                 }
-                let run = TransactionRun(transaction, after: revision)
+                let run = TransactionRun(transaction, after: revision, keyBytesKept)
                 var work = Unfinished(run: run, results: .transaction)
                 return advance(&work, leaseExists, &budget)
             }
@@ -118,9 +121,7 @@ public struct VersionedStore: Sendable {
         for operation in operations {
             switch operation {
             case .put(let put): _ = writing.put(put, in: &view)
-            case .deleteRange(let delete):
-                var result = DeleteResult()
-                _ = writing.delete(delete, atMost: .max, in: &view, &result)
+            case .deleteRange(let delete): _ = writing.delete(delete.range, atMost: .max, in: &view)
             case .range, .transaction: unreachable("they are left to transactions")
             }
         }
@@ -186,8 +187,9 @@ public struct VersionedStore: Sendable {
             result.results = [.range(found, revision: revision)]
             budget -= 1 + found.keyValues.count
         case .deleteRange(let delete):
-            var deleted = DeleteResult()
-            budget -= 1 + writing.delete(delete, atMost: 1, in: &view, &deleted)
+            let previous = writing.delete(delete.range.key, in: &view).map { [$0] } ?? []
+            let deleted = DeleteResult(deleted: Int64(previous.count), previous: delete.returnsPrevious ? previous : [])
+            budget -= 1 + previous.count
             result.results = [.deleteRange(deleted, revision: writing.revisionNow(view))]
         case .transaction: unreachable("a simple transaction contains no other")
         }

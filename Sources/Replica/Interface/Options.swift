@@ -1,4 +1,5 @@
 public import Coordination
+internal import MVCC
 public import Raft
 
 /// All limits and timeouts of a replica, with their units and the behaviour at the limit.
@@ -53,6 +54,8 @@ public struct Options: Sendable {
     public var finishesUpgrades = false
     /// Number of cached results per client, for retried requests. Simulations set other values. All members must have the same value.
     public var resultsKept = ClientRequestLimits.sequencesMax
+    /// Bytes of keys that the result of a write keeps. With more, they are read later, and only by the member that has the client.
+    public var keyBytesKept = FoundKeys.keyBytesKept
     /// Whether each step of the consensus core is reported in ``Effects/consensusSteps``. This copies the log's index at every step.
     /// Simulations use it to compare the core with a specification.
     public var reportsConsensusSteps = false

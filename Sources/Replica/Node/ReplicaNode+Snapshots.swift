@@ -182,6 +182,7 @@ extension ReplicaNode {
         }
         self.state = state
         self.state.resultsKept = options.resultsKept
+        self.state.keyBytesKept = options.keyBytesKept
         snapshots.restored(metadata, bytes: offset + bytes.count)
         pledgesApplied(through: metadata.index)
         effects.events.append(.restoredFromLeader(metadata))

@@ -150,6 +150,7 @@ public struct ReplicaNode: Sendable {
         self.storage = storage
         self.state = state
         self.state.resultsKept = options.resultsKept
+        self.state.keyBytesKept = options.keyBytesKept
         self.now = now
         raft = RaftNode(id: member, options: options.raft, recovered: base, seed: seed)
         configurationReported = raft.configuration

@@ -133,6 +133,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case keepsOneResultTooFew = 246
     case transactionIgnoresOwnWrites = 247
     case checksPermissionsByOldRevision = 248
+    case defersReadPastDeletion = 249
 
     // Votes, commit index and match index.
     case countsLatePreVote = 251

@@ -97,6 +97,7 @@ public enum FastCatches {
         (ChosenMutation("Z245"), 3),
         (ChosenMutation("Z246"), 6),
         (ChosenMutation("Z247"), 0),
+        (ChosenMutation("Z249"), 0),
         (ChosenMutation("Z248"), 13),
         (ChosenMutation("Z251"), 0),
         (ChosenMutation("Z252"), 0),

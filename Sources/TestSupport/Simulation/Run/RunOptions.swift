@@ -60,6 +60,8 @@ public struct RunOptions: Sendable {
         var retries = SplitMix64.stream(.retryOptions, of: seed)
         retriesWrites = profile != .light && retries.draw(below: 5) == 0
         replica.resultsKept = retries.pick([2, 2, 8, ClientRequestLimits.sequencesMax])
+        // A member that restarts with other options has the default again, so members also differ.
+        if retries.draw(below: 2) == 0 { replica.keyBytesKept = 0 }
         var sessions = SplitMix64.stream(.sessions, of: seed)
         carriesRevisions = sessions.draw(below: profile == .light ? 16 : 4) == 0
         baseline = profile == .light ? .fair : BaselineConditions(drawnFrom: &random)

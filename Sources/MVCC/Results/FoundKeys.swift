@@ -1,0 +1,61 @@
+/// The keys and values in a result.
+///
+/// Every member applies a write, but only one has its client. So a write keeps only few of the keys that it reads; for more, it keeps the state
+/// from which they can be read. Values are shared with the store and take no memory of their own.
+public enum FoundKeys: Sendable {
+    case ready([KeyValue])
+    indirect case deferred(DeferredRead)
+
+    /// The default for the bytes of keys that one request keeps, with ``overheadBytes`` for each.
+    public static let keyBytesKept = 16 << 10
+    /// No encoding of a key and its version needs fewer further bytes.
+    static let overheadBytes = 6
+
+    /// Reads deferred keys in one step, whatever time and memory that takes.
+    @inlinable
+    public var all: [KeyValue] {
+        switch self {
+        case .ready(let keyValues): keyValues
+        case .deferred(let read): read.all()
+        }
+    }
+}
+
+extension FoundKeys: Hashable {
+    public static func == (a: Self, b: Self) -> Bool { a.all == b.all }
+
+    public func hash(into hasher: inout Hasher) { hasher.combine(all) }
+}
+
+/// How much a result has read.
+public struct ReadSize: Hashable, Sendable {
+    /// The keys that are ready, and their bytes with those of the values.
+    public private(set) var keys = 0
+    public private(set) var bytes = 0
+    public private(set) var hasDeferred = false
+
+    public init() {}
+
+    public mutating func add(_ keyValue: KeyValue) {
+        keys += 1
+        bytes += keyValue.key.count + keyValue.value.count
+    }
+
+    public mutating func add(_ found: FoundKeys) {
+        switch found {
+        case .ready(let keyValues): for keyValue in keyValues { add(keyValue) }
+        case .deferred: hasDeferred = true
+        }
+    }
+
+    public mutating func add(_ result: TransactionResult) {
+        for step in result.results {
+            switch step {
+            case .range(let range, _): add(range.found)
+            case .put(let put, _): if let previous = put.previous { add(previous) }
+            case .deleteRange(let delete, _): add(delete.found)
+            case .transaction(let nested): add(nested)
+            }
+        }
+    }
+}
