@@ -79,6 +79,22 @@ import TimeTestKit
         }
     }
 
+    @Test(arguments: [true, false])
+    func `a write that waits for the login or a client ID ends once when the client stops`(_ logsIn: Bool) async throws
+    {
+        var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1"])
+        configuration.requestTimeout = .testTimeout
+        if logsIn { configuration.user = .init("ann", password: "secret") }
+        let client = HoldfastClient(configuration)
+        let running = Task.onOwnThread { try await client.run() }
+        let writing = Task.onOwnThread { try await client.put("k", "v") }
+        try await Task.sleep(for: .milliseconds(100))
+        running.cancel()
+        try await running.value
+        let error = await #expect(throws: HoldfastError.self) { _ = try await writing.value }
+        #expect(error?.code == .notRunning && error?.outcome == .notApplied)
+    }
+
     @Test func `a client that is never shut down can be cancelled`() async throws {
         let client = HoldfastClient(try .init(endpoints: ["127.0.0.1:1"])) {
             try await Task.sleep(for: .forever)

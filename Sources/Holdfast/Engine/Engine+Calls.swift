@@ -154,7 +154,8 @@ extension Engine {
     }
 
     func end(_ call: PendingCall, _ result: CallResult) {
-        calls[call.ticket] = nil
+        // When the client stops, a call can end before the login or the client ID that it waits for.
+        guard calls.removeValue(forKey: call.ticket) != nil else { return }
         let result = result.mapError { error in
             guard call.mayHaveBeenApplied else { return error }
             var error = error

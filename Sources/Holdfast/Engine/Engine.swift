@@ -118,6 +118,7 @@ final class Engine {
         let stopped = HoldfastError(.notRunning, .notApplied, "the client was stopped")
         for keeper in Array(keepers.values) { keeper.end(stopped) }
         for call in calls.values.sorted(by: { $0.ticket < $1.ticket }) {
+            guard calls.removeValue(forKey: call.ticket) != nil else { continue }
             let mayBeApplied = call.request.isWrite && call.attempts > 0
             call.deliver(
                 .failure(HoldfastError(.notRunning, mayBeApplied ? .unknown : .notApplied, "the client was stopped")))
