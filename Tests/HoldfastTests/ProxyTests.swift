@@ -73,13 +73,14 @@ import TimeTestKit
                 let line = try Line(to: server.endpoint)
                 defer { line.stop() }
                 var configuration = try HoldfastClient.Configuration.forTests(line.endpoint)
-                configuration.keepAliveInterval = .milliseconds(200)
+                configuration.keepAliveInterval = timeout / 5
                 configuration.keepAliveTimeout = timeout
                 return try await HoldfastClient.connected(with: configuration) { client in
                     _ = try await client.get("k")
                     let before = await line.countCalls()
                     try await eventually { await line.countCalls() >= before + 8 }
-                    #expect(await line.countIdlePings() == 0)
+                    // A client that reads a response late sends a ping for a call that has ended for the proxy.
+                    guard await line.countIdlePings() == 0 else { return false }
 
                     var states = client.connectionStates.makeAsyncIterator()
                     guard await states.next() == .connected else { return false }

@@ -97,8 +97,13 @@ final class ServedCluster {
     /// Returns the error of a call; nil if it succeeds.
     func rejection(of method: EtcdMethod, _ request: some ProtobufMessage, at number: Int) throws -> Status? {
         var caller = try Caller(try #require(members[number]).address)
-        let status = try caller.end(of: caller.begin(method, request)).status
-        return status?.code == .ok ? nil : status
+        let deadline = Deadline(after: Self.timeLimit)
+        while true {
+            let response = try caller.end(of: caller.begin(method, request))
+            // A new leader holds some requests for a number of ticks, which a busy machine skips.
+            let wasHeld = response.status?.message == EtcdError.timeout.message && response.outcome == "not-applied"
+            if !wasHeld || deadline.hasPassed { return response.status?.code == .ok ? nil : response.status }
+        }
     }
 
     func eventually(_ what: Comment, _ condition: () throws -> Bool) throws {

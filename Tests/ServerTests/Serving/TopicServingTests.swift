@@ -42,7 +42,9 @@ import TimeTestKit
     }
 
     private func messages(_ call: CallID, _ caller: inout Caller) throws -> [PublishedMessage] {
-        try caller.messages(of: call, atLeast: 1).flatMap { try SubscribeResponse(decoding: $0).messages }
+        let responses = try caller.messages(of: call, atLeast: 1)
+        try #require(!responses.isEmpty, "the stream has ended")
+        return try responses.flatMap { try SubscribeResponse(decoding: $0).messages }
     }
 
     @Test("a subscriber that does not read gets everything once it does, and others do not wait for it")
