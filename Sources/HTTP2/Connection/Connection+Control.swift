@@ -164,7 +164,7 @@ extension Connection {
             guard sendWindow <= Int(Int32.max) else {
                 return fail(.flowControlError, "the connection's window is over 2³¹ - 1")
             }
-            return pump()
+            return pumpAfterCredit()
         }
         guard let slot = table.slot(of: header.stream) else {
             if header.stream > lastStream || header.stream & 1 == 0 {
@@ -180,8 +180,14 @@ extension Connection {
         sendBalanceMax = max(sendBalanceMax, streams[slot].sendBalance)
         if hasQueue(slot) {
             standInLine(slot)
-            pump()
+            pumpAfterCredit()
         }
+    }
+
+    /// A small window is used only at the end of the input. Otherwise a peer that returns the credit of each frame would get ever smaller
+    /// frames (the silly window syndrome), and at last be taken for an attacker.
+    private mutating func pumpAfterCredit() {
+        if sendWindow < 4_096 { isPumpDue = true } else { pump() }
     }
 
     /// Charges the peer for useless requests that the owner detected, as for this many frames without useful content.

@@ -12,7 +12,12 @@ extension Connection {
         if !input.isEmpty { lastContactAt = now }
         while true {
             if eventsHead < events.count { return takeEvent() }
-            guard !input.isEmpty else { return nil }
+            guard !input.isEmpty else {
+                guard isPumpDue else { return nil }
+                isPumpDue = false
+                pump()
+                continue
+            }
             guard !isOver else {
                 input = UnsafeRawBufferPointer(start: nil, count: 0)
                 return nil

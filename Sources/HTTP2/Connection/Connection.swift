@@ -73,6 +73,8 @@ public struct Connection: ~Copyable {
     /// The number of frames that the peer may have sent before it learned that this side closed their streams.
     var lateFrames = 0
     var sendWindow = 65_535
+    /// Whether credit has arrived that is used at the end of the input.
+    var isPumpDue = false
     var receiveWindow = 65_535
     var uncredited = 0
 
