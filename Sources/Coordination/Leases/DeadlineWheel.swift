@@ -10,12 +10,14 @@ struct DeadlineWheel: Sendable {
     private var slots: [UInt64: [LeaseGrant]] = [:]
     /// The first slot that has not passed.
     private var next: UInt64 = 0
+    private(set) var count = 0
 
     mutating func add(_ grant: LeaseGrant, at deadline: UInt64) {
         let slot = deadline / Self.slotNanoseconds
         // A member without a leader can estimate a later cluster time than the next leader does. Slots that had already passed then come up again.
         next = min(next, slot)
         slots[slot, default: []].append(grant)
+        count += 1
     }
 
     /// Removes and returns grants whose slot has passed by `time`, in the order of slots, at most `countMax` of them.
@@ -26,6 +28,7 @@ struct DeadlineWheel: Sendable {
         while taken.count < countMax, let slot = firstSlot(before: end), let grants = slots.removeValue(forKey: slot) {
             let left = countMax - taken.count
             taken += grants.prefix(left)
+            count -= min(left, grants.count)
             next = slot
             if grants.count > left {
                 slots[slot] = Array(grants.dropFirst(left))

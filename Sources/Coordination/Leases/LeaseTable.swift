@@ -21,7 +21,14 @@ public struct LeaseTable: Sendable {
     /// Grants whose slot has passed, and which may be due.
     private var passed: [LeaseGrant] = []
 
+    /// Leases that have ended since the wheel was built. It keeps their grants until their deadlines, which may be years away.
+    private var ended = 0
+
     static let shardCount = 256
+    private static let endedKept = 16_384
+
+    /// A lease has its entry in a shard and its grant in the wheel, at worst in a slot of its own.
+    var memoryBytes: Int { 192 * count + 96 * min(ended, wheel.count) }
 
     public init() {}
 
@@ -105,7 +112,16 @@ public struct LeaseTable: Sendable {
         guard !shards.isEmpty, shards[Self.shard(of: id)].removeValue(forKey: id) != nil else { return }
         count -= 1
         attached.remove(id)
+        ended += 1
+        guard ended > count + Self.endedKept else { return }
+        ended = 0
+        guard wheel.count > 2 * count else { return }
+        (wheel, passed) = (DeadlineWheel(), [])
+        for (id, lease) in byDeadline { wheel.add(LeaseGrant(id, generation: lease.generation), at: lease.deadline) }
     }
+
+    /// The number of grants that wait for their deadline, whether their leases exist or not.
+    var scheduledCount: Int { wheel.count }
 
     /// Updates the keys of leases after a write.
     mutating func note(_ changes: [Change]) {
