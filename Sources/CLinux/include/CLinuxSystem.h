@@ -182,6 +182,10 @@ int clinux_signal_on_parent_death(int signal);
 int64_t clinux_clock_ticks_per_second(void);
 int64_t clinux_page_size(void);
 int clinux_processor_count(void);
+// The machine's memory, or RLIMIT_DATA if that is less.
+int64_t clinux_memory_bytes(void);
+int64_t clinux_resident_bytes(void);
+void clinux_trim_memory(void);
 int clinux_descriptor_limit(uint64_t *soft, uint64_t *hard);
 int clinux_set_descriptor_limit(uint64_t soft);
 
