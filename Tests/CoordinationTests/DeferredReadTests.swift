@@ -11,7 +11,9 @@ import Testing
     private func filled(keys: Int, keyBytesKept: Int = FoundKeys.keyBytesKept) throws -> Log {
         var log = Log()
         log.state.keyBytesKept = keyBytesKept
-        let puts = (0..<keys).map { Operation.put(PutOperation(key: [1, UInt8($0 >> 8), UInt8($0 & 255)], value: [7])) }
+        let puts = (0..<keys).map {
+            Operation.put(PutOperation(key: [1, UInt8($0 >> 8), UInt8($0 & 255)], value: [7]))
+        }
         _ = try log.add(.transaction(Transaction(success: puts)))
         return log
     }
@@ -30,7 +32,39 @@ import Testing
         #expect(after == RangeResult())
     }
 
-    @Test("stored results, and so the hash, do not depend on what is deferred", arguments: [1, 407, 408, 409, 410, 3_000])
+    @Test("reads between writes see their place in the transaction, also from a later state until that is compacted")
+    func laterState() throws {
+        var log = try filled(keys: 20, keyBytesKept: 0)
+        let key: [UInt8] = [1, 0, 3]
+        // Many versions, so that the read must search them.
+        for value in 0..<12 as Range<UInt8> { _ = try log.add(.put(PutOperation(key: key, value: [value]))) }
+        let read = Operation.range(RangeQuery(Self.all))
+        let steps: [Operation] = [
+            read, .deleteRange(DeleteRangeOperation(KeyRange(key: [1, 0, 5]))), read,
+            .put(PutOperation(key: key, value: [99])), read, .put(PutOperation(key: [1, 9], value: [])), read,
+        ]
+        guard case .transaction(let result) = try log.add(.transaction(Transaction(success: steps))).result.get()
+        else { throw Log.NotUnderstood() }
+        let reads = result.results.compactMap { step -> DeferredRead? in
+            if case .range(let range, _) = step, case .deferred(let read) = range.found { read } else { nil }
+        }
+        func seen(_ reads: [DeferredRead]) -> [[Int]] {
+            reads.map { FoundKeys.deferred($0).all }.map { [$0.count, Int($0[3].value[0])] }
+        }
+        let expected = [[20, 11], [19, 11], [19, 99], [20, 99]]
+        #expect(seen(reads) == expected)
+        for compacts in [false, true] {
+            _ = try log.add(
+                compacts
+                    ? .compact(Compaction(revision: log.state.revision)) : .deleteRange(DeleteRangeOperation(Self.all)))
+            _ = log.state.sweep(budget: .max)
+            let view = log.state.view
+            #expect(seen(reads.map { $0.detached(ifReadableIn: view).attached(to: view) }) == expected)
+        }
+    }
+
+    @Test(
+        "stored results, and so the hash, do not depend on what is deferred", arguments: [1, 407, 408, 409, 410, 3_000])
     func sameHash(_ keys: Int) throws {
         let outcomes = try [0, 4_096, FoundKeys.keyBytesKept, 1 << 30].map { kept in
             var log = try filled(keys: keys, keyBytesKept: kept)

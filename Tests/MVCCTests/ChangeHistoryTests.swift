@@ -111,4 +111,23 @@ import Testing
         log.forget(below: 1 << 40)
         #expect(revisions.map { log.changes(at: $0).count } == [0, 0, 1, 1])
     }
+
+    @Test("few revisions of many long keys are freed by a compaction, and the later ones stay readable")
+    func largeRevisions() {
+        var log = ChangeLog()
+        func key(_ revision: Int64, _ order: UInt32) -> [UInt8] {
+            [UInt8](repeating: UInt8(revision), count: 1_000) + [UInt8(order)]
+        }
+        for revision in 1...40 as ClosedRange<Int64> {
+            for order in 0..<20 as Range<UInt32> {
+                key(revision, order).withUnsafeBytes { log.note($0, at: revision, order: order) }
+            }
+        }
+        let before = log.memoryBytes
+        log.forget(below: 37)
+        #expect(log.memoryBytes < before / 8)
+        for revision in 37...40 as ClosedRange<Int64> {
+            #expect(log.changes(at: revision).map(\.key) == (0..<20).map { key(revision, $0) })
+        }
+    }
 }

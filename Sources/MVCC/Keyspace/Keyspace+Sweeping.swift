@@ -18,7 +18,7 @@ extension Keyspace {
             }
             let found = outdated(from: pass, atMost: left)
             left -= found.visited
-            historyBytes -= found.bytes
+            historySize.remove(found.size)
             for run in found.runs {
                 run.first.key.withUnsafeBytes { key in
                     history.remove(
@@ -47,8 +47,7 @@ extension Keyspace {
     private struct Outdated {
         /// Runs of adjacent records, which are removed together.
         var runs: [(first: Sweep, count: Int)] = []
-        /// The size of their keys and values.
-        var bytes = 0
+        var size = Footprint()
         var visited = 0
         /// Where to continue; nil at the end.
         var next: Sweep?
@@ -71,7 +70,7 @@ extension Keyspace {
                 isReachable(bytes, record, next: cursor.modifiedIfSame(key: bytes), at: pass.floor)
             }
             if !stays {
-                found.bytes += key.count + record.value.count
+                found.size.add(record, keyBytes: key.count, isLive: false)
                 if !goesOn { found.runs.append((pass.moved(to: key, record), 0)) }
                 found.runs[found.runs.count - 1].count += 1
             }

@@ -9,10 +9,9 @@ struct Keyspace: Sendable {
     var history = OrderedTree(versions: true)
     /// Reads below this revision are rejected.
     var floor = Revision.nothingCompacted
-    /// Bytes of keys and values in `live`.
-    var liveBytes = 0
-    /// Bytes of keys and values in `history`, including those that the sweep has not removed yet.
-    var historyBytes = 0
+    var liveSize = Footprint()
+    /// Including the versions that the sweep has not removed yet.
+    var historySize = Footprint()
     var sweep: Sweep?
     /// The changes of each revision from ``intactFrom`` on.
     var changes = ChangeLog()
@@ -35,12 +34,10 @@ struct Keyspace: Sendable {
             }
             guard let record = put else { unreachable("an upsert asks for its record") }
             changes.note(bytes, at: record.modified, order: record.order)
-            liveBytes += record.value.count
+            liveSize.add(record, keyBytes: key.count, isLive: true)
             if let previous {
-                liveBytes -= previous.value.count
+                liveSize.add(previous, keyBytes: key.count, sign: -1, isLive: true)
                 remember(bytes, previous)
-            } else {
-                liveBytes += key.count
             }
             return (record, previous)
         }
@@ -71,8 +68,9 @@ struct Keyspace: Sendable {
     ) {
         for place in 0..<count {
             let (key, record) = deleted(place)
-            liveBytes -= key.count + record.value.count
-            historyBytes += 2 * key.count + record.value.count
+            liveSize.add(record, keyBytes: key.count, sign: -1, isLive: true)
+            // The tombstone has the key too.
+            historySize.add(record, keyBytes: 2 * key.count, isLive: false)
             key.withUnsafeBytes { changes.note($0, at: modified, order: order &+ UInt32(truncatingIfNeeded: place)) }
         }
         history.insert(2 * count) { place in
@@ -83,7 +81,7 @@ struct Keyspace: Sendable {
     }
 
     mutating func remember(_ key: UnsafeRawBufferPointer, _ record: VersionRecord) {
-        historyBytes += key.count + record.value.count
+        historySize.add(record, keyBytes: key.count, isLive: false)
         history.upsert(record.position(of: key)) { _ in record }
     }
 }

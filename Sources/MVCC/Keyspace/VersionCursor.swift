@@ -3,6 +3,8 @@ struct VersionCursor: Sendable {
     private let range: KeyRange
     /// Nil reads the current versions, which does not need the history.
     private let revision: Int64?
+    /// Changes of that revision from this position on are not seen.
+    private let orderEnd: UInt32
     private let history: OrderedTree
     private var live: TreeCursor
     private var old: TreeCursor?
@@ -10,12 +12,14 @@ struct VersionCursor: Sendable {
     /// Maximum number of versions of one key that are skipped one by one. After that a search skips the rest.
     private static let stepsMax = 8
 
-    init(_ range: KeyRange, at revision: Revision?, in keyspace: Keyspace) {
+    /// - Parameter orderEnd: not 0.
+    init(_ range: KeyRange, at revision: Revision?, before orderEnd: UInt32 = .max, in trees: Keyspace.Trees) {
         self.range = range
         self.revision = revision?.number
-        history = keyspace.history
-        live = range.key.withUnsafeBytes { TreeCursor(keyspace.live, at: .before($0)) }
-        if revision != nil { old = range.key.withUnsafeBytes { TreeCursor(keyspace.history, at: .before($0)) } }
+        self.orderEnd = orderEnd
+        history = trees.history
+        live = range.key.withUnsafeBytes { TreeCursor(trees.live, at: .before($0)) }
+        if revision != nil { old = range.key.withUnsafeBytes { TreeCursor(trees.history, at: .before($0)) } }
     }
 
     /// Whether all keys were visited.
@@ -36,8 +40,12 @@ struct VersionCursor: Sendable {
 
     private mutating func nextLive<R>(_ make: (_ key: () -> [UInt8], VersionRecord) -> R) -> R? {
         defer { live.advance() }
-        if let revision, live.modified > revision { return nil }
+        if let revision, !sees(live, at: revision) { return nil }
         return make({ live.key }, live.record)
+    }
+
+    private func sees(_ cursor: TreeCursor, at revision: Int64) -> Bool {
+        cursor.modified == revision ? orderEnd == .max || cursor.record.order < orderEnd : cursor.modified < revision
     }
 
     /// The newest version of `key` in the history at or before `revision`. Moves `old` to the next key.
@@ -49,11 +57,23 @@ struct VersionCursor: Sendable {
             var newest: VersionRecord?
             for _ in 0..<Self.stepsMax {
                 guard !cursor.isAtEnd, cursor.withKey({ compareBytes($0, bytes) == 0 }) else { return newest }
-                if cursor.modified <= revision { newest = cursor.record }
+                if sees(cursor, at: revision) { newest = cursor.record }
                 cursor.advance()
             }
             cursor.seek(.through(bytes), behind: true)
-            return history.last(through: .through(bytes, revision: revision))
+            var last = TreePosition.through(bytes, revision: revision)
+            if orderEnd != .max { last = TreePosition(key: bytes, revision: last.revision, order: orderEnd - 1) }
+            return history.last(through: last)
         }
     }
+}
+
+extension Keyspace {
+    /// All that a read needs.
+    struct Trees: Sendable {
+        let live: OrderedTree
+        let history: OrderedTree
+    }
+
+    var trees: Trees { Trees(live: live, history: history) }
 }

@@ -61,13 +61,13 @@ struct KeyspaceBuilder: Sendable {
             remember(record)
             return
         }
-        keyspace.liveBytes += key.count + record.value.count
+        keyspace.liveSize.add(record, keyBytes: key.count, isLive: true)
         leased.attach(key, to: LeaseID(record.lease))
         key.withUnsafeBytes { live.append(.before($0), record) }
     }
 
     private mutating func remember(_ record: VersionRecord) {
-        keyspace.historyBytes += key.count + record.value.count
+        keyspace.historySize.add(record, keyBytes: key.count, isLive: false)
         key.withUnsafeBytes { history.append(record.position(of: $0), record) }
     }
 }

@@ -63,7 +63,9 @@ public struct KeyspaceImport: Sendable {
         keyspace.forEachLeasedKey { key, lease in if !leaseExists(lease) { keys.append(key) } }
         for key in keys {
             guard var record = keyspace.current(key) else { continue }
+            keyspace.liveSize.add(record, keyBytes: key.count, sign: -1, isLive: true)
             record.lease = LeaseID.none.rawValue
+            keyspace.liveSize.add(record, keyBytes: key.count, isLive: true)
             key.withUnsafeBytes { _ = keyspace.live.upsert(.before($0)) { _ in record } }
         }
         return keys.count
@@ -99,9 +101,9 @@ extension Keyspace {
     /// Makes a version or tombstone the newest of its key. Keeps only what a sweep would keep: see ``isReachable(_:_:next:at:)``.
     fileprivate mutating func `import`(_ record: VersionRecord, of key: UnsafeRawBufferPointer) {
         let previous = record.isTombstone ? live.remove(.before(key)) : live.upsert(.before(key)) { _ in record }
-        if !record.isTombstone { liveBytes += key.count + record.value.count }
+        if !record.isTombstone { liveSize.add(record, keyBytes: key.count, isLive: true) }
         if let previous {
-            liveBytes -= key.count + previous.value.count
+            liveSize.add(previous, keyBytes: key.count, sign: -1, isLive: true)
             if record.modified > floor.number { remember(key, previous) }
         }
         guard record.modified >= floor.number else { return }

@@ -1,7 +1,56 @@
-/// The keys of a range that have not been read yet, with the state to read them from. Later writes copy the parts of that state which they change.
+internal import Bytes
+
+/// The keys of a range that have not been read yet.
+///
+/// Later writes copy the parts of a state that they change, so a state for each read would take much memory. The history has every earlier state,
+/// also those in the middle of a transaction. So many reads share one state: they are *detached* from their own, and *attached* to a later one.
 public struct DeferredRead: Sendable {
     let query: RangeQuery
-    let start: VersionCursor
+    /// The read sees this revision; of its changes, those before `orderEnd`.
+    private var revision: Revision
+    private var orderEnd = UInt32.max
+    /// Nil while it is detached.
+    private var trees: Keyspace.Trees?
+    /// Whether the trees have no later change.
+    private var isLatest: Bool
+
+    init(_ query: RangeQuery, at revision: Revision, in trees: Keyspace.Trees, isLatest: Bool) {
+        (self.query, self.revision, self.trees, self.isLatest) = (query, revision, trees, isLatest)
+    }
+
+    var start: VersionCursor {
+        guard let trees else { unreachable("a detached read is attached before it is read") }
+        return VersionCursor(query.range, at: isLatest ? nil : revision, before: orderEnd, in: trees)
+    }
+
+    /// The same read without a state if this view has what it reads, and otherwise unchanged.
+    public func detached(ifReadableIn view: StoreView) -> DeferredRead {
+        let oldest = orderEnd == .max ? revision.number : revision.number - 1
+        guard revision <= view.revision, view[keyspaceOf: query.range.key].floor.number <= oldest else { return self }
+        var read = self
+        read.trees = nil
+        return read
+    }
+
+    /// - Parameter view: the one that it was detached for, or a later one without a further compaction.
+    public func attached(to view: StoreView) -> DeferredRead {
+        guard trees == nil else { return self }
+        var read = self
+        (read.trees, read.isLatest) = (
+            view[keyspaceOf: query.range.key].trees, orderEnd == .max && revision == view.revision
+        )
+        return read
+    }
+
+    /// A read of a transaction that has made these changes so far.
+    func detached(in writing: PendingRevision) -> DeferredRead {
+        var read = self
+        read.trees = nil
+        if isLatest, !writing.changes.isEmpty {
+            (read.revision, read.orderEnd) = (writing.revision, UInt32(clamping: writing.changes.count))
+        }
+        return read
+    }
 
     /// A cursor for the keys. The `more` and `count` of its result have no meaning.
     public var cursor: RangeCursor { RangeCursor(self) }
@@ -18,6 +67,7 @@ public struct DeferredRead: Sendable {
     public struct Measurement: Sendable {
         private let query: RangeQuery
         private var walk: VersionCursor
+        public private(set) var visited = 0
         private var matched = 0
         private var keyBytes = 0
         private var valueBytes = 0
@@ -51,6 +101,7 @@ public struct DeferredRead: Sendable {
                 let seen = walk.next { key, record -> (key: Int, value: Int)? in
                     !hasFilters || query.admits(record) ? (key().count, query.keysOnly ? 0 : record.value.count) : nil
                 }
+                visited += 1
                 guard let size = seen ?? nil else { continue }
                 matched += 1
                 (keyBytes, valueBytes) = (keyBytes + size.key, valueBytes + size.value)
@@ -91,5 +142,38 @@ struct FirstKeys: Sendable {
             kept += 1
         }
         keyValues.removeLast(keyValues.count - kept)
+    }
+}
+
+extension FoundKeys {
+    /// Replaces the read, if the keys are deferred.
+    public mutating func replaceRead(_ replace: (DeferredRead) -> DeferredRead) {
+        if case .deferred(let read) = self { self = .deferred(replace(read)) }
+    }
+}
+
+extension TransactionResult {
+    mutating func attachReads(to view: StoreView) {
+        for place in results.indices {
+            switch results[place] {
+            case .range(var range, let revision):
+                range.found.replaceRead { $0.attached(to: view) }
+                results[place] = .range(range, revision: revision)
+            case .deleteRange(var delete, let revision):
+                delete.found.replaceRead { $0.attached(to: view) }
+                results[place] = .deleteRange(delete, revision: revision)
+            case .transaction(var nested):
+                nested.attachReads(to: view)
+                results[place] = .transaction(nested)
+            case .put: break
+            }
+        }
+    }
+}
+
+extension StoreView {
+    /// Whether every read of `earlier` can be attached to this view.
+    public func hasHistory(of earlier: StoreView) -> Bool {
+        revision >= earlier.revision && users.floor == earlier.users.floor && system.floor == earlier.system.floor
     }
 }

@@ -21,8 +21,8 @@ public struct RangeCursor: Sendable {
     /// With a limit of 1: the rank of the best key so far. Keys that cannot replace it are not copied.
     private var lowestRank = Int64.max
 
-    /// Where the walk began, if the result may be deferred.
-    private var start: VersionCursor?
+    /// The read from its beginning, if the result may be deferred.
+    private var deferred: DeferredRead?
     /// How many more bytes of keys the result may keep. Below zero it is deferred, and the walk only counts.
     private(set) var keyBytesLeft = Int.max
 
@@ -45,8 +45,11 @@ public struct RangeCursor: Sendable {
         let keyspace = view[keyspaceOf: query.range.key]
         let isLatest = query.revision <= .zero || (query.revision == view.revision && !hasUnpublishedChanges)
         self.init(
-            query, VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace),
+            query, VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace.trees),
             knownCount: isLatest ? keyspace.count(query.range) : nil, keyBytesKept: keyBytesKept)
+        guard keyBytesKept != nil else { return }
+        deferred = DeferredRead(
+            query, at: isLatest ? view.revision : query.revision, in: keyspace.trees, isLatest: isLatest)
     }
 
     /// The count is not needed again, so any will do.
@@ -57,7 +60,7 @@ public struct RangeCursor: Sendable {
         hasFilters = query.hasFilters
         let isSorted = !query.isInKeyOrder && !query.countOnly
         if let keyBytesKept {
-            (start, keyBytesLeft) = (walk, keyBytesKept)
+            keyBytesLeft = keyBytesKept
             if isSorted { first = FirstKeys(query, keyBytesMax: keyBytesKept) }
         } else if isSorted {
             sorting = SortedRuns(query, limit: query.keysMax)
@@ -94,7 +97,7 @@ public struct RangeCursor: Sendable {
         var result = RangeResult(
             keyValues: takeKeyValues(), more: !query.countOnly && matches > query.keysMax,
             count: Int64(knownCount ?? walked))
-        if isDeferred, let start { result.found = .deferred(DeferredRead(query: query, start: start)) }
+        if isDeferred, let deferred { result.found = .deferred(deferred) }
         return result
     }
 

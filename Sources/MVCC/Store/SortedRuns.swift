@@ -42,7 +42,9 @@ public struct SortedRuns<Order: RunOrder>: Sendable {
     }
 
     /// The most elements that are held at once while `count` are sorted.
-    static func elementsHeld(of count: Int, limit: Int) -> Int { limit <= runLength / 2 ? min(count, runLength) : count }
+    static func elementsHeld(of count: Int, limit: Int) -> Int {
+        limit <= runLength / 2 ? min(count, runLength) : count
+    }
 
     /// Returns the next element in order. No element may be added after the first call.
     public mutating func next() -> Order.Element? {

@@ -25,13 +25,13 @@ public struct StoreView: Sendable {
     public var keyCount: Int { users.live.count }
 
     /// Bytes of the existing keys and values in both keyspaces.
-    public var liveBytes: Int { users.liveBytes + system.liveBytes }
+    public var liveBytes: Int { users.liveSize.bytes + system.liveSize.bytes }
 
     /// Bytes of the versions that are kept for reads at earlier revisions.
     ///
     /// This includes compacted versions that are not swept yet, so it can differ between members.
     /// No decision may depend on it when an entry is applied.
-    public var historyBytes: Int { users.historyBytes + system.historyBytes }
+    public var historyBytes: Int { users.historySize.bytes + system.historySize.bytes }
 
     /// Whether all compacted versions were removed from memory.
     public var isSwept: Bool { users.sweep == nil && system.sweep == nil }

@@ -79,7 +79,7 @@ struct TransactionPlan: Sendable {
             if holds { frame.comparison += 1 } else { decide(&frame, succeeded: false) }
             return
         }
-        var cursor = frame.cursor ?? VersionCursor(comparison.range, at: nil, in: keyspace)
+        var cursor = frame.cursor ?? VersionCursor(comparison.range, at: nil, in: keyspace.trees)
         frame.cursor = nil
         if cursor.isAtEnd {
             guard frame.sawKey || comparison.holds(for: nil) else {

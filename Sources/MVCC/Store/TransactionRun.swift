@@ -35,6 +35,8 @@ struct TransactionRun: Sendable {
     private var deleting: DeleteResult?
     /// How many more bytes of keys the results may keep.
     private var keyBytesLeft: Int
+    /// Whether a result waits for the state at the end of the transaction.
+    private var hasDetachedReads = false
 
     #if Mutations
         /// The state before the first write.
@@ -83,7 +85,12 @@ struct TransactionRun: Sendable {
             case .begin(let succeeded):
                 open.append(TransactionResult(succeeded: succeeded))
             case .end:
-                let finished = open.removeLast()
+                var finished = open.removeLast()
+                if open.isEmpty, hasDetachedReads {
+                    var published = view
+                    published.revision = writing.revisionNow(view)
+                    finished.attachReads(to: published)
+                }
                 if open.isEmpty { return .finished(finished) }
                 open[open.count - 1].results.append(.transaction(finished))
             case .range(let query):
@@ -139,11 +146,14 @@ struct TransactionRun: Sendable {
             cursor = RangeCursor(checked: query, on: view, hasUnpublishedChanges: changed, keyBytesKept: keyBytesLeft)
         }
         reading = nil
-        guard let result = cursor.advance(&budget) else {
+        guard var result = cursor.advance(&budget) else {
             reading = cursor
             return nil
         }
         keyBytesLeft = max(cursor.keyBytesLeft, 0)
+        if case .deferred(let read) = result.found {
+            (result.found, hasDetachedReads) = (.deferred(read.detached(in: writing)), true)
+        }
         return result
     }
 

@@ -23,6 +23,9 @@ public protocol WatchEventSink: AnyObject {
     /// Whether the stream's client has not yet received what was sent. Its watchers get no events until then.
     func isFull(_ stream: WatchStreamID) -> Bool
 
+    /// Whether there is memory for these events now. If not, the stream counts as full.
+    func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool
+
     /// Whether the stream can be sent more history now. If not, it gets no turn until ``WatchStreams/resume(_:)`` is called.
     func mayReadOn(_ stream: WatchStreamID) -> Bool
 
@@ -38,4 +41,8 @@ public protocol WatchEventSink: AnyObject {
 
     /// The watcher has received all events through this revision.
     func takeProgress(through revision: Revision, for watcher: WatchAddress)
+}
+
+extension WatchEventSink {
+    public func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool { true }
 }

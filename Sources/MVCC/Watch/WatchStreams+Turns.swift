@@ -45,7 +45,8 @@ extension WatchStreams {
             guard let (address, hasMissed) = owners[watcher].map({ ($0.address, $0.hasMissed) }),
                 gone.isEmpty || !gone.contains(address.stream)
             else { return }
-            if hasMissed || receiver.isFull(address.stream) {
+            if hasMissed || receiver.isFull(address.stream) || !receiver.hasRoom(for: changes, at: places, for: address)
+            {
                 #if Mutations
                     if hasMutation(.dropsEventsOfFullStream) { return }
                 #endif
