@@ -282,7 +282,7 @@ let testTargets: [Target] = [
         [
             "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
             "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "Services",
-            "Storage", "StorageTestKit",
+            "Storage", "StorageTestKit", "Bytes", "Gateway", "JSON", "MVCCTestKit",
         ]),
     tests(
         "ServerTests",

@@ -6,7 +6,7 @@ package enum Advice {
     package static let fullnessMax = 80
 
     package static func noSpace(of member: String) -> String {
-        "NOSPACE alarm: the store of \(member) has reached its quota; writes fail, reads and deletions work. Delete keys and compact, or raise --quota-backend-bytes. If the alarm stays, run: holdfast alarm disarm"
+        "NOSPACE alarm: the store of \(member) has reached its quota or its memory limit; writes fail, reads and deletions work. Delete keys and compact, or raise --quota-backend-bytes or the memory. If the alarm stays, run: holdfast alarm disarm"
     }
 
     /// - Parameter member: nil if no version of the data has a majority.
@@ -17,6 +17,21 @@ package enum Advice {
         }
         return
             "CORRUPT alarm: the data of \(member) differs from the other members'. Remove the member, add it again with an empty data directory, and run: holdfast alarm disarm"
+    }
+
+    /// Nil while the member has enough memory.
+    package static func memory(_ report: MemberReport) -> String? {
+        let limit = "the memory limit of \(report.memoryLimitBytes >> 20) MiB"
+        if report.storeMemoryPercent >= fullnessMax {
+            return
+                "the store takes \(report.storeMemoryPercent) % of what \(limit) allows. Writes fail at 100 %. Delete keys and compact, or give the member more memory."
+        }
+        guard report.memoryLimitBytes > 0, report.residentBytes >= report.memoryLimitBytes / 100 * UInt64(fullnessMax)
+        else {
+            return nil
+        }
+        return
+            "\(report.residentBytes >> 20) MiB of \(limit) are in use, so large responses wait. Find the clients that do not read, or give the member more memory."
     }
 
     package static let nearlyFull = "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."

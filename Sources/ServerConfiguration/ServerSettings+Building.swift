@@ -97,6 +97,14 @@ extension ServerSettings {
             unit: " bytes; 0 selects the default, a negative number removes the limit", else: 0)
         quotaBytes = bytes < 0 ? nil : bytes == 0 ? Self.quotaDefault : bytes
         compactsNearQuota = try Self.boolean(.compactsNearQuota, values) ?? compactsNearQuota
+        let size = values.text(.memoryLimit) ?? "auto"
+        guard let limit = MemoryLimit(size) else {
+            throw SettingsError(
+                values.subject(.memoryLimit),
+                "must be a size of at least 128MiB, such as 2GiB, or auto, or -1 for none, not \(SettingsText.quoted(size))"
+            )
+        }
+        memoryLimit = limit
         let mode = values.text(.autoCompactionMode) ?? "periodic"
         guard ["periodic", "revision"].contains(mode) else {
             throw SettingsError(

@@ -54,6 +54,7 @@ public struct ServerSettings: Hashable, Sendable {
     public var quotaBytes: Int?
     /// Whether old revisions are compacted automatically before the quota is reached.
     public var compactsNearQuota: Bool
+    public var memoryLimit = MemoryLimit.automatic
     public var autoCompaction: AutoCompactionMode
     public var origins: AllowedOrigins
     public var hosts: AllowedHosts

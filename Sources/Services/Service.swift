@@ -1,3 +1,4 @@
+internal import Coordination
 internal import EtcdAPI
 internal import GRPC
 
@@ -40,6 +41,9 @@ protocol Service: AnyObject, SendableMetatype {
 
     /// There has been no leader for too long: ends the open calls of clients that require one.
     func endCallsThatRequireLeader()
+
+    /// Ends the calls that wait in a table with a limit: those of one user, or all.
+    func endWaitingCalls(of user: UserName?, _ error: RequestError)
 }
 
 extension Service {
@@ -58,4 +62,5 @@ extension Service {
     func endTurn() {}
     func everySecond() {}
     func endCallsThatRequireLeader() {}
+    func endWaitingCalls(of user: UserName?, _ error: RequestError) {}
 }

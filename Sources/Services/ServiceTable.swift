@@ -33,6 +33,8 @@ public final class ServiceTable {
     let lease: LeaseService
     let etcdLocks: EtcdLocksService
     let quotas: QuotasService
+    let fencedLocks: FencedLocksService
+    let topics: TopicsService
 
     init(of member: ServiceHost) {
         let all = Self.types.map { $0.init(member) }
@@ -43,6 +45,8 @@ public final class ServiceTable {
         lease = Self.find(in: all)
         etcdLocks = Self.find(in: all)
         quotas = Self.find(in: all)
+        fencedLocks = Self.find(in: all)
+        topics = Self.find(in: all)
     }
 
     static func find<Wanted: Service>(_ type: Wanted.Type = Wanted.self, in all: [any Service]) -> Wanted {

@@ -63,9 +63,9 @@ extension ServedCommands {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 let finished = await shell.run("upgrade", "finish")
-                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 4: no upgrade is in progress\n"))
+                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 5: no upgrade is in progress\n"))
                 #expect(await shell.run("upgrade", "status") == finished)
-                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":4,"#))
+                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":5,"#))
             }
         }
 

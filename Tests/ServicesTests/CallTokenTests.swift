@@ -34,7 +34,7 @@ import Testing
             .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .defragment, .hash, .hashKV, .snapshot,
             .moveLeader,
             .downgrade, .migrationApply, .migrationDigest, .upgradeFinish, .auditConfigure, .auditRanges, .auditRead,
-            .quotasSet,
+            .quotasSet, .quotasClear,
         ]
         #expect(Set(EtcdMethod.allCases.filter { $0.rule == .root }) == root)
         let everybody: Set<EtcdMethod> = [

@@ -1,4 +1,5 @@
 import Coordination
+import Determinism
 import EtcdAPI
 import GRPC
 import Observability
@@ -17,6 +18,8 @@ import Testing
 final class MemberInMemory {
     let host: ServiceHost
     let connection = RecordingConnection()
+    private let clock: ManualClock
+    private let flags: [String]
     private var disk = SimulatedDisk()
     private var operations: [DiskOperation] = []
 
@@ -24,14 +27,40 @@ final class MemberInMemory {
 
     struct NotStarted: Error {}
 
-    init() throws {
-        guard case .run(let settings, _) = ServerSettings.parse(arguments: []) else { throw NotStarted() }
+    private init(flags: [String], at now: Instant) throws {
+        guard case .run(let settings, _) = ServerSettings.parse(arguments: flags + ["--bcrypt-cost=4"]) else {
+            throw NotStarted()
+        }
+        (self.flags, clock) = (flags, ManualClock(at: now))
         host = try ServiceHost(
-            settings, EventLoop(), Logger(component: "test", now: { 0 }, sink: { _ in }), responseBytesMax: 1 << 20)
-        let id = MemberID(1)
-        let members = Configuration(voters: [id], addresses: [.init(member: id, peerURLs: ["http://127.0.0.1:2380"])])
+            settings, EventLoop(clock: .hand(clock)), Logger(component: "test", now: { 0 }, sink: { _ in }),
+            responseBytesMax: 1 << 30, memoryLimit: settings.memoryLimit.bytes(available: 1 << 40))
+    }
+
+    deinit { host.stop() }
+
+    /// A member that continues from the state of another one.
+    convenience init(copying other: MemberInMemory, flags: [String]? = nil) throws {
+        try self.init(flags: flags ?? other.flags, at: other.clock.now)
+        (disk, operations) = (other.disk, other.operations)
+        host.start(try #require(other.host.node), clusterID: 7)
+    }
+
+    /// - Parameters:
+    ///   - voters: with more than one there is never a leader.
+    ///   - earlier: a member of another release, from whose disk this one starts.
+    convenience init(
+        flags: [String] = [], voters: UInt64 = 1, commandSet: CommandSet = .current,
+        after earlier: MemberInMemory? = nil
+    ) throws {
+        try self.init(flags: flags, at: Instant(nanoseconds: 1_000_000_000))
+        if let earlier { disk = earlier.disk }
+        let (id, ids) = (MemberID(1), (1...voters).map { MemberID($0) })
+        let members = Configuration(
+            voters: ids, addresses: ids.map { .init(member: $0, peerURLs: ["http://127.0.0.\($0.rawValue):2380"]) })
         var options = Replica.Options()
         options.requestsPendingMax = Self.requestsPendingMax
+        options.commandSet = commandSet
         var recovery = ReplicaRecovery(
             member: id, options: options,
             storage: DurableLog(options: Self.storage, identity: Identity(clusterID: 7, memberID: id, storeID: 1)),
@@ -48,7 +77,7 @@ final class MemberInMemory {
             host.enqueueTick()
             settle()
         }
-        try #require(host.node?.raft.isLeader == true)
+        try #require(host.node?.raft.isLeader == (voters == 1))
     }
 
     private static var storage: StorageOptions {
@@ -56,6 +85,7 @@ final class MemberInMemory {
         (options.segmentBytes, options.batchBytesMax, options.entryBytesMax, options.fillBytes) = (
             64 << 10, 8_192, 4_096, 4_096
         )
+        options.longEntryBytesMax = 2 << 20
         return options
     }
 
@@ -75,6 +105,30 @@ final class MemberInMemory {
         for request in requests { request.encoded().withUnsafeBytes { host.message(call.method, $0, call.call) } }
         host.halfClosed(call.method, call.call)
         return call
+    }
+
+    /// Applies a command that no client has sent.
+    @discardableResult
+    func apply(_ command: Command) throws -> Outcome {
+        var reply: Reply?
+        host.submit(.write(command: command.encode())) { reply = $0 }
+        settle()
+        guard case .applied(let outcome) = reply else { throw NotStarted() }
+        return outcome
+    }
+
+    /// Lets time pass, and fires the timers.
+    func pass(_ time: Duration) throws {
+        clock.advance(by: time)
+        try host.loop.turn(waitingAtMost: .zero)
+        host.enqueueTick()
+        host.everySecond()
+        settle()
+    }
+
+    /// Runs turns until the call has ended, or for so many that it must wait for something else.
+    func finish(_ call: RecordedCall, turns: Int = 200) {
+        for _ in 0..<turns where call.status == nil { settle() }
     }
 
     /// Runs turns until no input and no disk operation is left.

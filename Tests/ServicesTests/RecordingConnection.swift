@@ -18,6 +18,11 @@ final class RecordedCall {
     var responses: [[UInt8]] = []
     /// Nil until the call has ended.
     var status: StatusCode?
+    var error: RequestError?
+    var replay = Outcome.Replay.none
+    /// Metadata of the call.
+    var requestID: [UInt8]?
+    var fences: [[UInt8]] = []
 
     init(_ call: Call, method: Int) { (self.call, self.method) = (call, method) }
 }
@@ -51,10 +56,13 @@ final class RecordingConnection: CallConnection {
     func deadline(of call: CallID) -> Instant? { nil }
     func requiresLeader(_ call: CallID) -> Bool { false }
     func token(of call: CallID) -> [UInt8]? { calls[call]?.token }
-    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) { (nil, []) }
+    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) {
+        (calls[call]?.requestID, calls[call]?.fences ?? [])
+    }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
+        calls[call]?.replay = replay
         _ = send(call, message)
         finish(call)
     }
@@ -98,8 +106,12 @@ final class RecordingConnection: CallConnection {
 
     func beginResponse(_ call: CallID) {}
     func finish(_ call: CallID) { end(call, .ok) }
-    func reject(_ call: CallID, _ error: RequestError) { end(call, error.code) }
-    func endStream(_ call: CallID, _ error: RequestError) { end(call, error.code) }
+    func endStream(_ call: CallID, _ error: RequestError) { reject(call, error) }
+
+    func reject(_ call: CallID, _ error: RequestError) {
+        if calls[call]?.status == nil { calls[call]?.error = error }
+        end(call, error.code)
+    }
 
     private func end(_ call: CallID, _ status: StatusCode) {
         streams[call] = nil
@@ -111,6 +123,13 @@ final class RecordingConnection: CallConnection {
     func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) {
         Issue.record("a read was postponed although the client has read everything")
     }
+    /// Whether the connection takes a large response, and the lists that wait for memory.
+    var hasRoomForResponses = true
+    private(set) var lists: [() throws(RequestError) -> Void] = []
+    let responseCopies = 1
+    func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) { lists.append(read) }
+    func hasRoom(forResponseOf bytes: Int) -> Bool { hasRoomForResponses }
+    func waitForMemory(_ call: CallID) {}
     func pauseRequests(_ call: CallID) {}
     func resumeRequests(_ call: CallID) {}
     func holdsBack(_ call: CallID) -> Bool { false }

@@ -17,7 +17,9 @@ function memberRow({ name, id, role, version, report, entries_behind: behind }) 
     known(({ store_bytes: used = 0, quota_bytes: quota }) => [
       format.size(used), quota && h("meter", { value: used / quota, high: 0.8, optimum: 0, "aria-label": `of a quota of ${format.size(quota)}` }),
     ]),
-    known((report) => format.size(report.disk_free_bytes)), known((report) => format.size(report.resident_bytes)),
+    known((report) => format.size(report.disk_free_bytes)), known(({ resident_bytes: used = 0, memory_limit_bytes: limit }) => [
+      format.size(used), limit && h("meter", { value: used / limit, high: 0.8, optimum: 0, "aria-label": `of a limit of ${format.size(limit)}` }),
+    ]),
     known(({ watchers }) => format.number(watchers)),
     known(({ backup_unix_seconds: time }) => (time ? format.time(time) : "none")), format.visible(version ?? "–"), h("code", {}, format.hex(id)),
   ];

@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import HoldfastAPI
 internal import JSON
 
 /// `check`: reports the problems of a cluster.
@@ -39,7 +40,11 @@ struct CheckCommand: ClientCommand {
         let visits = await visitUntilLevel(members, context)
         let leader = visits.first { $0.status != nil && $0.status?.leader == $0.member.id }
         let summary = "\(visits.count) member\(visits.count == 1 ? "" : "s"), led by \(leader?.name ?? "no member")"
-        return try show(ClusterDiagnosis(visits, alarms: await alarms(visits, context)), summary, context)
+        // etcd and older releases have no such reports.
+        let overview = try? await context.withClient { try await TopCommand.overview($0) }
+        let reports = overview?.members ?? []
+        return try show(
+            ClusterDiagnosis(visits, alarms: await alarms(visits, context), reports: reports), summary, context)
     }
 
     private func show(

@@ -44,10 +44,10 @@ struct ClusterDiagnosis: Sendable {
 
     var severity: Severity { findings.map(\.severity).max() ?? .none }
 
-    init(_ visits: [Visit], alarms: [Alarm]) {
+    init(_ visits: [Visit], alarms: [Alarm], reports: [MemberOverview] = []) {
         findings =
             (Self.leadership(visits) + Self.silence(visits) + Self.alarms(alarms, visits) + Self.progress(visits)
-            + Self.fullness(visits) + Self.versions(visits) + Self.problems(visits))
+            + Self.fullness(visits) + Self.memory(reports) + Self.versions(visits) + Self.problems(visits))
             .sorted { $0.severity > $1.severity }
     }
 
@@ -140,6 +140,12 @@ struct ClusterDiagnosis: Sendable {
                 text:
                     "the store of \(visit.name) is \(percent) % full: \(ByteCount.text(status.storeBytes)) of \(ByteCount.text(status.storeBytesMax)). \(Advice.nearlyFull)"
             )
+        }
+    }
+
+    private static func memory(_ members: [MemberOverview]) -> [Finding] {
+        members.compactMap { member in
+            member.report.flatMap(Advice.memory).map { Finding(severity: .warning, text: "\(member.name): \($0)") }
         }
     }
 

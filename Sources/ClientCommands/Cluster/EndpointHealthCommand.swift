@@ -6,7 +6,8 @@ internal import JSON
 struct EndpointHealthCommand: ClientCommand {
     static let entry = CommandEntry(
         "health", [], "check whether each member serves requests, and how fast",
-        details: "Sends a linearizable read to each member. The exit code is 1 if one fails, or if an alarm concerns it.",
+        details:
+            "Sends a linearizable read to each member. The exit code is 1 if one fails, or if an alarm concerns it.",
         flags: [EndpointSurvey.isWhole], examples: [.init("endpoint health --timeout 1s", "as a health probe")]
     ) { line throws(UsageError) in try EndpointHealthCommand(line) }
 

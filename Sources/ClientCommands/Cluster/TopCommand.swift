@@ -46,7 +46,7 @@ struct TopCommand: ClientCommand {
         }
     }
 
-    private static func overview(_ client: HoldfastClient) async throws -> ClusterOverview {
+    static func overview(_ client: HoldfastClient) async throws -> ClusterOverview {
         try await client.inspect(.inspectCluster, InspectRequest())
     }
 
@@ -100,6 +100,7 @@ struct TopCommand: ClientCommand {
                 "store_bytes": member.report.map { .unsigned($0.storeBytes) },
                 "disk_free_bytes": member.report.map { .unsigned($0.diskFreeBytes) },
                 "resident_bytes": member.report.map { .unsigned($0.residentBytes) },
+                "memory_limit_bytes": member.report.map { .unsigned($0.memoryLimitBytes) },
             ])
         }
         let last = overview.traffic.last ?? TrafficSample()

@@ -13,7 +13,7 @@ struct AuditCommand: ClientCommand {
     private static let keep = Flag("keep", .duration, "for configure: delete records at this age (default: 30d)")
     private static let size = Flag(
         "size", .number("BYTES", in: 1...Int.max),
-        "for configure: delete the oldest records beyond this size (default: 16777216)")
+        "for configure: beyond this size delete the oldest values, then the oldest records (default: 16777216)")
     private static let keepsValues = Flag("values", "for configure: also record the new and the replaced value")
 
     static let entry = CommandEntry(
@@ -84,10 +84,16 @@ struct AuditCommand: ClientCommand {
                 ["time", "who", "action", "key", "revision"],
                 entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
         if last.next != 0 { context.note("there may be older records: raise --limit") }
+        if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }
         if entries.isEmpty, !last.audited {
             context.note("writes to these keys are not recorded: see `holdfast help audit`")
         }
         return .done
+    }
+
+    fileprivate static func loss(_ unixMilliseconds: UInt64) -> String {
+        let time = Timestamp(millisecondsSince1970: Int64(clamping: unixMilliseconds)).text
+        return "warning: records up to \(time) were deleted before their age; if the range is full, raise its --size"
     }
 
     private static func time(_ entry: AuditEntry) -> String {
@@ -161,9 +167,14 @@ private struct AuditRangesCommand: ClientCommand {
                 "milliseconds": .unsigned(range.milliseconds), "bytes": .unsigned(range.bytes),
                 "records": .unsigned(range.records),
                 "used_bytes": .unsigned(range.usedBytes),
+                "lost_through_unix_milliseconds": range.lostThroughUnixMilliseconds == 0
+                    ? nil : .unsigned(range.lostThroughUnixMilliseconds),
             ])
         }
         try context.show(table.lines, json: .array(objects), table: table)
+        for range in response.ranges where range.lostThroughUnixMilliseconds > 0 {
+            context.note("\(Escapes.quoted(range.prefix)): \(AuditCommand.loss(range.lostThroughUnixMilliseconds))")
+        }
         return .done
     }
 }

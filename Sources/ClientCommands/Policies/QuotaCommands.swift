@@ -41,6 +41,20 @@ enum QuotaCommands {
                 "delete", ["prefix|user", "NAME"], "remove the limits of a prefix or a user",
                 examples: [.init("quota delete prefix team-a/", "remove them")]
             ) { line throws(UsageError) in change(try subject(line), "deleted") },
+            CommandEntry(
+                "clear", ["client-ids|request-ids|tokens|audit|waiting-calls", "[USER]"],
+                "empty a table that all users share, or a user's part of it",
+                details:
+                    "Requests whose IDs are removed are not executed again: their outcome is unknown. Users whose tokens are removed log in again. Waiting calls are those of the member that responds; they end with UNAVAILABLE.",
+                examples: [.init("quota clear client-ids ann", "remove the IDs that a faulty job has left")]
+            ) { line throws(UsageError) in
+                var request = ClearTableRequest()
+                (request.table, request.user) = (line.words[0], line.word(1) ?? "")
+                guard line.word(1) != "" else { throw line.problem("USER is empty; leave it out for all users") }
+                return ChangeCommand("cleared \(request.table)") { [request] in
+                    let _: PolicyResponse = try await $0.change(.quotasClear, request)
+                }
+            },
         ])
 
     private static func subject(_ line: ParsedArguments) throws(UsageError) -> TenantQuota {

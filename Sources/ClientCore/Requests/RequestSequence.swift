@@ -30,6 +30,9 @@ public struct RequestSequence: Sendable {
         return (last, "c/\(client)/\(last)" + (acknowledged > 0 ? "/\(acknowledged)" : ""))
     }
 
+    /// Whether the outcomes of all writes are known.
+    public var isSettled: Bool { open.isEmpty }
+
     /// Records that the write's outcome is known.
     public mutating func settle(_ number: UInt64) { open.removeAll { $0.number == number } }
 

@@ -17,6 +17,9 @@ public struct AuditLog: Sendable {
     /// Who sent the entry that is being applied. It is not part of the state.
     var author = WriteRecord.Author()
 
+    /// The records that were deleted before their age since this value was created. It is not part of the state.
+    public private(set) var droppedCount = 0
+
     public init() {}
 
     /// Whether any range gets records.
@@ -28,7 +31,9 @@ public struct AuditLog: Sendable {
     public func covers(_ key: [UInt8]) -> Bool { index.longest(of: key) != nil }
 
     /// The change is itself recorded. Disabling a range keeps its limits.
-    mutating func configure(_ settings: AuditSettings, at time: UInt64, revision: Revision) -> RegistryError? {
+    mutating func configure(_ settings: AuditSettings, at time: UInt64, revision: Revision, sparesRecords: Bool)
+        -> RegistryError?
+    {
         let position = ranges.firstIndex { !KeyRange.precedes($0.settings.prefix, settings.prefix) } ?? ranges.count
         let exists = position < ranges.count && ranges[position].settings.prefix == settings.prefix
         switch (exists, settings.isEnabled) {
@@ -43,14 +48,27 @@ public struct AuditLog: Sendable {
             ranges.insert(AuditRange(settings), at: position)
         }
         makeIndex()
-        last += 1
-        let action: WriteRecord.Action = settings.isEnabled ? .configure : .disable
-        ranges[position].append(
-            WriteRecord(
-                time: time, number: last, key: settings.prefix, action: action, revision: revision, author: author
-            ).encoded)
-        ranges[position].trim(at: time)
+        recordSettings(of: position, at: time, revision: revision)
+        droppedCount += ranges[position].trim(at: time, sparesRecords: sparesRecords)
         return nil
+    }
+
+    /// Deletes all records. Each range then has one that says who did it.
+    mutating func clear(at time: UInt64, revision: Revision) {
+        for position in ranges.indices {
+            droppedCount += ranges[position].count
+            ranges[position].removeAll()
+            recordSettings(of: position, at: time, revision: revision)
+        }
+    }
+
+    private mutating func recordSettings(of position: Int, at time: UInt64, revision: Revision) {
+        last += 1
+        let settings = ranges[position].settings
+        let record = WriteRecord(
+            time: time, number: last, key: settings.prefix, action: settings.isEnabled ? .configure : .disable,
+            revision: revision, author: author)
+        ranges[position].append(record.encoded, hasValues: false)
     }
 
     private mutating func makeIndex() {
@@ -61,7 +79,7 @@ public struct AuditLog: Sendable {
     /// Records each change in the enabled range with the longest prefix of its key.
     ///
     /// - Parameter deletion: the action of deleted keys.
-    mutating func note(_ changes: [Change], deletion: WriteRecord.Action, at time: UInt64) {
+    mutating func note(_ changes: [Change], deletion: WriteRecord.Action, at time: UInt64, sparesRecords: Bool) {
         for change in changes {
             guard let found = index.longest(of: change.current.key) else { continue }
             let (position, key, isPut) = (enabled[found], change.current.key, change.kind == .put)
@@ -79,15 +97,15 @@ public struct AuditLog: Sendable {
                 }
                 if let old = change.previous?.value, old.count <= WriteRecord.valueBytesMax { record.previous = old }
             }
-            ranges[position].append(record.encoded)
-            ranges[position].trim(at: time)
+            ranges[position].append(record.encoded, hasValues: record.value != nil || record.previous != nil)
+            droppedCount += ranges[position].trim(at: time, sparesRecords: sparesRecords)
         }
     }
 
     /// Deletes the records that are too old, and the disabled ranges that have none left. Call this for every entry.
     mutating func expire(at time: UInt64) {
         guard ranges.contains(where: { $0.isExpired(at: time) }) else { return }
-        for position in ranges.indices { ranges[position].trim(at: time) }
+        for position in ranges.indices { ranges[position].expire(at: time) }
         guard ranges.contains(where: { $0.count == 0 && !$0.settings.isEnabled }) else { return }
         ranges.removeAll { $0.count == 0 && !$0.settings.isEnabled }
         makeIndex()
@@ -99,6 +117,11 @@ public struct AuditLog: Sendable {
     public static let examinedMax = 5_000
     private static let pageBytesMax = 1 << 20
 
+    /// The ranges that may have records of the keys with a prefix, or of one key.
+    public func ranges(of name: [UInt8], isExact: Bool) -> [AuditRange] {
+        ranges.filter { name.starts(with: $0.settings.prefix) || (!isExact && $0.settings.prefix.starts(with: name)) }
+    }
+
     /// Records of the keys with a prefix, or of one key, newest first.
     ///
     /// - Parameters:
@@ -108,9 +131,7 @@ public struct AuditLog: Sendable {
     public func records(
         of name: [UInt8], isExact: Bool, before: UInt64 = .max, since: UInt64 = 0, atMost countMax: Int
     ) -> (records: [WriteRecord], next: UInt64?) {
-        let related = ranges.filter {
-            name.starts(with: $0.settings.prefix) || (!isExact && $0.settings.prefix.starts(with: name))
-        }
+        let related = ranges(of: name, isExact: isExact)
         var left = related.map { $0.count(before: before) }
         func head(_ range: Int) -> (time: UInt64, number: UInt64) {
             left[range] > 0 ? WriteRecord.head(of: related[range][left[range] - 1]) : (0, 0)
@@ -169,6 +190,20 @@ public struct AuditLog: Sendable {
             ranges.append(AuditRange(settings))
         }
         makeIndex()
+    }
+
+    /// Nil if no range has lost a record.
+    func encodeLosses() -> [UInt8]? {
+        guard ranges.contains(where: { $0.storedLostThrough > 0 }) else { return nil }
+        var bytes: [UInt8] = []
+        for range in ranges { bytes.appendVarint(range.storedLostThrough) }
+        return bytes
+    }
+
+    mutating func readLosses(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        guard encodeLosses() == nil else { throw CommandReader.Malformed() }
+        for position in ranges.indices { ranges[position].noteLoss(through: try reader.varint(), isStored: true) }
+        guard encodeLosses() != nil else { throw CommandReader.Malformed() }
     }
 
     mutating func readRecords(_ reader: inout CommandReader) throws(CommandReader.Malformed) {

@@ -13,6 +13,12 @@ public struct AuditRange: Sendable {
     private var dropped = 0
     /// The time of the oldest record.
     private var oldest = UInt64.max
+    /// So many of the oldest records are known to have no values.
+    private var withoutValues = 0
+    /// The time of the newest record that was deleted before its age; 0 if none was.
+    public private(set) var lostThrough: UInt64 = 0
+    /// The same in snapshots, which have it from ``Reclaim/featureLevel`` on.
+    private(set) var storedLostThrough: UInt64 = 0
 
     init(_ settings: AuditSettings) { self.settings = settings }
 
@@ -20,7 +26,9 @@ public struct AuditRange: Sendable {
         chunks[(position + dropped) / Self.chunkCount][(position + dropped) % Self.chunkCount]
     }
 
-    mutating func append(_ record: [UInt8]) {
+    /// - Parameter hasValues: false if it is known to have none.
+    mutating func append(_ record: [UInt8], hasValues: Bool = true) {
+        if !hasValues, withoutValues == count { withoutValues += 1 }
         if (count + dropped).isMultiple(of: Self.chunkCount) { chunks.append([]) }
         chunks[chunks.count - 1].append(record)
         if count == 0 { oldest = WriteRecord.head(of: record).time }
@@ -29,17 +37,61 @@ public struct AuditRange: Sendable {
     }
 
     /// Deletes the records that are too old, and the oldest ones while all are too large. The newest may exceed the size alone.
-    mutating func trim(at time: UInt64) {
-        while count > 0, isExpired(at: time) || (bytes > settings.bytes && count > 1) {
-            bytes -= self[0].count + Self.recordOverheadBytes
-            chunks[0][dropped] = []
-            (count, dropped) = (count - 1, dropped + 1)
-            if dropped == Self.chunkCount {
-                chunks.removeFirst()
-                dropped = 0
-            }
-            oldest = count > 0 ? WriteRecord.head(of: self[0]).time : .max
+    /// Returns how many were deleted before their age.
+    ///
+    /// - Parameter sparesRecords: whether all values go, the oldest first, before a record does.
+    @discardableResult
+    mutating func trim(at time: UInt64, sparesRecords: Bool) -> Int {
+        expire(at: time)
+        while sparesRecords, bytes > settings.bytes, withoutValues < count { removeNextValues() }
+        let before = count
+        while bytes > settings.bytes, count > 1 {
+            noteLoss(through: oldest, isStored: sparesRecords)
+            removeOldest()
         }
+        return before - count
+    }
+
+    mutating func expire(at time: UInt64) {
+        while count > 0, isExpired(at: time) { removeOldest() }
+    }
+
+    mutating func removeAll() {
+        guard count > 0 else { return }
+        let newest = WriteRecord.head(of: self[count - 1]).time
+        self = AuditRange(settings)
+        noteLoss(through: newest, isStored: true)
+    }
+
+    mutating func noteLoss(through time: UInt64, isStored: Bool) {
+        lostThrough = time
+        if isStored { storedLostThrough = time }
+    }
+
+    /// Whether records that should still be there are missing.
+    public func lacksRecords(at time: UInt64) -> Bool {
+        lostThrough > 0 && time - min(time, lostThrough) <= settings.milliseconds * 1_000_000
+    }
+
+    private mutating func removeNextValues() {
+        let (position, encoded) = (withoutValues + dropped, self[withoutValues])
+        withoutValues += 1
+        guard var record = WriteRecord(decoding: encoded), record.value != nil || record.previous != nil else { return }
+        (record.value, record.previous) = (nil, nil)
+        let shorter = record.encoded
+        bytes -= encoded.count - shorter.count
+        chunks[position / Self.chunkCount][position % Self.chunkCount] = shorter
+    }
+
+    private mutating func removeOldest() {
+        bytes -= self[0].count + Self.recordOverheadBytes
+        chunks[0][dropped] = []
+        (count, dropped, withoutValues) = (count - 1, dropped + 1, max(withoutValues - 1, 0))
+        if dropped == Self.chunkCount {
+            chunks.removeFirst()
+            dropped = 0
+        }
+        oldest = count > 0 ? WriteRecord.head(of: self[0]).time : .max
     }
 
     func isExpired(at time: UInt64) -> Bool { time > oldest && time - oldest > settings.milliseconds * 1_000_000 }

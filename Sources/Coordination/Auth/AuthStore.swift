@@ -19,6 +19,8 @@ public struct AuthStore: Hashable, Sendable {
     public init() {}
 
     /// Whether nothing was ever changed. Such a store is not written into snapshots.
+    public var tokenCount: Int { tokens.count }
+
     var isPristine: Bool { self == AuthStore() }
 
     public subscript(user: UserName) -> AuthUser? {

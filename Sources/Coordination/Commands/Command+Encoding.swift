@@ -86,7 +86,7 @@ extension Command {
             bytes.begin(.migration)
             command.encode(to: &bytes)
         case .policy(let command):
-            bytes.begin(.policy)
+            if case .reclaim = command { bytes.begin(.reclaim) } else { bytes.begin(.policy) }
             command.encode(to: &bytes)
         case .attributed(let origin, let command):
             let encoded = command.encode()

@@ -1,4 +1,4 @@
-internal import MVCC
+public import MVCC
 
 /// Finds commands that make the store larger. All others also work when it is full: deletions, compactions, and whatever releases something.
 extension Command {
@@ -36,16 +36,18 @@ extension RegistryCommand {
 }
 
 extension Transaction {
-    /// Whether any branch writes, including nested transactions.
-    fileprivate var hasPuts: Bool { (success + failure).contains(where: \.isPut) }
+    /// The puts of both branches, including nested transactions.
+    public var putCount: Int { success.reduce(0) { $0 + $1.putCount } + failure.reduce(0) { $0 + $1.putCount } }
+
+    fileprivate var hasPuts: Bool { putCount > 0 }
 }
 
 extension Operation {
-    fileprivate var isPut: Bool {
+    fileprivate var putCount: Int {
         switch self {
-        case .put: true
-        case .range, .deleteRange: false
-        case .transaction(let nested): nested.hasPuts
+        case .put: 1
+        case .range, .deleteRange: 0
+        case .transaction(let nested): nested.putCount
         }
     }
 }

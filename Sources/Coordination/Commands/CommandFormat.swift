@@ -29,6 +29,7 @@ enum CommandFormat {
         case policy = 23
         /// An origin, followed by a complete command of a client.
         case attributed = 24
+        case reclaim = 25
         /// A principal, followed by a complete command of a client.
         case authorised = 32
         case authEnable = 33
@@ -75,7 +76,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed:
+            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim:
             1
         }
     }
@@ -93,6 +94,7 @@ enum CommandFormat {
             .unique, .partitions:
             2
         case .migration, .policy, .attributed: 4
+        case .reclaim: Reclaim.featureLevel
         }
     }
 

@@ -5,7 +5,7 @@ internal import MVCC
 extension ClientRequestTable {
     static let shardCount = ShardedMap<UInt64, RequestingClient>.shardCount
 
-    var isPristine: Bool { issued == 0 && names.count == 0 }
+    var isPristine: Bool { issued == 0 && names.count == 0 && removedNames.count == 0 }
 
     /// The clients and named requests of a shard; nil if there are none.
     func encode(shard: Int) -> [UInt8]? {

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -10,8 +14,16 @@ public struct ClientRequestTable: Sendable {
     public internal(set) var issued: UInt64 = 0
     /// How many results are stored for each client. All members must use the same number.
     var resultsKept = ClientRequestLimits.sequencesMax
+    /// The same holds for this limit. Tests lower it.
+    var clientsMax = ClientRequestLimits.clientsMax
     /// The bytes of all records.
     public private(set) var bytes = 0
+    /// What each user has in the table. It follows from the records.
+    private(set) var shares: [UserName: Share] = [:]
+    public private(set) var total = Usage()
+    /// Named requests that an operator has removed before their expiry.
+    var removedNames = RemovedNames()
+    /// Each client is here once, and in the heap of its user, with a deadline that may have moved on since.
     private var idle = DeadlineHeap<UInt64>()
     private var expiring = DeadlineHeap<OperationName>()
 
@@ -22,7 +34,39 @@ public struct ClientRequestTable: Sendable {
         case rejected(RegistryError)
     }
 
+    /// Numbers of entries, and their memory with the stored results.
+    public struct Usage: Hashable, Sendable {
+        public internal(set) var clients = 0
+        public internal(set) var clientBytes = 0
+        public internal(set) var names = 0
+        public internal(set) var nameBytes = 0
+
+        /// The memory of an entry in its shard and in the heaps, beside the bytes of its records.
+        static let overheadBytes = 176
+    }
+
+    struct Share: Sendable {
+        var usage = Usage()
+        var idle = DeadlineHeap<UInt64>()
+    }
+
     public init() {}
+
+    public func usage(of user: UserName) -> Usage { shares[user]?.usage ?? Usage() }
+
+    var clientMemoryBytes: Int { total.clientBytes }
+
+    var nameMemoryBytes: Int { total.nameBytes + removedNames.memoryBytes }
+
+    /// Whether a named request is stored that expired more than this many nanoseconds ago.
+    public func hasExpiredNames(at time: UInt64, behind: UInt64) -> Bool {
+        expiring.firstDeadline.map { $0 < time - min(time, behind) } ?? false
+    }
+
+    /// Whether a request with this ID would add a record.
+    public func isNew(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> Bool {
+        recall(id, of: user, at: time) == .unknown
+    }
 
     public var clientCount: Int { clients.count }
     public var nameCount: Int { names.count }
@@ -31,6 +75,9 @@ public struct ClientRequestTable: Sendable {
     func recall(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> Recollection {
         switch id {
         case .issued(let number, let sequence):
+            #if Mutations
+                if clients[number] == nil, hasMutation(.executesForRemovedClient) { return .unknown }
+            #endif
             guard let client = clients[number], client.user.mayBe(user), sequence > client.floor else {
                 return .rejected(
                     RegistryError(
@@ -53,7 +100,13 @@ public struct ClientRequestTable: Sendable {
                         current: Int64(clamping: time / 1_000_000)))
             }
             let known = names[OperationName(text: text)]?.first { $0.user.mayBe(user) && $0.expires > time }
-            guard let known else { return .unknown }
+            guard let known else {
+                guard removedNames.contains(text, expires: expires) else { return .unknown }
+                return .rejected(
+                    RegistryError(
+                        .operationForgotten,
+                        "an operator removed the request ID: whether the request was applied is unknown"))
+            }
             guard known.expires == expires else {
                 return .rejected(RegistryError(.operationMismatch, "the operation's id was used with another expiry"))
             }
@@ -81,22 +134,23 @@ public struct ClientRequestTable: Sendable {
         switch id {
         case .issued(let client, let sequence):
             // The number of results per client is limited, so this can remove others and free their bytes.
-            guard let freed = clients.change(client, { $0.remember(sequence, record, kept: resultsKept) }) else {
-                return
-            }
-            bytes += record.bytes - freed
+            let kept = resultsKept
+            guard let (owner, freed) = clients.change(client, { ($0.user, $0.remember(sequence, record, kept: kept)) })
+            else { return }
+            count(clients: 0, bytes: record.bytes - freed, of: owner)
         case .named(let text, let expires):
             insert(OperationName(text: text), NamedOperation(user: user, expires: expires, record: record))
         }
     }
 
     /// Issues the next client ID.
-    mutating func open(for user: UserName, at time: UInt64) -> Result<UInt64, RegistryError> {
-        guard clients.count < ClientRequestLimits.clientsMax else {
+    ///
+    /// - Parameter evicts: whether a full table gives way: the user with the most IDs loses the one that has been idle longest.
+    mutating func open(for user: UserName, at time: UInt64, evicts: Bool) -> Result<UInt64, RegistryError> {
+        if evicts, clients.count >= clientsMax, let largest = largestUser(by: \.clients) { evictClient(of: largest) }
+        guard clients.count < clientsMax else {
             return .failure(
-                RegistryError(
-                    .limit, "as many clients have an id as may have one", current: Int64(ClientRequestLimits.clientsMax)
-                ))
+                RegistryError(.limit, "as many clients have an id as may have one", current: Int64(clientsMax)))
         }
         issued += 1
         insert(issued, RequestingClient(user: user, idleUntil: Self.idleUntil(time)))
@@ -105,46 +159,106 @@ public struct ClientRequestTable: Sendable {
 
     /// Removes a client of this user. Returns whether it existed.
     mutating func close(_ number: UInt64, of user: UserName) -> Bool {
-        guard let client = clients[number], client.user.mayBe(user) else { return false }
-        clients.remove(number)
-        bytes -= client.bytes
+        guard clients[number]?.user.mayBe(user) == true else { return false }
+        removeClient(number)
         return true
     }
 
     /// Records that a client is active, and removes the results that it has acknowledged.
-    mutating func touch(_ number: UInt64, of user: UserName, acknowledged: UInt64, at time: UInt64) {
-        let until = Self.idleUntil(time)
-        // Not for every request, because each new deadline is another element in the heap.
-        var isLater = false
-        let freed = clients.change(number) { client in
-            guard client.user.mayBe(user) else { return 0 }
-            if until - min(client.idleUntil, until) >= ClientRequestLimits.idleNanoseconds / 8 {
-                client.idleUntil = until
-                isLater = true
-            }
-            return client.forget(through: acknowledged)
+    ///
+    /// - Parameter isExact: whether the time counts to the second, as evictions need it, or in steps of three hours.
+    mutating func touch(_ number: UInt64, of user: UserName, acknowledged: UInt64, at time: UInt64, isExact: Bool) {
+        let (until, step) = (Self.idleUntil(time), isExact ? 1_000_000_000 : ClientRequestLimits.idleNanoseconds / 8)
+        let change = clients.change(number) { client -> (owner: UserName, freed: Int) in
+            guard client.user.mayBe(user) else { return (user, 0) }
+            if until - min(client.idleUntil, until) >= step { client.idleUntil = until }
+            return (client.user, client.forget(through: acknowledged))
         }
-        bytes -= freed ?? 0
-        if isLater { idle.add(number, at: until) }
+        if let change, change.freed > 0 { count(clients: 0, bytes: -change.freed, of: change.owner) }
     }
 
     /// Removes some of the expired records.
-    mutating func forget(dueBy time: UInt64) {
-        var left = ClientRequestLimits.forgottenMax
+    mutating func forget(dueBy time: UInt64, atMost count: Int = ClientRequestLimits.forgottenMax) {
+        var left = count
         while left > 0, let (name, deadline) = expiring.take(dueBy: time) {
-            guard let known = names[name], let place = known.firstIndex(where: { $0.expires == deadline }) else {
-                continue
-            }
-            bytes -= known[place].record.bytes
-            if known.count == 1 { names.remove(name) } else { _ = names.change(name) { $0.remove(at: place) } }
+            guard let place = names[name]?.firstIndex(where: { $0.expires == deadline }) else { continue }
+            removeName(name, at: place)
             left -= 1
         }
         while left > 0, let (number, deadline) = idle.take(dueBy: time) {
-            guard let client = clients[number], client.idleUntil == deadline else { continue }
-            clients.remove(number)
-            bytes -= client.bytes
+            guard let until = clients[number]?.idleUntil else { continue }
+            guard until == deadline else {
+                idle.add(number, at: until)
+                continue
+            }
+            removeClient(number)
             left -= 1
         }
+        removedNames.forget(dueBy: time)
+    }
+
+    // MARK: Making room
+
+    /// Later requests of the clients that go are not executed, and their outcome is unknown.
+    mutating func evictClients(toBytes kept: Int) {
+        var left = ClientRequestLimits.evictedMax
+        while left > 0, total.clientBytes > kept, let user = largestUser(by: \.clientBytes) {
+            // Finding the user takes time in proportion to the number of users.
+            for _ in 0..<min(left, usage(of: user).clients / 64 + 1) where total.clientBytes > kept {
+                evictClient(of: user)
+                left -= 1
+            }
+        }
+    }
+
+    private func largestUser(by amount: (Usage) -> Int) -> UserName? {
+        shares.max { (amount($0.value.usage), $0.key) < (amount($1.value.usage), $1.key) }?.key
+    }
+
+    private mutating func evictClient(of user: UserName) {
+        while let (number, deadline) = shares[user]?.idle.take(dueBy: .max) {
+            guard let until = clients[number]?.idleUntil else { continue }
+            if until == deadline { return removeClient(number) }
+            shares[user]?.idle.add(number, at: until)
+        }
+    }
+
+    /// - Parameter user: nil for all.
+    mutating func removeClients(of user: UserName?) {
+        for shard in clients.shards {
+            for (number, client) in shard where user == nil || client.user == user { removeClient(number) }
+        }
+    }
+
+    /// A hash of each ID stays until they have expired, so that none is executed a second time.
+    mutating func removeNames(of user: UserName?, at time: UInt64) -> RegistryError? {
+        guard removedNames.count + (user.map { usage(of: $0) } ?? total).names <= RemovedNames.countMax else {
+            return RegistryError(
+                .limit, "too many request IDs were removed within a day; retry when they have expired",
+                current: Int64(RemovedNames.countMax))
+        }
+        var removed: [(text: [UInt8], expires: UInt64)] = []
+        for shard in names.shards {
+            for (name, operations) in shard {
+                for (place, operation) in operations.enumerated().reversed() where user == nil || operation.user == user
+                {
+                    if operation.expires > time { removed.append((name.text, operation.expires)) }
+                    removeName(name, at: place)
+                }
+            }
+        }
+        #if Mutations
+            if !removed.isEmpty, hasMutation(.forgetsRemovedRequestIDs) { removed = [] }
+        #endif
+        removedNames.add(removed)
+        // Stale elements would make this member differ from one that began with a snapshot.
+        expiring = DeadlineHeap()
+        for shard in names.shards {
+            for (name, operations) in shard {
+                for operation in operations { expiring.add(name, at: operation.expires) }
+            }
+        }
+        return nil
     }
 
     private static func idleUntil(_ time: UInt64) -> UInt64 {
@@ -152,64 +266,54 @@ public struct ClientRequestTable: Sendable {
         return overflow ? .max : sum
     }
 
-    // MARK: Insertion
+    // MARK: Insertion and removal
 
     mutating func insert(_ number: UInt64, _ client: RequestingClient) {
         clients.set(number, client)
-        bytes += client.bytes
+        count(clients: 1, bytes: client.bytes, of: client.user)
         idle.add(number, at: client.idleUntil)
+        shares[client.user]?.idle.add(number, at: client.idleUntil)
     }
 
     mutating func insert(_ name: OperationName, _ operation: NamedOperation) {
         if names.change(name, { $0.append(operation) }) == nil { names.set(name, [operation]) }
-        bytes += operation.record.bytes
+        count(name, operation, sign: 1)
         expiring.add(name, at: operation.expires)
     }
-}
 
-/// Items with deadlines, the earliest first. Items with the same deadline are in their own order,
-/// so that every member removes them in the same order.
-struct DeadlineHeap<Item: Comparable & Sendable>: Sendable {
-    private struct Entry: Comparable, Sendable {
-        var deadline: UInt64
-        var item: Item
-
-        static func < (a: Self, b: Self) -> Bool { (a.deadline, a.item) < (b.deadline, b.item) }
+    private mutating func removeClient(_ number: UInt64) {
+        guard let client = clients.remove(number) else { return }
+        count(clients: -1, bytes: -client.bytes, of: client.user)
+        let (clients, own) = (clients, usage(of: client.user).clients)
+        idle.prune(liveCount: clients.count) { clients[$0] != nil }
+        shares[client.user]?.idle.prune(liveCount: own) { clients[$0] != nil }
     }
 
-    private var entries: [Entry] = []
+    private mutating func removeName(_ name: OperationName, at place: Int) {
+        guard let (operation, isLast) = names.change(name, { ($0.remove(at: place), $0.isEmpty) }) else { return }
+        if isLast { names.remove(name) }
+        count(name, operation, sign: -1)
+    }
 
-    mutating func add(_ item: Item, at deadline: UInt64) {
-        entries.append(Entry(deadline: deadline, item: item))
-        var child = entries.count - 1
-        while child > 0, entries[child] < entries[(child - 1) / 2] {
-            entries.swapAt(child, (child - 1) / 2)
-            child = (child - 1) / 2
+    private mutating func count(clients: Int, bytes: Int, of user: UserName) {
+        self.bytes += bytes
+        change(of: user) {
+            $0.clients += clients
+            $0.clientBytes += bytes + clients * Usage.overheadBytes
         }
     }
 
-    /// Removes and returns the first item, if it is due by `time`.
-    mutating func take(dueBy time: UInt64) -> (item: Item, deadline: UInt64)? {
-        guard let first = entries.first, first.deadline <= time else { return nil }
-        let last = entries.removeLast()
-        if !entries.isEmpty {
-            entries[0] = last
-            sink()
+    private mutating func count(_ name: OperationName, _ operation: NamedOperation, sign: Int) {
+        bytes += sign * operation.record.bytes
+        change(of: operation.user) {
+            $0.names += sign
+            $0.nameBytes += sign * (operation.record.bytes + name.text.count + Usage.overheadBytes)
         }
-        return (first.item, first.deadline)
     }
 
-    private mutating func sink() {
-        var parent = 0
-        while true {
-            var least = parent
-            for child in [2 * parent + 1, 2 * parent + 2]
-            where child < entries.count && entries[child] < entries[least] {
-                least = child
-            }
-            guard least != parent else { return }
-            entries.swapAt(parent, least)
-            parent = least
-        }
+    private mutating func change(of user: UserName, _ body: (inout Usage) -> Void) {
+        body(&total)
+        body(&shares[user, default: Share()].usage)
+        if usage(of: user) == Usage() { shares[user] = nil }
     }
 }

@@ -30,7 +30,7 @@ extension CoordinationState {
             return rejection(of: conditions.fences, at: time).map { .decided(rejected($0)) } ?? .open(nil)
         }
         if case .issued(let client, _) = id {
-            operations.touch(client, of: user, acknowledged: conditions.acknowledged, at: time)
+            operations.touch(client, of: user, acknowledged: conditions.acknowledged, at: time, isExact: mayReclaim)
         }
         switch operations.recall(id, of: user, at: time) {
         case .rejected(let rejection): return .decided(rejected(rejection))
@@ -79,7 +79,7 @@ extension CoordinationState {
         operations.forget(dueBy: time)
         switch command {
         case .open:
-            switch operations.open(for: user, at: time) {
+            switch operations.open(for: user, at: time, evicts: mayReclaim) {
             case .success(let client): return finish(.operation(.opened(client: client)), at: place, about: payload)
             case .failure(let rejection): return finish(.rejected(rejection), at: place, about: payload)
             }

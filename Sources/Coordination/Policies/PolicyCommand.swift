@@ -6,6 +6,8 @@ public enum PolicyCommand: Hashable, Sendable {
     case audit(AuditSettings)
     /// Sets all limits of a quota. One without limits is deleted.
     case quota(Quota)
+    /// It has a kind of its own in the log, for its feature level.
+    case reclaim(Reclaim)
 
     /// The maximum length of a prefix or a user's name.
     public static let nameBytesMax = 1_024
@@ -18,6 +20,7 @@ public enum PolicyCommand: Hashable, Sendable {
         case .quota(let quota):
             bytes.append(2)
             quota.encode(to: &bytes)
+        case .reclaim(let reclaim): reclaim.encode(to: &bytes)
         }
     }
 
@@ -45,8 +48,10 @@ extension CoordinationState {
     mutating func apply(_ command: PolicyCommand, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
         let rejection =
             switch command {
-            case .audit(let settings): audit.configure(settings, at: time(at: place), revision: revision)
+            case .audit(let settings):
+                audit.configure(settings, at: time(at: place), revision: revision, sparesRecords: mayReclaim)
             case .quota(let quota): quotas.set(quota, in: view)
+            case .reclaim(let reclaim): apply(reclaim, at: place)
             }
         return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)
     }

@@ -199,12 +199,15 @@ public struct StateSnapshotDecoder: Sendable {
         case .quotas where quotas == nil: quotas = try QuotaTable(&reader)
         case .audit where audit == nil: audit = try AuditLog(settings: &reader)
         case .auditRecords where audit != nil: try audit?.readRecords(&reader)
+        case .auditLosses where audit != nil: try audit?.readLosses(&reader)
+        case .removedNames where operations?.removedNames.count == 0:
+            operations?.removedNames = try RemovedNames(&reader)
         case .issued where operations == nil:
             operations = ClientRequestTable()
             operations?.issued = try reader.varint()
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
-            .pledges, .migration, .quotas, .audit, .auditRecords, .end:
+            .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

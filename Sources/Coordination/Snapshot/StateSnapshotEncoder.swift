@@ -33,6 +33,7 @@ public struct StateSnapshotEncoder: Sendable {
             issued.appendVarint(operations.issued)
             head.append(section: .issued, issued)
         }
+        if operations.removedNames.count > 0 { head.append(section: .removedNames, operations.removedNames.encode()) }
         if !state.alarms.raised.isEmpty { head.append(section: .alarms, Self.alarms(of: state)) }
         if !state.registryHistory.isPristine { head.append(section: .registryHistory, Self.registryHistory(of: state)) }
         if !state.members.pledges.isEmpty { head.append(section: .pledges, Self.pledges(of: state)) }
@@ -41,6 +42,7 @@ public struct StateSnapshotEncoder: Sendable {
         if !state.quotas.isEmpty { head.append(section: .quotas, state.quotas.encode()) }
         audit = state.audit
         if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }
+        if let losses = audit.encodeLosses() { head.append(section: .auditLosses, losses) }
         checksum.add(head)
         store =
             if case .copying(let copy) = state.migration { SnapshotEncoder(copy.view) } else {

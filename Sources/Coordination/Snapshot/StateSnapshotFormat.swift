@@ -19,6 +19,8 @@
 ///     quotas:  each ``Quota``, in the order of the table                absent if there is none
 ///     audit:   number of the last record (varint) · settings of each range     absent if no range was ever audited
 ///     audit records: position of a range (1 byte) · ``WriteRecord``s, each with its length; about a megabyte in each section
+///     removed names: last expiry · hash of each (8 bytes each, ascending)     absent if there is none; from feature level 5
+///     audit losses: for each range, the time of the newest record that was deleted early, or 0 (varints)     the same
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
 /// without that part, its state would differ from that of other members.
@@ -41,6 +43,8 @@ enum StateSnapshotFormat {
         case quotas = 19
         case audit = 20
         case auditRecords = 21
+        case removedNames = 22
+        case auditLosses = 23
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

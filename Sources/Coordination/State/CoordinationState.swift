@@ -315,7 +315,9 @@ public struct CoordinationState: Sendable {
             result = outcome.result.map(registry.commandResult)
         }
         if !quotas.isEmpty { quotas.note(outcome.changes) }
-        if audit.isRecording { audit.note(outcome.changes, deletion: deletion, at: time(at: place)) }
+        if audit.isRecording {
+            audit.note(outcome.changes, deletion: deletion, at: time(at: place), sparesRecords: mayReclaim)
+        }
         if place.purpose != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)
         return .done(Outcome(result: result, revision: outcome.revision, changes: outcome.changes))
@@ -324,10 +326,17 @@ public struct CoordinationState: Sendable {
     /// Compacts the registries' keys automatically, in the entry that completes a part of their history. No client can request this.
     private mutating func forgetRegistryHistory(_ outcome: WriteOutcome, _ hash: inout StableHash) {
         guard let floor = registryHistory.note(outcome.changes, at: outcome.revision) else { return }
-        // This fails if a restore has already compacted more.
-        _ = store.apply(.compact(Compaction(revision: floor)), by: .registry, leaseExists: { _ in false })
+        compactRegistries(before: floor)
         hash.add(UInt64(bitPattern: floor.number))
     }
+
+    /// Does nothing if more is compacted already.
+    mutating func compactRegistries(before floor: Revision) {
+        _ = store.apply(.compact(Compaction(revision: floor)), by: .registry, leaseExists: { _ in false })
+    }
+
+    /// Whether every member knows ``Reclaim``, and the rules of its feature level apply.
+    public var mayReclaim: Bool { featureLevel >= Reclaim.featureLevel }
 
     /// Deletes the keys of leases that end, at one revision, and makes the registries' changes that follow from it.
     mutating func delete(_ keys: [[UInt8]], at place: Place, _ budget: inout Int) -> ApplyProgress {

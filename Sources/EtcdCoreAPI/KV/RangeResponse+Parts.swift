@@ -9,9 +9,9 @@ extension RangeResponse {
         bytes.appendElement(1, header)
     }
 
-    /// Appends one element of `kvs`.
-    public static func encodeElement(_ element: BorrowedKeyValue, to bytes: inout [UInt8]) {
-        bytes.appendMessage(2) { element.encode(to: &$0) }
+    /// Appends one element of `kvs`, or of another field with keys and values.
+    public static func encodeElement(_ element: BorrowedKeyValue, field: Int = 2, to bytes: inout [UInt8]) {
+        bytes.appendMessage(field) { element.encode(to: &$0) }
     }
 
     /// Appends one element of `kvs`.

@@ -73,6 +73,7 @@ extension EtcdMethod {
         case .auditRead: ["/holdfast/v1/audit/read"]
         case .quotasSet: ["/holdfast/v1/quotas/set"]
         case .quotasList: ["/holdfast/v1/quotas/list"]
+        case .quotasClear: ["/holdfast/v1/quotas/clear"]
         case .locksAcquire: ["/holdfast/v1/locks/acquire"]
         case .locksWait: ["/holdfast/v1/locks/wait"]
         case .locksRelease: ["/holdfast/v1/locks/release"]

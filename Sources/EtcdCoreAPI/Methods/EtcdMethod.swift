@@ -132,6 +132,7 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     // holdfast.v1.Quotas
     case quotasSet = "/holdfast.v1.Quotas/Set"
     case quotasList = "/holdfast.v1.Quotas/List"
+    case quotasClear = "/holdfast.v1.Quotas/Clear"
 
     // grpc.health.v1.Health
     case healthCheck = "/grpc.health.v1.Health/Check"

@@ -41,7 +41,10 @@ public struct ServerConnection: ~Copyable {
     /// The memory that open calls use, in bytes.
     public internal(set) var callBytes = 0
     /// The memory that the owner allows for the calls and incomplete messages of this connection together, in bytes.
-    public var bytesAllowed = Int.max
+    /// Responses that wait may take as much again before new calls are refused.
+    public var bytesAllowed = Int.max {
+        didSet { http.queueMemoryAllowed = max(bytesAllowed, 1) }
+    }
     var checkedAt: UInt64
 
     var responseHeaders: PreparedFields

@@ -49,6 +49,15 @@ extension Connection {
         queuedBytes <= limits.sendQueueBytesMax || queuedBytesBesideLargest() <= limits.sendQueueBytesMax
     }
 
+    mutating func hasQueueRoomForStream() -> Bool {
+        guard queueMemoryAllowed > 0 else { return hasQueueRoom() }
+        let most = max(queueMemoryAllowed, limits.sendQueueBytesMax) &- queues.count &* Self.queueBytes
+        return queuedBytes <= most || queuedBytesBesideLargest() <= most
+    }
+
+    /// The memory of a stream with a queue and trailers, beside its data.
+    private static var queueBytes: Int { 512 }
+
     mutating func hasQueueRoom(_ slot: Int) -> Bool {
         let own = hasQueue(slot) ? queues[Int(streams[slot].queue)].bytes : 0
         return own <= limits.sendQueueBytesMax && hasQueueRoom()

@@ -139,7 +139,7 @@ extension Connection {
         guard let slot = sendingSlot(stream) else { return .gone }
         let count = 5 &+ body.count
         guard canWriteAtOnce(slot, count) else {
-            guard hasQueueRoom(slot) else { return .rejected }
+            guard !limits.rejectsData || hasQueueRoom(slot) else { return .rejected }
             writePrepared(slot, &headers, endStream: false)
             var start: [UInt8] = [prefix.0]
             start.appendBigEndian(prefix.1)

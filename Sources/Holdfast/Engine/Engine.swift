@@ -2,6 +2,7 @@ internal import ClientCore
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Protobuf
 internal import Reactor
@@ -110,7 +111,20 @@ final class Engine {
         feed(.tick)
     }
 
-    func stop() { loop.stop() }
+    /// Gives the client ID back first. If that takes too long, the cluster removes it later by itself.
+    func stop() {
+        guard router.isReached, let client = numbering.close() else { return loop.stop() }
+        var message = CloseRequest()
+        message.client = client
+        let request = CallRequest(
+            method: .operationsClose, message: message.encoded(), timeout: Self.closeTimeout, isRepeatable: true,
+            grants: FencingContext())
+        _ = beginOwn(request) { [unowned self] _ in loop.stop() }
+        // A new login would have the timeout of ordinary requests.
+        loop.schedule(after: Self.closeTimeout) { [unowned self] in loop.stop() }
+    }
+
+    private static let closeTimeout: Duration = .milliseconds(500)
 
     /// Ends all calls and connections, because ``HoldfastClient/run()`` ends.
     func close() {

@@ -73,6 +73,13 @@ struct RequestIDAllocator {
 
     mutating func giveUp(_ number: UInt64) { change { $0.giveUp(number) } }
 
+    /// Gives up the client ID, and returns it. Nil while a write has an unknown outcome, for which somebody may still ask.
+    mutating func close() -> UInt64? {
+        guard case .open(let numbers) = state, numbers.isSettled else { return nil }
+        state = .unopened
+        return numbers.client
+    }
+
     /// The cluster no longer knows the client ID.
     mutating func forget(_ number: UInt64) { state = .unopened }
 

@@ -118,6 +118,12 @@ public struct MemberReport: DescribedMessage {
     public var problems: [Finding] = []
     /// The time of the member's last verified backup; 0 if there is none.
     public var backupUnixSeconds: UInt64 = 0
+    /// The limit for `residentBytes`; 0 if there is none.
+    public var memoryLimitBytes: UInt64 = 0
+    /// How much of its share of that limit the store takes. At 100 writes fail.
+    public var storeMemoryPercent: UInt64 = 0
+    /// Whether the member's NOSPACE alarm must stay for lack of memory.
+    public var outOfMemory = false
 
     public init() {}
 
@@ -129,6 +135,9 @@ public struct MemberReport: DescribedMessage {
         .uint64(8, "resident_bytes", \.residentBytes), .uint64(9, "watchers", \.watchers),
         .uint64s(10, "durations", \.durations), .uint64(11, "failures", \.failures),
         .messages(12, "problems", \.problems), .uint64(13, "backup_unix_seconds", \.backupUnixSeconds),
+        .uint64(14, "memory_limit_bytes", \.memoryLimitBytes),
+        .uint64(15, "store_memory_percent", \.storeMemoryPercent),
+        .bool(16, "out_of_memory", \.outOfMemory),
     ]
 }
 

@@ -16,6 +16,8 @@ public struct AuditedRange: DescribedMessage {
     /// Only in responses.
     public var records: UInt64 = 0
     public var usedBytes: UInt64 = 0
+    /// Records up to this time were deleted before their age, for lack of room; 0 if none is missing.
+    public var lostThroughUnixMilliseconds: UInt64 = 0
 
     public init() {}
 
@@ -24,7 +26,20 @@ public struct AuditedRange: DescribedMessage {
         .bytes(1, "prefix", \.prefix), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "bytes", \.bytes),
         .bool(4, "values", \.values), .bool(5, "disabled", \.disabled), .uint64(6, "records", \.records),
         .uint64(7, "used_bytes", \.usedBytes),
+        .uint64(8, "lost_through_unix_milliseconds", \.lostThroughUnixMilliseconds),
     ]
+}
+
+public struct ClearTableRequest: DescribedMessage {
+    /// client-ids, request-ids, tokens, audit or waiting-calls. The last are those of the member that responds.
+    public var table = ""
+    /// Only what this user has in it; empty for all.
+    public var user = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ClearTableRequest"
+    public static let fields: MessageFields<Self> = [.string(1, "table", \.table), .string(2, "user", \.user)]
 }
 
 public struct PolicyListRequest: DescribedMessage {
@@ -89,13 +104,15 @@ public struct ReadAuditResponse: DescribedMessage {
     public var next: UInt64 = 0
     /// Whether writes to all these keys are being recorded.
     public var audited = false
+    /// Records up to this time were deleted before their age, for lack of room; 0 if none is missing.
+    public var lostThroughUnixMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.ReadAuditResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "entries", \.entries), .uint64(3, "next", \.next),
-        .bool(4, "audited", \.audited),
+        .bool(4, "audited", \.audited), .uint64(5, "lost_through_unix_milliseconds", \.lostThroughUnixMilliseconds),
     ]
 }
 

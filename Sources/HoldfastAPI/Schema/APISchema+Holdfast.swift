@@ -57,7 +57,7 @@ extension APISchema {
     private static let messagesOfPolicies = [
         AuditedRange.descriptor, PolicyListRequest.descriptor, PolicyResponse.descriptor, AuditedRanges.descriptor,
         ReadAuditRequest.descriptor, ReadAuditResponse.descriptor, AuditEntry.descriptor, TenantQuota.descriptor,
-        TenantQuotas.descriptor,
+        TenantQuotas.descriptor, ClearTableRequest.descriptor,
     ]
 
     private static let messagesOfTopics = [

@@ -88,6 +88,7 @@ extension EtcdMethod {
         case .auditRead: Messages(ReadAuditRequest.name, ReadAuditResponse.name)
         case .quotasSet: Messages(TenantQuota.name, PolicyResponse.name)
         case .quotasList: Messages(PolicyListRequest.name, TenantQuotas.name)
+        case .quotasClear: Messages(ClearTableRequest.name, PolicyResponse.name)
         case .locksAcquire: Messages(AcquireRequest.name, AcquireResponse.name)
         case .locksWait, .locksRelease: Messages(PlaceRequest.name, PlaceResponse.name)
         case .locksDescribe: Messages(DescribeLockRequest.name, DescribeLockResponse.name)

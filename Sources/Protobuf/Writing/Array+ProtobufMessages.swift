@@ -8,10 +8,21 @@ extension [UInt8] {
     /// which costs less than computing every size beforehand.
     @inlinable
     public mutating func appendMessage(_ number: Int, _ body: (inout [UInt8]) -> Void) {
+        let start = beginMessage(number)
+        body(&self)
+        endMessage(begunAt: start)
+    }
+
+    /// For a body that is appended in several steps. Returns its position, for ``endMessage(begunAt:)``.
+    @inlinable @inline(__always)
+    public mutating func beginMessage(_ number: Int) -> Int {
         appendTag(number, .lengthDelimited)
         append(0)
-        let start = count
-        body(&self)
+        return count
+    }
+
+    @inlinable @inline(__always)
+    public mutating func endMessage(begunAt start: Int) {
         let length = count - start
         if length < 0x80 {
             self[start - 1] = UInt8(truncatingIfNeeded: length)

@@ -24,10 +24,14 @@ public struct Options: Sendable {
     public var snapshotEntriesMin: UInt64 = 10_000
     /// … and this many bytes, or half the size of the last snapshot if that is more. Four times as many bytes are sufficient without the entries.
     public var snapshotBytesMin: UInt64 = 64 << 20
+    /// A snapshot is also taken when the log since the last one would take this much memory: a start reads all of it at once.
+    public var logBytesMax = UInt64.max
     /// Number of applied entries that stay in memory for lagging members. Members further behind get a snapshot.
     public var retainedEntriesMax: UInt64 = 50_000
     /// Bytes of applied entries that stay in memory.
     public var retainedBytesMax = 16 << 20
+    /// For members that are catching up, the log may take this many times as much.
+    public var retainedStretch = 16
     /// Maximum size of the pieces in which a snapshot is encoded and sent.
     public var snapshotChunkBytes = 256 << 10
     /// The consensus core's own limits. Its timeouts and chunk size are set from the options here.

@@ -33,7 +33,7 @@ extension ReplicaNode {
         var isSwept = false
         if !isApplyUnfinished {
             scrub(&effects)
-            isSwept = isSweepingLate || state.sweep(budget: Self.sweepBudget)
+            isSwept = isSweepingLate || state.sweep(budget: max(Self.sweepBudget, 2 * (options.applyBudget - budget)))
             takeSnapshotIfDue(&effects)
             writeSnapshot(&effects)
             trimLog(&effects)
@@ -51,7 +51,7 @@ extension ReplicaNode {
         return isLate
     }
 
-    /// Maximum number of old versions that one step removes after a compaction.
+    /// How many old versions one step removes after a compaction. A step that has applied much removes more, so that the sweep keeps up.
     private static let sweepBudget = 2_000
 
     /// Applies one entry or a part of it. Returns false while the entry is unfinished.
@@ -95,8 +95,14 @@ extension ReplicaNode {
         case .done(let outcome):
             isApplyUnfinished = false
             if case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
+            let results = effects.results.count
             respond(entry, outcome, &effects)
             if mode == .failed { budget = 0 }
+            // Such a result keeps this state until its owner has it, and later entries would copy what they change.
+            if effects.results.count > results, case .success(let result) = outcome.result, result.readSize.hasDeferred
+            {
+                budget = 0
+            }
             return true
         }
     }
@@ -156,7 +162,7 @@ extension ReplicaNode {
     /// Without them, a member would need one snapshot after another while there are writes.
     @inline(__always)
     private var trimCeiling: LogIndex {
-        guard raft.facts.isLeader, retained.bytes < Self.retainedStretch * options.retainedBytesMax else {
+        guard raft.facts.isLeader, retained.bytes < options.retainedStretch * options.retainedBytesMax else {
             return raft.appliedIndex
         }
         var ceiling = raft.appliedIndex
@@ -175,7 +181,4 @@ extension ReplicaNode {
     func isMoving(_ member: MemberID) -> Bool {
         followers.isMoving(member, at: ticks, timeLimit: 2 * UInt64(options.electionTicks))
     }
-
-    /// For members that are catching up, the log may use this many times its usual memory.
-    private static let retainedStretch = 16
 }

@@ -11,7 +11,7 @@ struct RetainedLog: Sendable {
 
     /// A run is a sixteenth of the limit, so what stays is never much less than the limit.
     private static let runsRetained = 16
-    private static let entryOverheadBytes = 128
+    static let entryOverheadBytes = 128
 
     private let entriesMax: UInt64
     private let bytesMax: Int

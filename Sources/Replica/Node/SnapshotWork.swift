@@ -67,6 +67,7 @@ struct SnapshotWork: Sendable {
     @inline(__always)
     func isDue(_ options: Options) -> Bool {
         guard writing == nil, restoring == nil else { return false }
+        if bytesSince + entriesSince * UInt64(RetainedLog.entryOverheadBytes) >= options.logBytesMax { return true }
         let bytesWanted = max(options.snapshotBytesMin, UInt64(latestBytes / 2))
         if bytesSince / Self.bytesStretch >= bytesWanted { return true }
         return entriesSince >= options.snapshotEntriesMin && bytesSince >= bytesWanted

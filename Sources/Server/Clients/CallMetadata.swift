@@ -50,9 +50,3 @@ extension Metadata {
         append("holdfast-outcome", outcome.rawValue)
     }
 }
-
-extension Status {
-    /// The request may have been a write that was applied: only its response is lost.
-    static let lostResponse = Status(
-        .resourceExhausted, "holdfast: the client reads its responses too slowly, and too many wait")
-}

@@ -24,9 +24,7 @@ protocol CallTransport: AnyObject {
 
     // MARK: Responses
 
-    /// Whether to call ``respond(_:_:trailing:)`` with a message of this size. If not, too many responses wait.
-    func mayRespond(_ call: CallID, bytes: Int) -> Bool
-    /// Sends the only message and status OK, and ends the call.
+    /// Sends the only message and status OK, and ends the call. It is never rejected: a response is produced only when there is room.
     func respond(_ call: CallID, _ message: [UInt8], trailing: Metadata?)
     func sendInitialMetadata(_ call: CallID)
     func sendMessage(_ call: CallID, _ message: [UInt8]) -> SendOutcome
@@ -64,6 +62,8 @@ protocol CallTransport: AnyObject {
     func endTurn() -> Bool
     func checkDeadlines(now: UInt64)
     func shutDown()
+    /// Closes the socket at once, with all that it has not sent.
+    func disconnect()
     /// Reports that the connection has ended. All calls are cancelled: poll afterwards. Returns nil if the client has no socket.
     func end(now: UInt64) -> Misuse?
 }
@@ -86,7 +86,29 @@ struct StalledCalls {
     /// How long a call must be stalled before it is ended for the sake of its own connection, or of other connections.
     static let nanosecondsForOwn: UInt64 = 10_000_000_000
     static let nanosecondsForOthers: UInt64 = 120_000_000_000
+    /// The same while other clients wait for its memory.
+    static let secondsForMemory = 3
 
     var forOwn: [CallID] = []
     var forOthers: [CallID] = []
+    var forMemory: [CallID] = []
+    /// The client has not read from its socket for ``secondsForMemory``.
+    var isSocketStalled = false
+}
+
+/// Counts the seconds in which a socket has taken nothing of its output.
+struct SocketStall {
+    private var pendingBytes = 0
+    private var seconds = 0
+
+    /// Less is not worth closing a connection.
+    static let bytesMin = 16 << 10
+
+    var isStalled: Bool { seconds >= StalledCalls.secondsForMemory }
+
+    /// Call this once a second. A client that reads leaves another number of bytes each time.
+    mutating func note(pendingBytes now: Int) {
+        seconds = now == pendingBytes && now >= Self.bytesMin ? seconds + 1 : 0
+        pendingBytes = now
+    }
 }

@@ -17,12 +17,22 @@ struct ClientConnections {
 
     private(set) var heldBytes = 0
     private var total = 0
+    /// What the member's memory allows, if that is less than ``totalMax``, ``perAddressMax`` and ``heldBytesMax``.
+    var totalAllowed = Int.max
+    var perAddressAllowed = Int.max
+    var heldBytesAllowed = Int.max
+    /// Every connection may hold this much even then.
+    private static let heldBytesWhenShort = 64 << 10
+
+    var count: Int { total }
     private var byAddress: [SocketAddress.Host: Int] = [:]
 
     /// Counts a new connection. Returns false if there is no room for it.
     mutating func admit(_ peer: SocketAddress) -> Bool {
         let own = byAddress[peer.host, default: 0]
-        guard total < Self.totalMax, own < Self.perAddressMax else { return false }
+        guard total < min(Self.totalMax, totalAllowed), own < min(Self.perAddressMax, perAddressAllowed) else {
+            return false
+        }
         total += 1
         byAddress[peer.host] = own + 1
         return true
@@ -33,7 +43,9 @@ struct ClientConnections {
 
     /// The maximum number of bytes for a connection that holds `own` bytes now.
     func bytesAllowed(holding own: Int) -> Int {
-        min(Self.heldBytesOfOneMax, max(Self.heldBytesAlways, own + max(0, Self.heldBytesMax - heldBytes)))
+        min(
+            Self.heldBytesOfOneMax, max(Self.heldBytesAlways, own + max(0, Self.heldBytesMax - heldBytes)),
+            max(Self.heldBytesWhenShort, own + max(0, heldBytesAllowed - heldBytes)))
     }
 
     mutating func ended(_ peer: SocketAddress) {

@@ -11,11 +11,16 @@ final class DirectTransport: CallTransport {
     private var server: ServerConnection
     private var isReadingPaused = false
     private var wasAbused = false
+    /// Whether messages of streams are rejected while too many wait. If not, the owner has decided that already.
+    private let rejectsMessages: Bool
+    private var stall = SocketStall()
     /// Stops reading at the end of the turn, because the owner has too many requests that it has not passed on.
     var isOwnerBehind = false
 
     init(_ carrier: SessionCarrier, methods: MethodTable, limits: GRPC.Limits, now: UInt64) {
         self.carrier = carrier
+        var limits = limits
+        (rejectsMessages, limits.transport.rejectsData) = (limits.transport.rejectsData, false)
         server = ServerConnection(
             methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.notApplied,
             servesPlainHTTP: true, now: now)
@@ -47,8 +52,6 @@ final class DirectTransport: CallTransport {
 
     // MARK: Responses
 
-    func mayRespond(_ call: CallID, bytes: Int) -> Bool { server.hasRoom(for: call, messageBytes: bytes) }
-
     func respond(_ call: CallID, _ message: [UInt8], trailing: Metadata?) {
         guard let trailing else { return server.respond(call, message) }
         server.sendMessage(call, message)
@@ -57,8 +60,14 @@ final class DirectTransport: CallTransport {
 
     func respond(_ call: CallID, _ message: UnsafeRawBufferPointer) { server.respond(call, message) }
     func sendInitialMetadata(_ call: CallID) { server.sendInitialMetadata(call) }
-    func sendMessage(_ call: CallID, _ message: [UInt8]) -> SendOutcome { server.sendMessage(call, message) }
-    func sendMessages(_ call: CallID, _ batch: MessageBatch) -> SendOutcome { server.sendMessages(call, batch) }
+    func sendMessage(_ call: CallID, _ message: [UInt8]) -> SendOutcome {
+        !rejectsMessages || server.hasRoom(for: call, messageBytes: message.count)
+            ? server.sendMessage(call, message) : .rejected
+    }
+    func sendMessages(_ call: CallID, _ batch: MessageBatch) -> SendOutcome {
+        !rejectsMessages || server.hasRoom(for: call, messageBytes: batch.bytes.count)
+            ? server.sendMessages(call, batch) : .rejected
+    }
     func finish(_ call: CallID, _ status: Status, trailing: Metadata) {
         server.finish(call, status, trailing: trailing)
     }
@@ -91,7 +100,9 @@ final class DirectTransport: CallTransport {
     func stalledCalls() -> StalledCalls {
         StalledCalls(
             forOwn: server.callsStalled(for: StalledCalls.nanosecondsForOwn),
-            forOthers: server.callsStalled(for: StalledCalls.nanosecondsForOthers))
+            forOthers: server.callsStalled(for: StalledCalls.nanosecondsForOthers),
+            forMemory: server.callsStalled(for: UInt64(StalledCalls.secondsForMemory) * 1_000_000_000 - 500_000_000),
+            isSocketStalled: stall.isStalled)
     }
 
     // MARK: The connection
@@ -101,6 +112,7 @@ final class DirectTransport: CallTransport {
     func writeOutput(now: UInt64) -> Int? {
         guard !carrier.isCongested else { return nil }
         let bytes = server.pendingOutputBytes
+        if bytes > 0 { stall = SocketStall() }
         carrier.withOutput { server.takeOutput(into: &$0, now: now) }
         return bytes
     }
@@ -118,7 +130,14 @@ final class DirectTransport: CallTransport {
         return true
     }
 
-    func checkDeadlines(now: UInt64) { server.checkDeadlines(now: now) }
+    func checkDeadlines(now: UInt64) {
+        server.checkDeadlines(now: now)
+        if case .socket(let connection) = carrier { stall.note(pendingBytes: connection.pendingOutputBytes) }
+    }
+
+    func disconnect() {
+        if case .socket(let connection) = carrier { connection.close() }
+    }
     func shutDown() { server.shutDown() }
 
     func end(now: UInt64) -> Misuse? {

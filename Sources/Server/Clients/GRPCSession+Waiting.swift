@@ -1,7 +1,7 @@
 internal import Bytes
 internal import GRPC
-internal import MVCC
 internal import HTTP2
+internal import MVCC
 internal import Reactor
 internal import Services
 
@@ -19,9 +19,32 @@ extension GRPCSession {
         postponed.reads.append((call, read))
     }
 
+    func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) {
+        postponed.lists.append((call, read))
+        markDirty()
+    }
+
+    func waitForMemory(_ call: CallID) {
+        postponed.withoutRoom.append(call)
+        markDirty()
+    }
+
+    /// Large responses leave room for the messages of streams, and the largest one does not count, as for those.
+    func hasRoom(forResponseOf bytes: Int) -> Bool {
+        guard postponement != .untilNextTurn else { return false }
+        let (all, others) = (transport.queuedBytes, transport.queuedBytesBesideLargest())
+        return others + min(all - others, bytes) <= member.grpcLimits.transport.sendQueueBytesMax - Self.crowdedBytes
+    }
+
+    var responseCopies: Int { isOfGateway ? GatewayLink.copies : 1 }
+
     /// Whether to hold back events for a watch stream. The stream is notified when its client has read more.
     func holdsBack(_ call: CallID) -> Bool {
         guard !hasEnded else { return true }
+        if backlogBytes > SocketStall.bytesMin, member.host.memory.isShort {
+            waitForMemory(call)
+            return true
+        }
         guard transport.queuedBytes > Self.crowdedBytes else { return false }
         if !transport.hasRoom(for: call, messageBytes: 0) {
             postponed.withoutRoom.append(call)
@@ -38,7 +61,7 @@ extension GRPCSession {
 
     /// Whether a watch stream may read old revisions now. If not, it is resumed later.
     func mayReadHistory(_ call: CallID) -> Bool {
-        guard postponement != nil else { return true }
+        guard postponement != nil || member.host.memory.isShort else { return true }
         if postponed.isEmpty { markDirty() }
         postponed.watches.append(call)
         return false
@@ -53,7 +76,7 @@ extension GRPCSession {
     func resumePostponed() {
         guard !postponed.isEmpty else { return }
         postponed.sweep { transport.progress(of: $0) != nil }
-        resumeWithoutRoom()
+        if !member.host.memory.isShort { resumeWithoutRoom() }
         switch postponement {
         case .untilTaken: return
         case .untilNextTurn: return member.loop.requestTurn()
@@ -62,6 +85,11 @@ extension GRPCSession {
         while postponement == nil, let next = postponed.reads.popFirst() {
             if transport.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
         }
+        // While memory is short the rest waits. This session is looked at in every turn, and ticks cause turns.
+        while postponement == nil, !member.host.memory.isShort, let next = postponed.lists.popFirst() {
+            if transport.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
+        }
+        guard !member.host.memory.isShort else { return }
         // Each stream at most once in a turn: it may be postponed again at once.
         for _ in 0..<postponed.streams.count where postponement == nil {
             if let call = postponed.streams.popFirst() { advance(call) }
@@ -83,11 +111,29 @@ extension GRPCSession {
 
     /// Ends calls whose clients do not read, if they take memory that others need: the longest stalled first.
     func endStalledCalls() {
-        let isCrowded = transport.queuedBytesBesideLargest() > member.grpcLimits.transport.sendQueueBytesMax
+        if member.host.memory.isCritical { endStreamsThatKeepState() }
+        if member.host.responsesWaitForMemory || member.host.memory.isCritical {
+            let stalled = transport.stalledCalls()
+            if stalled.isSocketStalled { return transport.disconnect() }
+            if transport.queuedBytes > SocketStall.bytesMin { stalled.forMemory.forEach(cutShort) }
+            return
+        }
+        let isCrowded =
+            transport.queuedBytesBesideLargest() > member.grpcLimits.transport.sendQueueBytesMax
+            || member.host.hasLargeResponse(for: number)
         let burdensOthers = member.backlog.isTooLarge && transport.queuedBytes > ResponseBackpressure.sessionShareBytes
         guard isCrowded || burdensOthers else { return }
         let stalled = transport.stalledCalls()
         for call in isCrowded ? stalled.forOwn : stalled.forOthers { cutShort(call) }
+    }
+
+    /// Everything that was overwritten since such a stream began stays in memory for it.
+    private func endStreamsThatKeepState() {
+        let text =
+            "holdfast: this member is short of memory, and cannot keep the state that this call reads; retry later"
+        for call in streams.keys.sorted() where streams[call]?.keepsState == true {
+            endStream(call, RequestError(.unavailable, text))
+        }
     }
 
     private func cutShort(_ call: CallID) {

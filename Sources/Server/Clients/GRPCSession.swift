@@ -25,11 +25,15 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     var exchanges: [CallID: HTTPSession] = [:]
     var endedExchanges: [HTTPSession] = []
     /// This session's part of the member's ``ResponseBackpressure``.
-    private var backlogBytes = 0
+    private(set) var backlogBytes = 0
     /// This session's part of the memory in ``ClientConnections``, and what its watchers take of that.
     private(set) var heldBytes = 0
     var watcherBytes = 0
     var postponed = PostponedResponses()
+    /// The link whose calls this session serves, if its client speaks JSON.
+    weak var gateway: GatewayLink? { didSet { isOfGateway = true } }
+    /// Reading a weak reference costs more than a response.
+    private(set) var isOfGateway = false
 
     init(number: UInt32, transport: any CallTransport, scope: HTTPSession.Scope, member: MemberServer) {
         self.number = number
@@ -88,6 +92,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         guard !hasLeft else { return }
         hasLeft = true
         member.backlog.replace(backlogBytes, with: 0)
+        member.host.memory.replaceResponses(backlogBytes, with: 0)
         member.clientConnections.replace(heldBytes, with: 0)
         (backlogBytes, heldBytes) = (0, 0)
         member.ended(self)
@@ -116,9 +121,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     /// Sends a response. If it is the stored result of an earlier attempt, a trailer says so.
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
-        guard transport.mayRespond(call, bytes: message.count) else {
-            return finish(call, .lostResponse, trailing: Metadata(outcome: .unknown))
-        }
+        if isOfGateway { gateway?.expect(responseOf: message.count) }
         var trailing: Metadata?
         if replay != .none {
             trailing = Metadata()
@@ -227,10 +230,12 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         guard !hasEnded else { return endCalls() }
         if let bytes = transport.writeOutput(now: member.loop.now.nanoseconds) {
             member.metrics.clientBytesSent &+= UInt64(bytes)
+            let before = backlogBytes
             pollWithoutInput()
             countBacklog()
             countHeld()
             resumePostponed()
+            if member.host.hasLargeResponse(for: number), backlogBytes < before { member.loop.requestTurn() }
             // What exceeds one piece of output is sent in the next turn, without waiting for another event.
             if transport.hasMoreOutput { member.loop.requestTurn() }
         }
@@ -300,8 +305,9 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Sends messages of a response stream until it must wait for the client.
     func advance(_ call: CallID) {
         while var streaming = streams[call] {
-            guard postponement == nil else {
+            guard postponement == nil, !member.host.memory.isShort else {
                 postponed.streams.append(call)
+                markDirty()
                 return
             }
             // Reading the next message consumes it, so there must be room first.
@@ -332,25 +338,32 @@ final class GRPCSession: ConnectionHandler, CallConnection {
                 member.host.cancelled(Call(self, call))
                 endStream(
                     call,
-                    RequestError(.unavailable, "holdfast: the client reads its responses too slowly, and too many wait")
+                    RequestError(.resourceExhausted, "holdfast: a message of the response is too large for gRPC")
                 )
             case .gone: streams[call] = nil
             }
         }
     }
 
-    var postponement: ResponseBackpressure.Postponement? { member.backlog.postponement(forSessionWith: backlogBytes) }
+    var postponement: ResponseBackpressure.Postponement? {
+        guard backlogBytes > SocketStall.bytesMin else { return nil }
+        return member.host.memory.isShort ? .untilTaken : member.backlog.postponement(forSessionWith: backlogBytes)
+    }
 
     func countBacklog() {
         let bytes = transport.unsentBytes
         member.backlog.replace(backlogBytes, with: bytes)
+        member.host.memory.replaceResponses(backlogBytes, with: bytes)
         backlogBytes = bytes
     }
 
     /// Updates the memory that the calls hold, and the connection's limit.
     func countHeld() {
         let own = transport.heldBytes + watcherBytes
-        if own != heldBytes { member.clientConnections.replace(heldBytes, with: own) }
+        if own != heldBytes {
+            member.clientConnections.replace(heldBytes, with: own)
+            if own > heldBytes { member.host.memory.add(own - heldBytes) }
+        }
         heldBytes = own
         transport.allow(bytes: member.clientConnections.bytesAllowed(holding: own) - watcherBytes)
     }

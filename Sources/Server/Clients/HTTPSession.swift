@@ -6,6 +6,7 @@ internal import LinuxSystem
 internal import Reactor
 internal import Replica
 internal import ServerConfiguration
+internal import Services
 internal import WebSocket
 
 /// Health, metrics and calls as JSON: a connection that speaks HTTP/1.1, or one request over HTTP/2.
@@ -33,6 +34,8 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     private var isReadingPaused = false
     private var hasRequested = false
     private var isRejected = false
+    private lazy var buffered = BufferedRequest(of: member.bufferedRequests)
+    private var stall = SocketStall()
     /// A request that waits until the client has read the earlier responses.
     private var held: HTTP1Request?
     /// Fields for every response to the current request: those of CORS, or those of the web page.
@@ -65,7 +68,17 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     // MARK: The connection
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
-        if let socket { return socket.received(bytes) }
+        guard buffered.grow(by: bytes.count, within: &member.host.memory) else {
+            if socket == nil {
+                connection.write(HTTP1Response.text(503, BufferedRequest.refusal).lastOnConnection)
+            }
+            endLink()
+            return connection.closeAfterLinger()
+        }
+        if let socket {
+            if socket.received(bytes) { buffered.end() }
+            return
+        }
         carryOut(machine.receive(bytes, now: member.loop.now.nanoseconds))
     }
 
@@ -86,12 +99,19 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     func closed(_ connection: Connection, _ reason: CloseReason) {
         if !isRejected { member.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
         endLink()
+        buffered.end()
         socket?.closed()
         member.clientConnections.ended(connection.peer)
         member.ended(self)
     }
 
     func checkDeadlines(now: Instant) {
+        if case .connection(let connection) = carrier {
+            stall.note(pendingBytes: connection.pendingOutputBytes)
+            if stall.isStalled, member.host.responsesWaitForMemory || member.host.memory.isCritical {
+                return connection.close()
+            }
+        }
         if let socket { return socket.checkDeadlines(now: now) }
         if hasLink { link.checkDeadlines() }
         if case .connection = carrier { carryOut(machine.expire(now: now.nanoseconds)) }
@@ -210,12 +230,15 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         let socket = WebSocketSession(method, request, token: handshake.token, on: connection, of: member)
         self.socket = socket
         socket.start()
-        rest.withUnsafeBytes { socket.received($0) }
+        rest.withUnsafeBytes { _ = socket.received($0) }
     }
 
     private func carryOut(_ step: HTTP1Connection.Step) {
         guard case .connection(let connection) = carrier else { return }
-        if !step.write.isEmpty { connection.write(step.write) }
+        if !step.write.isEmpty {
+            connection.write(step.write)
+            member.host.memory.add(step.write.count)
+        }
         if step.isRejection {
             isRejected = true
             member.recordAbuse(.abuse, of: connection)
@@ -227,6 +250,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         }
         if let request = step.request {
             hasRequested = true
+            buffered.end()
             if connection.isCongested { held = request } else { begin(request) }
         }
         let mustPause = !machine.wantsBytes

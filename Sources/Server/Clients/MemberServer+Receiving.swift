@@ -27,7 +27,8 @@ extension MemberServer {
 
     /// Serves an admitted connection on the member's loop.
     func sniff(_ connection: Connection, _ scope: HTTPSession.Scope) {
-        connection.handler = SniffingSession(connection) { [unowned self] version, connection in
+        let time = handshakeNanoseconds
+        connection.handler = SniffingSession(connection, within: time) { [unowned self] version, connection in
             switch version {
             case .one: return makeHTTPSession(connection, scope: scope)
             case .two: return makeGRPCSession(.socket(connection), scope: scope)

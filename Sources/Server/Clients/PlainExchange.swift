@@ -2,6 +2,7 @@ internal import GRPC
 internal import HPACK
 internal import HTTP1
 internal import HTTP2
+internal import Services
 
 /// A request over HTTP/2 that is not gRPC, and its response: one stream of a connection that may carry gRPC calls too.
 ///
@@ -17,11 +18,14 @@ final class PlainExchange {
     /// The client has not read what was sent.
     private(set) var isCongested = false
 
+    private let buffered: BufferedRequest
+
     init(_ session: GRPCSession, _ call: CallID, _ fields: HeaderList, _ limits: HTTP1Limits) {
         self.session = session
         self.call = call
         self.limits = limits
         request = Self.request(of: fields)
+        buffered = BufferedRequest(of: session.member.bufferedRequests)
     }
 
     /// Bytes that the client has not read.
@@ -58,7 +62,13 @@ final class PlainExchange {
             respond(.text(413, "holdfast: the request is larger than \(limits.bodyBytesMax) bytes\n"))
             return nil
         }
+        guard buffered.grow(by: bytes.count, within: &session.member.host.memory) else {
+            request.body = []
+            respond(.text(503, BufferedRequest.refusal))
+            return nil
+        }
         request.body.append(contentsOf: bytes)
+        if isLast { buffered.end() }
         return isLast ? request : nil
     }
 
@@ -90,9 +100,8 @@ final class PlainExchange {
         guard !hasEnded else { return }
         switch session.transport.sendContent(call, bytes, isLast: isLast) {
         case .accepted: break
-        case .congested: isCongested = true
-        // A response that has begun cannot report an error any more, so the stream is reset.
-        case .rejected: session.transport.reset(call, .enhanceYourCalm)
+        // Content is never rejected.
+        case .congested, .rejected: isCongested = true
         case .gone: return end()
         }
         if isLast { end() }

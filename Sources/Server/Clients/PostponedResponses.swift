@@ -6,6 +6,8 @@ internal import Services
 struct PostponedResponses {
     /// Reads that have not started.
     var reads = Queue<(call: CallID, read: () throws(RequestError) -> Void)>()
+    /// The same for those whose responses may be large.
+    var lists = Queue<(call: CallID, read: () throws(RequestError) -> Void)>()
     /// Streams that continue in a later turn.
     var streams = Queue<CallID>()
     /// Calls whose message was rejected, because too much output waits for all calls together.
@@ -14,7 +16,7 @@ struct PostponedResponses {
     var watches = Queue<CallID>()
     private var forgotten = 0
 
-    var isEmpty: Bool { reads.isEmpty && streams.isEmpty && withoutRoom.isEmpty && watches.isEmpty }
+    var isEmpty: Bool { reads.isEmpty && lists.isEmpty && streams.isEmpty && withoutRoom.isEmpty && watches.isEmpty }
 
     /// A call has ended. Its entries stay for a while, so that thousands of calls can end in one turn. They are skipped later.
     mutating func forget(_ call: CallID) {
@@ -24,11 +26,14 @@ struct PostponedResponses {
 
     /// Removes the entries of ended calls, once they may be the majority.
     mutating func sweep(_ isOpen: (CallID) -> Bool) {
-        guard forgotten > 16, forgotten * 2 > reads.count + streams.count + withoutRoom.count + watches.count else {
+        guard forgotten > 16,
+            forgotten * 2 > reads.count + lists.count + streams.count + withoutRoom.count + watches.count
+        else {
             return
         }
         forgotten = 0
         reads.removeAll { !isOpen($0.call) }
+        lists.removeAll { !isOpen($0.call) }
         streams.removeAll { !isOpen($0) }
         withoutRoom.removeAll { !isOpen($0) }
         watches.removeAll { !isOpen($0) }

@@ -15,23 +15,23 @@ final class SniffingSession: ConnectionHandler {
         var abuse = AbuseTracker.Kind.end(percentUsed: 0, hasRequested: false)
     }
 
-    private static let timeLimit: Duration = .seconds(10)
-
     private let makeSession: (HTTPVersion, Connection) -> any ConnectionHandler
     private let ended: (Unserved) -> Void
     private var outcome: Unserved
     private var seen: [UInt8] = []
     private var timer: TimerID?
 
-    /// Calls one of the two closures, once. Closes a connection that sends nothing.
+    /// Calls one of the two closures, once. Closes a connection that sends nothing in time; 0 is no limit.
     init(
-        _ connection: Connection, makeSession: @escaping (HTTPVersion, Connection) -> any ConnectionHandler,
+        _ connection: Connection, within nanoseconds: UInt64,
+        makeSession: @escaping (HTTPVersion, Connection) -> any ConnectionHandler,
         ended: @escaping (Unserved) -> Void
     ) {
         self.makeSession = makeSession
         self.ended = ended
         outcome = Unserved(peer: connection.peer)
-        timer = connection.loop.schedule(after: Self.timeLimit) { [weak self] in
+        guard nanoseconds > 0 else { return }
+        timer = connection.loop.schedule(after: .nanoseconds(nanoseconds)) { [weak self] in
             self?.timer = nil
             connection.close()
         }

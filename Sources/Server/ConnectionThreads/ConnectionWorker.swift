@@ -94,7 +94,8 @@ final class ConnectionWorker: @unchecked Sendable {
         } catch {
             return batch.arrivals.append(.unserved(.init(peer: detached.peer, rejection: "\(error)")))
         }
-        connection.handler = SniffingSession(connection) { [unowned self] version, connection in
+        let time = limits.transport.handshakeNanoseconds
+        connection.handler = SniffingSession(connection, within: time) { [unowned self] version, connection in
             version == .two ? open(connection, bytesAllowed) : handBack(connection)
         } ended: { [unowned self] in
             batch.arrivals.append(.unserved($0))

@@ -22,6 +22,7 @@ struct OutboundBatch: Sendable {
         case resume(CallID)
         case allow(bytes: Int)
         case shutDown
+        case disconnect
         /// Asks for an event when everything that was sent on the call has left its queue.
         case confirm(CallID)
         /// The member has handled events of this cost.
@@ -34,7 +35,7 @@ struct OutboundBatch: Sendable {
             case .respond(_, let bytes, _), .sendMessage(_, let bytes), .sendContent(_, let bytes, _): bytes.count
             case .sendMessages(_, let batch): batch.bytes.count
             case .sendInitialMetadata, .finish, .sendPlainHead, .reset, .cutShort: 0
-            case .pause, .resume, .allow, .shutDown, .confirm, .credit: 0
+            case .pause, .resume, .allow, .shutDown, .disconnect, .confirm, .credit: 0
             }
         }
     }

@@ -95,10 +95,9 @@ final class ThreadedConnection: ConnectionHandler {
         markDirty()
         switch command {
         case .respondShort(let call, let place):
-            guard mayRespond(call, bytes: place.count) else { return }
             transport.respond(call, UnsafeRawBufferPointer(rebasing: bytes[place]))
         case .respond(let call, let message, let trailing):
-            if mayRespond(call, bytes: message.count) { transport.respond(call, message, trailing: trailing) }
+            transport.respond(call, message, trailing: trailing)
         case .sendInitialMetadata(let call): transport.sendInitialMetadata(call)
         case .sendMessage(let call, let message): _ = transport.sendMessage(call, message)
         case .sendMessages(let call, let batch): _ = transport.sendMessages(call, batch)
@@ -120,17 +119,11 @@ final class ThreadedConnection: ConnectionHandler {
         case .resume(let call): transport.resume(call)
         case .allow(let bytes): transport.allow(bytes: bytes)
         case .shutDown: transport.shutDown()
+        case .disconnect: transport.disconnect()
         case .confirm(let call):
             if transport.awaitsWritable(call) { confirming.insert(call) } else { forward(.confirmed(call)) }
         case .credit(let cost): forwarded -= cost
         }
-    }
-
-    /// Only this side knows whether a response fits into the client's windows. Ends the call if too many wait.
-    private func mayRespond(_ call: CallID, bytes: Int) -> Bool {
-        if transport.mayRespond(call, bytes: bytes) { return true }
-        transport.finish(call, .lostResponse, trailing: Metadata(outcome: .unknown))
-        return false
     }
 
     // MARK: From the loop
@@ -156,8 +149,9 @@ final class ThreadedConnection: ConnectionHandler {
         let load = load
         if load != reported { report(load) }
         let stalled = transport.stalledCalls()
-        if hasReportedStalls || !stalled.forOwn.isEmpty { forward(.stalled(stalled)) }
-        hasReportedStalls = !stalled.forOwn.isEmpty
+        let hasStalls = !stalled.forMemory.isEmpty || stalled.isSocketStalled
+        if hasReportedStalls || hasStalls { forward(.stalled(stalled)) }
+        hasReportedStalls = hasStalls
     }
 
     private var load: ConnectionLoad {

@@ -169,9 +169,6 @@ final class ThreadedTransport: CallTransport {
         if calls.remove(UInt64(call.number)) != nil { send(command()) }
     }
 
-    /// The thread decides that: it knows the client's windows.
-    func mayRespond(_ call: CallID, bytes: Int) -> Bool { true }
-
     func respond(_ call: CallID, _ message: [UInt8], trailing: Metadata?) {
         guard trailing == nil, message.count <= OutboundBatch.copiedBytesMax else {
             return end(call, with: .respond(call, message, trailing: trailing))
@@ -194,7 +191,9 @@ final class ThreadedTransport: CallTransport {
 
     private func stream(_ call: CallID, _ command: OutboundBatch.Command, isLast: Bool = false) -> SendOutcome {
         guard var open = self[call], !open.isCancelled else { return .gone }
-        guard command.bytes == 0 || hasRoom(for: call, messageBytes: command.bytes) else { return .rejected }
+        guard open.isPlain || command.bytes == 0 || hasRoom(for: call, messageBytes: command.bytes) else {
+            return .rejected
+        }
         send(command)
         guard !isLast else {
             self[call] = nil
@@ -299,6 +298,8 @@ final class ThreadedTransport: CallTransport {
     /// The thread checks them.
     func checkDeadlines(now: UInt64) {}
     func shutDown() { send(.shutDown) }
+
+    func disconnect() { send(.disconnect) }
 
     func end(now: UInt64) -> Misuse? {
         cancelling = calls.keys { _, _ in true }.reversed()

@@ -31,6 +31,7 @@ final class GatewayLink {
     private var held: Held?
     private var input: [UInt8] = []
     private var isAdvancing = false
+    private var expectedBytes = 0
     /// How many connections have been made. Output for one of them is not valid for the next.
     private var connections = 0
     /// The member accepts no more bytes for now.
@@ -182,6 +183,7 @@ final class GatewayLink {
         isSendingPaused = false
         connections += 1
         session = member.makeGRPCSession(.gateway(self))
+        session?.gateway = self
         member.loop.requestTurn()
     }
 
@@ -197,7 +199,15 @@ final class GatewayLink {
     var isCongested: Bool { owner?.isCongested ?? false }
 
     /// Output of the session that waits for the client. Small amounts are not counted, because there is no notification when they have been sent.
-    var pendingBytes: Int { isCongested ? owner?.pendingBytes ?? 0 : 0 }
+    var pendingBytes: Int { expectedBytes + (isCongested ? owner?.pendingBytes ?? 0 : 0) }
+
+    /// How many times its size a response takes at most, until it waits as JSON in the client's connection.
+    static let copies = 6
+
+    /// Counts that memory for a large response, which needs several turns to get here.
+    func expect(responseOf bytes: Int) {
+        if bytes > 64 << 10 { expectedBytes = (Self.copies - 1) * bytes }
+    }
 
     /// Lends the buffer for the member's output.
     func withInput(_ body: (inout [UInt8]) -> Void) {
@@ -279,6 +289,10 @@ final class GatewayLink {
         let isStream = exchange.method.streaming != .unary
         if status.code == .ok, isStream { begin() }
         let hasBegun = current?.hasBegun == true
+        if expectedBytes > 0 {
+            expectedBytes = 0
+            resume()
+        }
         current = nil
         if hasBegun {
             owner?.endStream(status.code == .ok ? nil : rejection)

@@ -54,16 +54,19 @@ final class WebSocketSession: GatewayClient {
 
     // MARK: From the client
 
-    func received(_ bytes: UnsafeRawBufferPointer) {
+    /// Returns whether the bytes completed a message.
+    func received(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let step = machine.receive(bytes)
         if let pong = step.pong {
             if connection.isCongested { heldPong = pong } else { send(pong) }
         }
         for message in step.messages where machine.isOpen { take(message) }
         if !step.write.isEmpty { send(step.write) }
-        guard step.isOver else { return }
-        link.close()
-        connection.closeAfterFlush()
+        if step.isOver {
+            link.close()
+            connection.closeAfterFlush()
+        }
+        return !step.messages.isEmpty || step.pong != nil
     }
 
     private func take(_ message: [UInt8]) {

@@ -117,7 +117,7 @@ public final class EmbeddedMember {
             shared.state.withLock { $0.address = address }
         }
         do throws(StartError) {
-            let member = try MemberServer(settings: settings, log: log)
+            let member = try MemberServer(settings: settings, log: log, waitsForClients: true)
             let handle = member.loop.handle
             shared.state.withLock { $0.running = (handle, LoopConfined(member, to: handle)) }
             let exit = member.run()

@@ -1,7 +1,10 @@
 internal import LinuxSystem
+internal import Raft
 internal import Replica
 internal import ServerConfiguration
+internal import Services
 internal import Storage
+internal import Transport
 
 /// Options for the parts of a member, derived from its settings.
 extension MemberServer {
@@ -35,12 +38,28 @@ extension MemberServer {
         options.membershipRules = .etcd
         options.finishesUpgrades = settings.finishesUpgrades
         options.pledgesVote = settings.leaderLeaseReads
+        // The log takes about an eighth of the memory at most, and as much when a start reads it.
+        let memory = host.memory.limit
+        options.logBytesMax = UInt64(memory / 8)
+        options.retainedBytesMax = min(options.retainedBytesMax, memory / 128)
+        options.commandBytesPendingMax = min(options.commandBytesPendingMax, memory / 32)
+        options.core.uncommittedBytesMax = min(
+            options.core.uncommittedBytesMax, max(memory / 16, Self.largestRequestsPending * settings.requestBytesMax))
         // A member that missed one long entry should not need a snapshot for it.
         options.retainedBytesMax = max(
             options.retainedBytesMax, Self.largestRequestsRetained * settings.requestBytesMax)
         options.commandBytesPendingMax = max(
             options.commandBytesPendingMax, Self.largestRequestsPending * settings.requestBytesMax)
+        options.retainedStretch = max(1, min(options.retainedStretch, memory / 16 / options.retainedBytesMax))
         return options
+    }
+
+    @_optimize(none)
+    var transportLimits: TransportLimits {
+        var limits = TransportLimits()
+        let least = Self.largestRequestsRetained * settings.requestBytesMax
+        limits.queueBytesMax = min(limits.queueBytesMax, max(host.memory.limit / 32, least, 4 << 20))
+        return limits
     }
 
     /// Limits of the log, given the free space of the file system at the start of the member.

@@ -24,7 +24,7 @@ extension MemberServer {
             cluster: clusterID, member: id, store: node.storeID, incarnation: node.incarnation,
             nonce: node.attributes.incarnation.nonce)
         let linkLog = log.scoped(to: "transport")
-        let links = PeerLinks(identity, on: loop, seed: SystemRandom.seed()) {
+        let links = PeerLinks(identity, on: loop, limits: transportLimits, seed: SystemRandom.seed()) {
             linkLog.warn("peer connection", ["what": .text($0)])
         }
         links.handler = self

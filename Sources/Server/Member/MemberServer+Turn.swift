@@ -3,11 +3,11 @@ internal import Determinism
 internal import LinuxSystem
 internal import Observability
 internal import Raft
+internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
 internal import Storage
-internal import Reactor
 
 /// Has the host step the replica at the end of each turn, and carries out the replica's effects.
 extension MemberServer {
@@ -23,6 +23,7 @@ extension MemberServer {
         connectionThreads?.send()
         sendCommitIndexes()
         backlog.endTurn()
+        if host.memory.wantsMeasurement { measureMemory() }
     }
 
     /// Connections are written in the order of their first output. So responses leave before messages that only report the commit index.

@@ -30,6 +30,7 @@ final class MemberServer {
     let log: Logger
     let methods = ServiceTable.grpcMethods
     let grpcLimits: GRPC.Limits
+    var handshakeNanoseconds: UInt64 { grpcLimits.transport.handshakeNanoseconds }
     /// Owns the replica and its queue of input, and runs the services.
     let host: ServiceHost
     /// 0, in cluster 0, until a joining member has learned its ID.
@@ -65,6 +66,12 @@ final class MemberServer {
     var clientConnections = ClientConnections()
     var abuse = AbuseTracker()
     var backlog = ResponseBackpressure()
+    let resources = ResourceLimits.current
+    /// Free memory is not returned to the kernel before this time.
+    var nextTrim = Instant(nanoseconds: 0)
+    let bufferedRequests = BufferedRequest.Total()
+    /// The member has applied its log and told that it is ready.
+    var hasServed = false
     var rejectionsLoggedNext = Instant(nanoseconds: 0)
     var rejectionsNotLogged = 0
     var metrics = MemberMetrics()
@@ -88,8 +95,9 @@ final class MemberServer {
     /// Lower session numbers are the member's own.
     static let firstSession: UInt32 = 1
 
+    /// - Parameter waitsForClients: whether a gRPC client may take any time to read and to write, as in a test on a busy machine.
     @_optimize(none)
-    init(settings: ServerSettings, log: Logger) throws(StartError) {
+    init(settings: ServerSettings, log: Logger, waitsForClients: Bool = false) throws(StartError) {
         self.settings = settings
         self.log = log.scoped(to: "server", ["member": .text(settings.name)])
         var limits = GRPC.Limits()
@@ -99,6 +107,10 @@ final class MemberServer {
         if settings.streamsMax > 0 { limits.transport.streamsMax = settings.streamsMax }
         // `GRPCSession` handles stalled clients instead, depending on the memory that is available.
         limits.transport.streamStallNanoseconds = 0
+        if waitsForClients {
+            (limits.transport.handshakeNanoseconds, limits.transport.headersNanoseconds) = (0, 0)
+            (limits.transport.dataFrameNanoseconds, limits.transport.writeStallNanoseconds) = (0, 0)
+        }
         grpcLimits = limits
         certificates = try Certificates(settings, self.log)
 
@@ -110,7 +122,9 @@ final class MemberServer {
         } catch {
             throw StartError("cannot make an event loop: \(error)", code: 1)
         }
-        host = try ServiceHost(settings, loop, self.log, responseBytesMax: limits.sentMessageBytesMax)
+        host = try ServiceHost(
+            settings, loop, self.log, responseBytesMax: limits.sentMessageBytesMax,
+            memoryLimit: settings.memoryLimit.bytes(available: resources.memoryBytes))
         let directory = try Self.openDirectory(settings.dataDirectory)
         freeBytes = (try? directory.freeBytes()) ?? .max
         do throws(DirectoryLock.Failure) {
@@ -172,7 +186,9 @@ final class MemberServer {
             #endif
             loop.onEndOfTurn { [unowned self] in endTurn() }
             loop.scheduleRepeating(every: .nanoseconds(Int64(clamping: replicaOptions.tickNanoseconds))) {
-                [unowned self] in host.enqueueTick()
+                [unowned self] in
+                host.enqueueTick()
+                measureMemory()
             }
             loop.scheduleRepeating(every: .seconds(1)) { [unowned self] in
                 checkSessions()
@@ -235,6 +251,7 @@ final class MemberServer {
         guard !recoveryCompletions.isEmpty else { return }
         let completions = recoveryCompletions
         recoveryCompletions = []
+        measureMemory()
         guard let progress = recovery?.completed(completions, now: loop.now) else { return }
         go(on: progress)
     }
@@ -319,7 +336,7 @@ final class MemberServer {
     private func openPorts() {
         do throws(StartError) {
             try openPeerPort()
-            let threads = settings.connectionThreadCount(cores: ThisProcess.processorCount)
+            let threads = settings.connectionThreadCount(cores: resources.processors)
             connectionThreads = try ConnectionThreads(count: threads, for: self)
             var clientURLs: [String] = []
             for (endpoint, allowsPlain) in settings.clientPorts {
@@ -332,6 +349,9 @@ final class MemberServer {
                 clientURLs.append(file.description)
             }
             for endpoint in settings.listenMetricsURLs { listeners.append(try listenForProbes(endpoint)) }
+            log.info(
+                "memory limit",
+                ["bytes": .count(host.memory.limit), "store_bytes": .count(host.memory.storeBytesMax / 2)])
             log.info("ready to serve clients", ["client_urls": .text(clientURLs.joined(separator: ","))])
         } catch {
             stop(.failed(code: error.code, error.message))

@@ -57,6 +57,7 @@ extension MemberServer {
             "etcd_network_client_grpc_sent_bytes_total", .counter, "Bytes sent to gRPC clients.",
             metrics.clientBytesSent &+ (connectionThreads?.bytesSent ?? 0))
         metrics.calls.write(&text)
+        writeMemory(&text)
         writeProcess(&text)
         return text.bytes
     }
@@ -123,7 +124,7 @@ extension MemberServer {
         text.single(
             "holdfast_feed_lag_revisions", .gauge,
             "Revisions that the slowest change feed is behind, of those whose history is kept.",
-            node.state.view.oldestFeedPosition.map { node.state.revision.number - $0.number } ?? 0)
+            host.feedLag)
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
             text.single(
                 "holdfast_mirror_lag_seconds", .gauge, "Age of the writes that this mirror may lack.",

@@ -17,8 +17,7 @@ struct OverviewState {
     /// The commit index of this member when the last report of each member arrived.
     var committedAtReport: [MemberID: UInt64] = [:]
     var diskFreeBytes: Int?
-    var residentBytes = 0
-    /// Measures these two. A file system that hangs must not stop the event loop.
+    /// Measures it. A file system that hangs must not stop the event loop.
     var thread: WorkerThread?
 }
 
@@ -33,6 +32,7 @@ extension MemberServer {
     func sendReports() {
         guard let node = host.node, let links else { return }
         measureResources()
+        host.isPeerOutOfMemory = links.peers.contains { overviewState.observer.report(of: $0)?.outOfMemory == true }
         var report = ownReport(node)
         let counts = metrics.calls.takeTraffic()
         (report.durations, report.failures) = (counts.durations, counts.failures)
@@ -130,7 +130,12 @@ extension MemberServer {
         report.storeBytes = UInt64(host.quota.bytes(of: node.state.view))
         report.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
         report.diskFreeBytes = UInt64(clamping: overviewState.diskFreeBytes ?? 0)
-        report.residentBytes = UInt64(clamping: overviewState.residentBytes)
+        let memory = host.memory
+        report.residentBytes = UInt64(clamping: memory.resident)
+        report.memoryLimitBytes = settings.memoryLimit == .unlimited ? 0 : UInt64(memory.limit)
+        report.storeMemoryPercent = UInt64(clamping: memory.storeBytes / (memory.storeBytesMax / 100))
+        report.outOfMemory = host.isOutOfMemory
+        if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
         report.watchers = UInt64(host.watchers?.watcherCount ?? 0)
         let facts = healthFacts()
         if let reason = facts.diskFullReason {
@@ -162,10 +167,9 @@ extension MemberServer {
         guard let thread = overviewState.thread, thread.outstanding == 0 else { return }
         let path = settings.dataDirectory
         thread.submit {
-            (try? Directory.open(path).freeBytes(), try? ProcessStatistics(pid: ThisProcess.id).residentBytes)
-        } then: { [unowned self] free, resident in
+            try? Directory.open(path).freeBytes()
+        } then: { [unowned self] free in
             overviewState.diskFreeBytes = free
-            overviewState.residentBytes = resident ?? 0
         }
     }
 }

@@ -136,7 +136,8 @@ final class ScheduledBackups {
         }
         (full.unixNanoseconds, full.clusterTime) = (Clocks.realtime(), node.clusterTime(at: member.loop.readClock()))
         let bytes = chunkBytes + 4_096
-        guard backlogBytes < Self.backlogBytesMax, bytes < LogChunk.bodyBytesMax else {
+        guard backlogBytes < min(Self.backlogBytesMax, member.host.memory.limit / 16), bytes < LogChunk.bodyBytesMax
+        else {
             return noteGap("the backup directory is too slow")
         }
         let beginsFile = self.beginsFile

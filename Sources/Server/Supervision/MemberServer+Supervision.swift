@@ -26,6 +26,7 @@ extension MemberServer {
 
     /// In etcd's words, because programs that start a member wait for these lines.
     private func logServing() {
+        hasServed = true
         log.info(
             "published local member to cluster through raft",
             ["id": .identifier(id.rawValue), "cluster": .identifier(clusterID)])

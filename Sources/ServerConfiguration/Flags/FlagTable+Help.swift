@@ -74,8 +74,13 @@ extension FlagTable {
             "maximum store size in bytes, old revisions included; when it is reached, writes fail (alarm NOSPACE); -1 removes the limit",
             default: .value("2147483648")),
         .init(
-            .compactsNearQuota, "BOOL", "delete old revisions when the store exceeds 80 % of --quota-backend-bytes",
+            .compactsNearQuota, "BOOL",
+            "delete old revisions when memory runs short or the store exceeds 80 % of --quota-backend-bytes",
             default: .value("true")),
+        .init(
+            .memoryLimit, "SIZE",
+            "maximum memory of the process, in bytes or like 2GiB; at least 128MiB; -1 removes the limit",
+            default: .text("nine tenths of the cgroup's limit or of the machine's memory")),
         .init(
             .autoCompactionMode, "MODE",
             "unit of --auto-compaction-retention: periodic (time) or revision (number of revisions)",

@@ -39,6 +39,7 @@ enum FlagTable {
         FlagRule(.leaseMinimum, .duration),
         FlagRule(.quotaBytes, .integer),
         FlagRule(.compactsNearQuota, .boolean),
+        FlagRule(.memoryLimit, .text),
         FlagRule(.autoCompactionMode),
         FlagRule(.autoCompactionRetention),
         FlagRule(.crossOrigins),

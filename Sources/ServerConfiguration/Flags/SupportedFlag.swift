@@ -27,6 +27,7 @@ enum SupportedFlag: String, CaseIterable {
     case leaseMinimum = "lease-min-ttl"
     case quotaBytes = "quota-backend-bytes"
     case compactsNearQuota = "quota-compaction"
+    case memoryLimit = "memory-limit"
     case autoCompactionMode = "auto-compaction-mode"
     case autoCompactionRetention = "auto-compaction-retention"
     case crossOrigins = "cors"

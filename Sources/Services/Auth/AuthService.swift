@@ -155,7 +155,7 @@ final class AuthService: Service {
 
     /// Runs `body` with users and roles that are recent enough.
     private func read(_ call: Call, _ body: @escaping (AuthStore) throws(RequestError) -> Void) {
-        member.read(call) { [unowned member] () throws(RequestError) in
+        member.list(call) { [unowned member] () throws(RequestError) in
             if let auth = member.node?.state.auth { try body(auth) }
         }
     }

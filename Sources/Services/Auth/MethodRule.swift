@@ -51,7 +51,7 @@ extension EtcdMethod {
         case .upgradeStatus: .anyUser
         // Lists leave out what the user may not read.
         case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups: .anyUser
-        case .auditConfigure, .auditRanges, .auditRead, .quotasSet: .root
+        case .auditConfigure, .auditRanges, .auditRead, .quotasSet, .quotasClear: .root
         case .quotasList: .anyUser
         case .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
         }

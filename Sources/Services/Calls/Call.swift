@@ -75,6 +75,15 @@ public struct Call: Hashable {
         connection.postpone(id, read)
     }
 
+    /// The same for a response that may be large: it also waits until the member has memory.
+    func whenThereIsRoom(_ read: @escaping () throws(RequestError) -> Void) { connection.postponeList(id, read) }
+
+    /// Whether the client has read so much that the connection can take a large response.
+    func hasRoom(forResponseOf bytes: Int) -> Bool { connection.hasRoom(forResponseOf: bytes) }
+
+    /// How many times its size a response takes in memory on its way to the client.
+    var responseCopies: Int { connection.responseCopies }
+
     // MARK: Several responses
 
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
@@ -106,6 +115,9 @@ public struct Call: Hashable {
 
     /// Whether to hold back data for the call. It is notified when its client has read more.
     func holdsBack() -> Bool { connection.holdsBack(id) }
+
+    /// Notifies the call when the member has memory again.
+    func waitForMemory() { connection.waitForMemory(id) }
 
     /// Whether a watch stream may read old revisions now. If not, it is resumed later.
     func mayReadHistory() -> Bool { connection.mayReadHistory(id) }

@@ -37,6 +37,10 @@ public protocol CallConnection: AnyObject {
     var hasUnreadResponses: Bool { get }
     var watcherBytes: Int { get set }
     func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void)
+    func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void)
+    func hasRoom(forResponseOf bytes: Int) -> Bool
+    var responseCopies: Int { get }
+    func waitForMemory(_ call: CallID)
     func pauseRequests(_ call: CallID)
     func resumeRequests(_ call: CallID)
     func holdsBack(_ call: CallID) -> Bool

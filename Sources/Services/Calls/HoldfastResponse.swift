@@ -58,7 +58,7 @@ enum HoldfastResponse {
     }
 
     /// The number of the field, in every request that changes a registry and in its response.
-    private static let transactionField = 15
+    static let transactionField = 15
 
     static func fence(_ highest: Int64, _ header: ResponseHeader) -> [UInt8] {
         var response = FenceResponse()

@@ -7,10 +7,13 @@ public protocol ResponseStream {
     mutating func next() -> [UInt8]?
 
     var idleReason: StreamIdleReason { get }
+    /// Whether it keeps an old state of the store in memory until it has finished.
+    var keepsState: Bool { get }
 }
 
 extension ResponseStream {
     public var idleReason: StreamIdleReason { .working }
+    public var keepsState: Bool { false }
 }
 
 /// Why a ``ResponseStream`` has no message.

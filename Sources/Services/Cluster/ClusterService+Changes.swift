@@ -47,7 +47,7 @@ extension ClusterService {
             case .configuration(let configuration):
                 call.respond(response(member.header(.zero), member.members(of: configuration)))
             case .rejected(let rejection): throw RequestError(rejection)
-            case .applied, .readable, .leader: 
+            case .applied, .readable, .leader:
                 throw member.unexpected("a change of the members has the result of another request")
             }
         }

@@ -32,14 +32,12 @@ struct EtcdLockWaiters {
     var searches = QueueSearches<QueueCall>()
     /// Requests that failed and are repeated later.
     private var postponed: [BackgroundRequest] = []
-    /// How many entries are being released.
-    private var releases = 0
+    /// Counts the calls, and the entries that are being released.
+    private(set) var share = FairShare(limit: callsMax)
 
     var isEmpty: Bool { calls.isEmpty }
 
     var count: Int { calls.count }
-
-    var isFull: Bool { calls.count + releases >= Self.callsMax }
 
     // MARK: Calls
 
@@ -52,10 +50,13 @@ struct EtcdLockWaiters {
     /// Sorted, so that the order is the same in every run.
     var ordered: [QueueCall] { calls.keys.sorted().compactMap { calls[$0] } }
 
-    mutating func enter(_ call: QueueCall) { calls[call.id] = call }
+    mutating func enter(_ call: QueueCall) {
+        calls[call.id] = call
+        share.add(1, of: call.user)
+    }
 
     mutating func remove(_ call: QueueCall) {
-        calls[call.id] = nil
+        if calls.removeValue(forKey: call.id) != nil { share.add(-1, of: call.user) }
         if calls.isEmpty { searches = QueueSearches() }
         if let stream = call.stream {
             watchStreams?.close(stream)
@@ -96,22 +97,22 @@ struct EtcdLockWaiters {
     // MARK: Errands
 
     mutating func begin(_ backgroundRequest: BackgroundRequest) {
-        if case .release = backgroundRequest { releases += 1 }
+        if case .release(let release) = backgroundRequest { share.add(1, of: release.user) }
     }
 
     mutating func conclude(_ backgroundRequest: BackgroundRequest) {
-        if case .release = backgroundRequest { releases -= 1 }
+        if case .release(let release) = backgroundRequest { share.add(-1, of: release.user) }
     }
 
     mutating func postpone(_ backgroundRequest: BackgroundRequest) {
         postponed.append(backgroundRequest)
-        if case .release = backgroundRequest { releases += 1 }
+        begin(backgroundRequest)
     }
 
     mutating func takePostponed() -> [BackgroundRequest] {
         guard !postponed.isEmpty else { return [] }
         defer { postponed = [] }
-        for case .release in postponed { releases -= 1 }
+        for request in postponed { conclude(request) }
         return postponed
     }
 }

@@ -76,7 +76,11 @@ extension EtcdLocksService {
                 // Only clients with permission to read the queue may learn that there is no leader.
                 try checkReadable(queue.range, waiting)
                 guard let keyValue else { throw RequestError(EtcdError.electionNoLeader) }
-                finish(waiting, leaderResponse(keyValue))
+                var read = ReadSize()
+                read.add(keyValue)
+                if member.isSmall(read, for: waiting.call) { return finish(waiting, leaderResponse(keyValue)) }
+                forget(waiting)
+                member.largeResponses.add(ResponseParts(leader: keyValue, member.header()), for: waiting.call)
             } catch {
                 end(waiting, error)
             }
@@ -172,6 +176,7 @@ extension EtcdLocksService {
     private func write(_ keyValue: MVCC.KeyValue, _ waiting: QueueCall) {
         let reported = QueueCall.Reported(key: keyValue.key, modified: keyValue.modified)
         guard reported != waiting.reported else { return }
+        if !waiting.isFull { waiting.isFull = mustWait(toSend: keyValue, on: waiting.call) }
         guard !waiting.isFull else {
             waiting.isBehind = true
             return
@@ -189,6 +194,17 @@ extension EtcdLocksService {
         case .congested: waiting.isFull = true
         case .rejected: (waiting.isFull, waiting.isBehind, waiting.reported) = (true, true, before)
         }
+    }
+
+    /// If so, the call is notified when there is room.
+    private func mustWait(toSend keyValue: MVCC.KeyValue, on call: Call) -> Bool {
+        if call.holdsBack() { return true }
+        let bytes = keyValue.key.count + keyValue.value.count
+        guard bytes > MemoryBudget.smallResponseBytes,
+            bytes * (1 + call.responseCopies) > member.memory.roomForResponses || member.memory.isShort
+        else { return false }
+        call.waitForMemory()
+        return true
     }
 
     /// An observer's client has read what was sent.

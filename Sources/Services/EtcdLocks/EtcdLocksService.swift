@@ -117,12 +117,12 @@ final class EtcdLocksService: Service {
         _ task: QueueCall.Task, _ phase: QueueCall.Phase, _ call: Call
     ) throws(RequestError) -> QueueCall {
         try member.checkReliable()
-        guard !waiters.isFull else {
+        let user = try member.user(of: call)
+        guard waiters.share.admits(of: user) else {
             let text =
-                "holdfast: this member has its maximum of \(EtcdLockWaiters.callsMax) calls that wait for locks and elections; use another member"
+                "holdfast: this member has its maximum of \(EtcdLockWaiters.callsMax) calls that wait for locks and elections, or this user its share of them; use another member"
             throw RequestError(.resourceExhausted, text)
         }
-        let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
         let waiting = QueueCall(task, call, user: user, phase: phase)
         if let deadline = call.deadline {
             waiting.deadline = member.loop.schedule(at: deadline) { [unowned self, unowned waiting] in
@@ -158,10 +158,19 @@ final class EtcdLocksService: Service {
         if let place = waiting.place { send(.release(EtcdLockWaiters.Release(place: place, user: waiting.user))) }
     }
 
-    private func forget(_ waiting: QueueCall) {
+    func forget(_ waiting: QueueCall) {
         if let deadline = waiting.deadline { member.loop.cancel(deadline) }
         waiters.remove(waiting)
         member.updateWatchedRevision()
+    }
+
+    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
+        for waiting in waiters.ordered where user == nil || waiting.user == user {
+            var error = error
+            // Its entry may be on its way to the log.
+            if case .acquire = waiting.task, waiting.place == nil { error.outcome = .unknown }
+            end(waiting, error)
+        }
     }
 
     /// Only observers: their streams have no end of their own.

@@ -16,6 +16,7 @@ struct FencedLockWaiters {
     struct Wait {
         var call: Call
         var token: Int64
+        var user: UserName?
 
         var id: RequestID { call.requestID }
     }
@@ -29,20 +30,23 @@ struct FencedLockWaiters {
     /// By lock, and by the token of the queue entry. A client may wait for the same entry more than once.
     private var waits: [FencedLockQueue: [Int64: [Wait]]] = [:]
     /// The queue entry for which each call waits.
-    private var places: [RequestID: (queue: FencedLockQueue, token: Int64)] = [:]
+    private var places: [RequestID: (queue: FencedLockQueue, wait: Wait)] = [:]
+    private(set) var share = FairShare(limit: waitsMax)
     /// Locks that no client can acquire before this cluster time.
     private var delayed: [FencedLockQueue: UInt64] = [:]
     private var seen = Revision.zero
 
     private var count: Int { places.count }
     var isEmpty: Bool { places.isEmpty }
-    var isFull: Bool { count >= Self.waitsMax }
+    /// Sorted, so that the order is the same in every run.
+    var ordered: [Wait] { places.keys.sorted().compactMap { places[$0]?.wait } }
 
     /// `view` is the state in which the entry was found to be waiting.
     mutating func enter(_ wait: Wait, for queue: FencedLockQueue, at view: StoreView) {
         if isEmpty { seen = view.revision }
         waits[queue, default: [:]][wait.token, default: []].append(wait)
-        places[wait.id] = (queue, wait.token)
+        places[wait.id] = (queue, wait)
+        share.add(1, of: wait.user)
         let end = queue.delayedUntil(in: view)
         if end > 0 { delayed[queue] = end }
     }
@@ -51,8 +55,10 @@ struct FencedLockWaiters {
         guard count > 0, let place = places.removeValue(forKey: call.requestID) else {
             return
         }
-        waits[place.queue]?[place.token]?.removeAll { $0.call == call }
-        if waits[place.queue]?[place.token]?.isEmpty == true { forget(place.queue, place.token) }
+        let token = place.wait.token
+        share.add(-1, of: place.wait.user)
+        waits[place.queue]?[token]?.removeAll { $0.call == call }
+        if waits[place.queue]?[token]?.isEmpty == true { forget(place.queue, token) }
     }
 
     /// Finds the calls that no longer wait, after everything that a turn has applied.
@@ -101,7 +107,10 @@ struct FencedLockWaiters {
 
     private mutating func take(_ queue: FencedLockQueue, _ token: Int64) -> [Wait] {
         let taken = waits[queue]?[token] ?? []
-        for wait in taken { places[wait.id] = nil }
+        for wait in taken {
+            places[wait.id] = nil
+            share.add(-1, of: wait.user)
+        }
         forget(queue, token)
         return taken
     }

@@ -32,11 +32,20 @@ final class FencedLocksService: Service {
         default:
             let request: DescribeLockRequest = try member.decode(message)
             let queue = try queue(request.name)
-            member.read(call) { [unowned self] () throws(RequestError) in try describe(queue, call) }
+            member.list(call) { [unowned self] () throws(RequestError) in try describe(queue, call) }
         }
     }
 
     func cancelled(_ call: Call) { waiters.remove(call) }
+
+    var share: FairShare { waiters.share }
+
+    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
+        for wait in waiters.ordered where user == nil || wait.user == user {
+            waiters.remove(wait.call)
+            wait.call.fail(error)
+        }
+    }
 
     private func write(_ command: FencedLockCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {
         try member.write(.registry(.hold(command), member.attachedTransaction(transaction)), call)
@@ -92,13 +101,14 @@ final class FencedLocksService: Service {
         case .gone:
             decide(FencedLockWaiters.Decision(wait: .init(call: call, token: token), isHeld: false))
         case .waits:
-            guard !waiters.isFull else {
+            let user = try member.user(of: call)
+            guard waiters.share.admits(of: user) else {
                 throw RequestError(
                     .resourceExhausted,
-                    "holdfast: this member has its maximum of \(FencedLockWaiters.waitsMax) calls that wait for locks; use another member"
+                    "holdfast: this member has its maximum of \(FencedLockWaiters.waitsMax) calls that wait for locks, or this user its share of them; use another member"
                 )
             }
-            waiters.enter(FencedLockWaiters.Wait(call: call, token: token), for: queue, at: state.view)
+            waiters.enter(FencedLockWaiters.Wait(call: call, token: token, user: user), for: queue, at: state.view)
         }
     }
 

@@ -3,8 +3,8 @@ internal import Replica
 
 /// A request that waits for the replica, and what to do with its result.
 enum PendingRequest {
-    /// For a client's call.
-    case call(Call, Completion, isWrite: Bool)
+    /// For a client's call. `growth` is what a write counts in the ``MemoryBudget`` until it has ended.
+    case call(Call, Completion, isWrite: Bool, growth: Int)
     /// Of the member itself. No client waits for it, or its result matters even without the client.
     case own((Reply) -> Void)
 

@@ -12,6 +12,7 @@ public struct RequestMetrics {
     public var readTransactions: UInt64 = 0
     /// Requests that failed because of a bug.
     public var internalErrors: UInt64 = 0
+    public var compactionsForMemory: UInt64 = 0
 
     /// A request that the replica rejected.
     mutating func rejected(isProposal: Bool, _ rejection: RequestFailureReason) {

@@ -16,7 +16,8 @@ extension ServiceHost {
     ) throws(RequestError) -> Command {
         guard var conditions = try conditions(of: call) else { return command }
         if !command.mayHaveConditions { try rejectConditions(of: call) }
-        if conditions.operation != nil {
+        if let id = conditions.operation {
+            try checkShare(for: id, call)
             var digest = StableHash()
             digest.add(request?.encoded() ?? command.encode())
             conditions.digest = digest.value
@@ -28,7 +29,7 @@ extension ServiceHost {
     static func isServedWithoutConditions(_ method: EtcdMethod) -> Bool {
         switch method {
         case .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader,
-            .migrationApply, .upgradeFinish, .auditConfigure, .quotasSet:
+            .migrationApply, .upgradeFinish, .auditConfigure, .quotasSet, .quotasClear:
             true
         default: false
         }

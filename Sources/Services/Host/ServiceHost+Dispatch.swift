@@ -83,7 +83,9 @@ extension ServiceHost {
         services.auth.forget(call)
         cancelRevisionWait(call)
         let id = call.requestID
-        guard pending.remove(id.number) != nil else { return }
+        largeResponses.cancel(call)
+        guard case .call(_, _, _, let growth) = pending.remove(id.number) else { return }
+        memory.endWrite(growth: growth)
         // The request may not have been passed to the replica yet.
         inputs.requests.removeAll { $0.id == id }
         enqueue(notice: .cancelled(id))

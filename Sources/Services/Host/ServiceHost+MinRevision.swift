@@ -13,14 +13,13 @@ extension ServiceHost {
     /// A waiting read.
     struct RevisionWait {
         var call: Call
+        var user: UserName?
         var revision: Revision
         var deadline: Instant
         var read: () throws(RequestError) -> Void
     }
 
     private static let minRevisionField = Array("holdfast-min-revision".utf8)
-    /// Further reads are rejected.
-    private static let revisionWaitsMax = 65_536
 
     /// The revision that this member must apply before it may serve the call; nil if it may serve the call now.
     func revisionToWaitFor(_ call: Call) -> Revision? {
@@ -34,40 +33,37 @@ extension ServiceHost {
     func wait(
         for revision: Revision, _ call: Call, _ read: @escaping () throws(RequestError) -> Void
     ) throws(RequestError) {
-        guard revisionWaits.count < Self.revisionWaitsMax else { throw RequestError(EtcdError.tooManyRequests) }
+        let user = try user(of: call)
+        guard revisionWaitShare.admits(of: user) else { throw RequestError(EtcdError.tooManyRequests) }
+        revisionWaitShare.add(1, of: user)
         let timeLimit = loop.now + requestTimeout
         let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
-        revisionWaits.append(RevisionWait(call: call, revision: revision, deadline: deadline, read: read))
+        revisionWaits.append(RevisionWait(call: call, user: user, revision: revision, deadline: deadline, read: read))
     }
 
     /// Resumes the reads whose revision has been applied in this turn.
     func resumeRevisionWaits() {
         guard !revisionWaits.isEmpty, let present = node?.state.revision, present != revisionWaitsSeen else { return }
         revisionWaitsSeen = present
-        var ready: [RevisionWait] = []
-        revisionWaits.removeAll { wait in
-            guard wait.revision <= present else { return false }
-            ready.append(wait)
-            return true
-        }
-        for wait in ready { resume(wait.read, wait.call) }
+        for wait in takeRevisionWaits(where: { $0.revision <= present }) { resume(wait.read, wait.call) }
     }
 
     /// Ends the reads whose deadline has passed.
     func expireRevisionWaits() {
-        guard !revisionWaits.isEmpty else { return }
-        let now = loop.now
-        var late: [RevisionWait] = []
-        revisionWaits.removeAll { wait in
-            guard wait.deadline <= now else { return false }
-            late.append(wait)
-            return true
-        }
-        for wait in late { wait.call.fail(RequestError(EtcdError.timeoutWaitAppliedIndex)) }
+        endRevisionWaits(RequestError(EtcdError.timeoutWaitAppliedIndex)) { [now = loop.now] in $0.deadline <= now }
     }
 
-    func cancelRevisionWait(_ call: Call) {
-        guard !revisionWaits.isEmpty else { return }
-        revisionWaits.removeAll { $0.call == call }
+    func endRevisionWaits(_ error: RequestError, where isOver: (RevisionWait) -> Bool) {
+        for wait in takeRevisionWaits(where: isOver) { wait.call.fail(error) }
+    }
+
+    func cancelRevisionWait(_ call: Call) { _ = takeRevisionWaits { $0.call == call } }
+
+    private func takeRevisionWaits(where isTaken: (RevisionWait) -> Bool) -> [RevisionWait] {
+        guard !revisionWaits.isEmpty else { return [] }
+        let taken = revisionWaits.filter(isTaken)
+        if !taken.isEmpty { revisionWaits.removeAll(where: isTaken) }
+        for wait in taken { revisionWaitShare.add(-1, of: wait.user) }
+        return taken
     }
 }

@@ -39,7 +39,7 @@ extension ServiceHost {
 
     private func needsOrigin(_ command: Command) -> Bool {
         switch command {
-        case .policy(.audit): true
+        case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
         case .put, .deleteRange, .transaction, .revokeLease, .registry(_, .some): node?.state.audit.isRecording == true
         case .conditional(_, let command): needsOrigin(command)
         default: false

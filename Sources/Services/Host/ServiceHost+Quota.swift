@@ -14,19 +14,21 @@ extension ServiceHost {
     /// Rejects a write for which the store has no room, and raises the alarm.
     func checkRoom(for bytes: Int) throws(RequestError) {
         guard let view = node?.state.view, !quota.hasRoom(for: bytes, in: view) else { return }
-        raiseNoSpace()
+        if raiseNoSpace() {
+            log.error(
+                "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
+                ["quota": .count(quota.bytesMax ?? 0)])
+        }
         throw RequestError(EtcdError.noSpace)
     }
 
-    private var noSpace: Alarm { Alarm(member: id.rawValue, kind: .noSpace) }
-
-    private func raiseNoSpace() {
-        guard let alarms = node?.state.alarms, !alarms.isRaised(.noSpace), !isAlarmRequested else { return }
+    /// Returns false if the alarm is active or was just requested.
+    func raiseNoSpace() -> Bool {
+        guard !isAlarmRequested, node?.state.alarms.isRaised(.noSpace) == false else { return false }
         isAlarmRequested = true
-        log.error(
-            "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
-            ["quota": .count(quota.bytesMax ?? 0)])
-        propose(.alarm(AlarmChange(noSpace, isRaised: true, isOwn: true)))
+        let change = AlarmChange(Alarm(member: id.rawValue, kind: .noSpace), isRaised: true, isOwn: true)
+        submit(.write(command: Command.alarm(change).encode()), usesReserve: true)
+        return true
     }
 
     /// Called about once a second.
@@ -35,6 +37,7 @@ extension ServiceHost {
         let view = node.state.view
         quota.auditBytes = node.state.audit.bytes
         let target = autoCompaction.target(view, now: loop.now)
+        feeds.advance(on: view)
         isAlarmRequested = false
         let level = quota.level(view)
         if level > quotaLevel, level != .reached {
@@ -43,15 +46,21 @@ extension ServiceHost {
                 ["bytes": .count(quota.bytes(of: view)), "quota": .count(quota.bytesMax ?? 0)])
         }
         quotaLevel = level
+        if metrics.compactionsForMemory != compactionsLogged {
+            compactionsLogged = metrics.compactionsForMemory
+            log.warn(
+                "memory is short: deleting old revisions",
+                ["compacted": .unsigned(UInt64(max(view.compacted.number, 0))), "limit": .count(memory.limit)])
+        }
         guard node.raft.isLeader, node.raft.mayServeReads else { return }
         // Change feeds delay the regular compaction, but not the one that keeps the store below its quota.
-        let regular = target.map { min($0, view.oldestFeedPosition ?? $0) } ?? .zero
+        let regular = target.map(feeds.limit) ?? .zero
         let wanted = max(regular, relief(at: level, view))
         if wanted > view.compacted, wanted > .initial {
             log.info("automatic compaction: deleting old revisions", ["revision": .unsigned(UInt64(wanted.number))])
             propose(.compactByItself(Compaction(revision: wanted)))
         }
-        if level == .comfortable || level == .tight {
+        if level <= .tight, !isOutOfMemory, !isPeerOutOfMemory {
             for raised in node.state.alarms.raised where raised.isOwn && raised.alarm.kind == .noSpace {
                 log.info(
                     "store size is below the quota again: clearing the NOSPACE alarm",

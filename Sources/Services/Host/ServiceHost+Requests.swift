@@ -47,7 +47,7 @@ extension ServiceHost {
         let encoded = command.encode()
         guard encoded.count <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
         if command.isOfRegistry { try check(command, encoded) }
-        submit(.write(command: encoded), call, completion)
+        submit(.write(command: encoded), call, completion, growth: try checkMemory(for: command, bytes: encoded.count))
     }
 
     /// Registries have their own limits, and members apply them to each entry that they read from the log.
@@ -62,10 +62,23 @@ extension ServiceHost {
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.
     func read(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) { submit(.read, call, .read(body)) }
 
-    func submit(_ operation: Request.Operation, _ call: Call, _ completion: PendingRequest.Completion) {
+    /// The same for a response that may be large. It is produced when the client has read earlier ones, and there is memory.
+    func list(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) {
+        read(call) { [unowned self] () throws(RequestError) in try listLocally(call, body) }
+    }
+
+    /// The same without a linearizable read.
+    func listLocally(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) throws(RequestError) {
+        guard call.hasUnreadResponses || memory.isShort else { return try body() }
+        call.whenThereIsRoom(body)
+    }
+
+    func submit(_ operation: Request.Operation, _ call: Call, _ completion: PendingRequest.Completion, growth: Int = 0)
+    {
         let id = call.requestID
         let isWrite = if case .write = operation { true } else { false }
-        pending.set(.call(call, completion, isWrite: isWrite), for: id.number)
+        pending.set(.call(call, completion, isWrite: isWrite, growth: growth), for: id.number)
+        memory.beginWrite(growth: growth)
         let timeLimit = loop.now + requestTimeout
         let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
         inputs.requests.append(
@@ -101,7 +114,8 @@ extension ServiceHost {
         switch pending.remove(completed.id.number) {
         case nil: break
         case .own(let completion): completion(completed.result)
-        case .call(let call, let completion, let isWrite):
+        case .call(let call, let completion, let isWrite, let growth):
+            memory.endWrite(growth: growth)
             if case .rejected(let rejection) = completed.result { metrics.rejected(isProposal: isWrite, rejection) }
             do throws(RequestError) {
                 try complete(call, completion, completed.result)
@@ -128,10 +142,23 @@ extension ServiceHost {
 
     /// Responds with the result of a write.
     func respond(_ outcome: Outcome, _ call: Call) throws(RequestError) {
-        guard let response = WriteResponse.encoded(try outcome.success(), header(outcome.revision)) else {
+        let (result, header) = (try outcome.success(), header(outcome.revision))
+        if !isSmall(result.readSize, for: call), let parts = ResponseParts(result, header) {
+            return largeResponses.add(parts, for: call, appliedAt: outcome.revision, again: outcome.replay)
+        }
+        guard let response = WriteResponse.encoded(result, header) else {
             throw unexpected("a write has a result without a response")
         }
         call.respond(response, again: outcome.replay)
+    }
+
+    /// Whether a response with these keys and values is encoded at once. Others are ``LargeResponses``.
+    @inline(__always)
+    func isSmall(_ read: ReadSize, for call: Call) -> Bool {
+        guard !read.hasDeferred else { return false }
+        let bytes = read.bytes + read.keys * ResponseParts.keyOverheadBytes
+        return bytes <= MemoryBudget.smallResponseBytes
+            || (bytes <= 64 << 10 && !memory.isShort && !call.hasUnreadResponses)
     }
 
     /// Continues a read that was postponed.

@@ -36,6 +36,7 @@ public final class ServiceHost {
     var pending = IntegerMap<PendingRequest>(seed: SystemRandom.seed())
     var internalRequests: UInt32 = 0
     var revisionWaits: [RevisionWait] = []
+    var revisionWaitShare = FairShare(limit: 65_536)
     var revisionWaitsSeen = Revision.zero
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
@@ -47,8 +48,20 @@ public final class ServiceHost {
     var isAlarmRequested = false
     var autoCompaction: AutoCompaction
 
-    public init(_ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int) throws(StartError)
-    {
+    public var memory: MemoryBudget
+    /// Whether another member has reported ``isOutOfMemory``. The NOSPACE alarm then stays.
+    public var isPeerOutOfMemory = false
+    /// A compaction for lack of memory waits for the log.
+    var isCompacting = false
+    var isEvicting = false
+    var feeds = FeedScan()
+    var compactionsLogged: UInt64 = 0
+    private(set) lazy var largeResponses = LargeResponses(self)
+
+    public init(
+        _ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int, memoryLimit: Int
+    ) throws(StartError) {
+        memory = MemoryBudget(limit: memoryLimit)
         self.settings = settings
         self.loop = loop
         self.log = log
@@ -74,6 +87,7 @@ public final class ServiceHost {
     public func endTurn() {
         resumeRevisionWaits()
         for service in services.all { service.endTurn() }
+        largeResponses.advance()
     }
 
     /// Call this about once a second.
@@ -81,12 +95,14 @@ public final class ServiceHost {
         endCallsThatRequireLeader()
         maintainStore()
         expireRevisionWaits()
+        largeResponses.endHopeless()
+        expireRequestIDs()
         for service in services.all { service.everySecond() }
     }
 
     /// The number of clients' writes that wait for their result.
     public var pendingWrites: Int {
-        pending.keys { if case .call(_, _, isWrite: true) = $1 { true } else { false } }.count
+        pending.keys { if case .call(_, _, isWrite: true, _) = $1 { true } else { false } }.count
     }
 
     /// Rejects reads and writes if this member's data differs from the majority's, or if no version of the data has a majority.

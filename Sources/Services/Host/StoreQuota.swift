@@ -15,6 +15,16 @@ public struct StoreQuota: Hashable {
         /// All old revisions are deleted.
         case critical
         case reached
+
+        init(_ bytes: Int, of bytesMax: Int) {
+            self =
+                switch bytes {
+                case bytesMax...: .reached
+                case (bytesMax / 10 * 9)...: .critical
+                case (bytesMax / 5 * 4)...: .tight
+                default: .comfortable
+                }
+        }
     }
 
     /// Bytes that a write counts in addition to its key and value, as in etcd.
@@ -23,13 +33,7 @@ public struct StoreQuota: Hashable {
 
     public func bytes(of view: StoreView) -> Int { view.liveBytes + view.historyBytes + auditBytes }
 
-    func level(_ view: StoreView) -> Level {
-        guard let bytesMax else { return .comfortable }
-        let bytes = self.bytes(of: view)
-        if bytes >= bytesMax { return .reached }
-        if bytes >= bytesMax / 10 * 9 { return .critical }
-        return bytes >= bytesMax / 5 * 4 ? .tight : .comfortable
-    }
+    func level(_ view: StoreView) -> Level { bytesMax.map { Level(bytes(of: view), of: $0) } ?? .comfortable }
 
     /// Whether there is room for this many more bytes.
     func hasRoom(for bytes: Int, in view: StoreView) -> Bool {

@@ -22,6 +22,13 @@ final class InspectService: Service {
     @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         let request: InspectRequest = try member.decode(message)
+        // Operators need the overview most when memory is short.
+        guard method != .inspectCluster else { return try respond(method, request, call) }
+        try member.listLocally(call) { [unowned self] () throws(RequestError) in try respond(method, request, call) }
+    }
+
+    @_optimize(none)
+    private func respond(_ method: EtcdMethod, _ request: InspectRequest, _ call: Call) throws(RequestError) {
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
         guard let node = member.node else { return }
         if method == .inspectCluster {

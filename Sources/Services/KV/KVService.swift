@@ -65,9 +65,9 @@ final class KVService: Service {
 
     private func transaction(_ request: TxnRequest, _ call: Call) throws(RequestError) {
         let transaction = try member.accepted(request, of: call)
-        if !transaction.isReadOnly {
-            try member.write(.transaction(transaction), call)
-        } else if transaction.isSerializable {
+        guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
+        try member.holdMemory(for: transaction)
+        if transaction.isSerializable {
             try respond(transaction, call)
         } else {
             member.read(call) { [unowned self] () throws(RequestError) in try respond(transaction, call) }
@@ -92,9 +92,11 @@ final class KVService: Service {
         guard let view = member.node?.state.view else { return }
         let result: TransactionResult
         do throws(StoreError) { result = try view.read(transaction) } catch { throw RequestError(error) }
-        var bytes: [UInt8] = []
-        EtcdResponse.encode(result, member.header(view.revision), to: &bytes)
-        call.respond(bytes)
+        let (whole, header) = (CommandResult.transaction(result), member.header(view.revision))
+        if !member.isSmall(whole.readSize, for: call), let parts = ResponseParts(whole, header) {
+            return member.largeResponses.add(parts, for: call)
+        }
+        call.respond(EtcdResponse.transaction(result, header))
     }
 
     // MARK: Ranges
@@ -127,19 +129,29 @@ final class KVService: Service {
         if query.isLookup, let found = member.node?.state.view.lookUp(query) { return respond(found, nil, call) }
         guard let view = member.node?.state.view else { return }
         var cursor: RangeCursor
-        do throws(StoreError) { cursor = try RangeCursor(query, on: view) } catch { throw RequestError(error) }
+        do throws(StoreError) {
+            cursor = try RangeCursor(query, on: view, keyBytesKept: FoundKeys.keyBytesKept)
+        } catch {
+            throw RequestError(error)
+        }
         if let result = cursor.advance(keysMax: Self.rangeSliceKeys) {
             respond(result, view.revision, call)
         } else {
             longRanges.append(LongRange(call: call, cursor: cursor, revision: view.revision))
+            member.memory.add(16 * FoundKeys.keyBytesKept)
             member.loop.requestTurn()
         }
     }
 
     /// `revision` is nil for the current one.
     private func respond(_ result: RangeResult, _ revision: Revision?, _ call: Call) {
+        var read = ReadSize()
+        read.add(result.found)
+        guard member.isSmall(read, for: call) else {
+            return member.largeResponses.add(ResponseParts(result, member.header(revision)), for: call)
+        }
         var bytes: [UInt8] = []
-        bytes.reserveCapacity(result.keyValues.reduce(64) { $0 + $1.key.count + $1.value.count + 32 })
+        bytes.reserveCapacity(64 + read.bytes + 32 * read.keys)
         EtcdResponse.encode(result, member.header(revision), to: &bytes)
         call.respond(bytes)
     }
@@ -204,6 +216,7 @@ struct RangeStreaming: ResponseStream {
     private let chunkBytes: Int
     private var keys = firstKeys
     private(set) var isFinished = false
+    var keepsState: Bool { true }
 
     /// `chunkBytes` is the approximate size to which chunks grow.
     init(_ query: RangeQuery, on view: StoreView, header: ResponseHeader, chunkBytes: Int) throws(StoreError) {
@@ -215,7 +228,7 @@ struct RangeStreaming: ResponseStream {
     /// The next encoded `RangeStreamResponse`; nil if this step had nothing to send and another is needed,
     /// for example while keys of an earlier revision are counted.
     mutating func next() -> [UInt8]? {
-        if let result = cursor.advance(keysMax: keys) {
+        if let result = cursor.advance(keysMax: keys, bytesMax: 2 * chunkBytes) {
             isFinished = true
             var bytes: [UInt8] = []
             bytes.appendMessage(1) { EtcdResponse.encode(result, header, to: &$0) }

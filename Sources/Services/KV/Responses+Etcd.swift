@@ -23,14 +23,14 @@ enum EtcdResponse {
         RangeResponse.encodeEnd(more: result.more, count: result.count, to: &bytes)
     }
 
-    static func encodeElement(_ keyValue: MVCC.KeyValue, to bytes: inout [UInt8]) {
+    static func encodeElement(_ keyValue: MVCC.KeyValue, field: Int = 2, to bytes: inout [UInt8]) {
         keyValue.key.withUnsafeBytes { key in
             keyValue.value.withUnsafeBytes { value in
                 RangeResponse.encodeElement(
                     BorrowedKeyValue(
                         key: key, createRevision: keyValue.created.number, modRevision: keyValue.modified.number,
                         version: keyValue.version, value: value, lease: keyValue.lease.rawValue),
-                    to: &bytes)
+                    field: field, to: &bytes)
             }
         }
     }

@@ -28,10 +28,11 @@ final class LeaseService: Service {
             try member.write(.revokeLease(LeaseID(request.id)), call)
         case .leaseTimeToLive:
             let request: LeaseTimeToLiveRequest = try member.decode(message)
-            member.read(call) { [unowned self] () throws(RequestError) in
+            let respond = { [unowned self] () throws(RequestError) in
                 try respondTimeToLive(LeaseID(request.id), withKeys: request.keys, call)
             }
-        default: member.read(call) { [unowned self] () throws(RequestError) in try respondLeases(call) }
+            if request.keys { member.list(call, respond) } else { member.read(call, respond) }
+        default: member.list(call) { [unowned self] () throws(RequestError) in try respondLeases(call) }
         }
     }
 

@@ -11,6 +11,7 @@ public struct BackupStreaming: ResponseStream {
     private var writer: EtcdSnapshotWriter
     private var hasBody = false
     public private(set) var isFinished = false
+    public var keepsState: Bool { true }
 
     init(_ state: CoordinationState, clusterID: UInt64) {
         writer = EtcdSnapshotWriter(state, clusterID: clusterID)

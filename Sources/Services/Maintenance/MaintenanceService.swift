@@ -79,7 +79,7 @@ final class MaintenanceService: Service {
             case .leader: call.respond(MoveLeaderResponse().encoded())
             case .rejected(.membership(.unknownMember)): throw RequestError(.badLeaderTransferee)
             case .rejected(let rejection): throw RequestError(rejection)
-            case .applied, .readable, .configuration: 
+            case .applied, .readable, .configuration:
                 throw member.unexpected("a transfer of leadership has the result of another request")
             }
         }

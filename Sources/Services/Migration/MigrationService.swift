@@ -25,7 +25,7 @@ final class MigrationService: Service {
         case .migrationApply: try apply(try member.decode(message), call)
         case .migrationDigest:
             let request: MigrationDigestRequest = try member.decode(message)
-            member.read(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
+            member.list(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
         default: member.read(call) { [unowned self] in respond(member.node?.state.migration?.status ?? .none, call) }
         }
     }
@@ -47,6 +47,14 @@ final class MigrationService: Service {
             throw RequestError(
                 .resourceExhausted,
                 "holdfast: the keys and their history exceed --quota-backend-bytes; raise it, or compact the source")
+        }
+        if command.addsVersions,
+            member.memory.admission(ofGrowth: 2 * request.command.count, compacts: false) == .noSpace
+        {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: the keys and their history exceed the member's memory limit; raise it, or compact the source"
+            )
         }
         let encoded = try member.authorised(.migration(command), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)

@@ -25,6 +25,7 @@ final class OperationsService: Service {
             guard let (id, _) = ConditionsText.operation(Array(request.id.utf8)) else {
                 throw RequestError(.invalidArgument, "holdfast: id must be the holdfast-request-id of the write")
             }
+            try member.checkShare(for: id, call)
             try member.write(.operation(.settle(id)), call)
         default:
             var response = TimeResponse()

@@ -89,7 +89,7 @@ final class PartitionsService: Service {
         let group = Array(request.group.utf8)
         guard PartitionLimits.isGroup(group) else { throw .partitionGroup }
         let read = PartitionRead(group: group, subject: subject(request))
-        member.read(call) { [unowned self] () throws(RequestError) in try respond(read, call) }
+        member.list(call) { [unowned self] () throws(RequestError) in try respond(read, call) }
     }
 }
 

@@ -1,9 +1,11 @@
 internal import Coordination
+internal import Determinism
 internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
+internal import Observability
 internal import Protobuf
 internal import Reactor
 internal import Replica
@@ -17,6 +19,8 @@ final class AuditService: Service {
     private static let entriesMax: UInt64 = 1_000
 
     private unowned let member: ServiceHost
+    private var droppedLogged = 0
+    private var nextLog = Instant(nanoseconds: 0)
 
     init(_ member: ServiceHost) { self.member = member }
 
@@ -26,9 +30,33 @@ final class AuditService: Service {
         case .auditRanges: member.read(call) { [unowned self] in respondRanges(call) }
         default:
             let request: ReadAuditRequest = try member.decode(message)
-            guard !request.serializable else { return try read(request, call) }
-            member.read(call) { [unowned self] () throws(RequestError) in try read(request, call) }
+            let respond = { [unowned self] () throws(RequestError) in try read(request, call) }
+            if request.serializable { try member.listLocally(call, respond) } else { member.list(call, respond) }
         }
+    }
+
+    /// Logs the loss of records, at most once a minute.
+    func everySecond() {
+        guard let audit = member.node?.state.audit, let time = member.node?.state.time,
+            audit.droppedCount != droppedLogged,
+            member.loop.now >= nextLog
+        else { return }
+        droppedLogged = audit.droppedCount
+        for range in audit.ranges where range.lacksRecords(at: time) {
+            nextLog = member.loop.now + .seconds(60)
+            member.log.warn(
+                "audit records were deleted before their age, because their range is full. Raise its --size with `holdfast audit configure`.",
+                ["prefix": .bytes(range.settings.prefix), "size": .unsigned(range.settings.bytes)])
+        }
+    }
+
+    /// The wall clock time of the newest record that these ranges should still have, and lack; 0 if they are complete.
+    private func lostThrough(_ ranges: [AuditRange]) -> UInt64 {
+        guard let now = member.node?.clusterTime(at: member.loop.now),
+            let lost = ranges.filter({ $0.lacksRecords(at: now) }).map(\.lostThrough).max()
+        else { return 0 }
+        let unixNow = Clocks.realtime()
+        return max((unixNow - min(now - min(lost, now), unixNow)) / 1_000_000, 1)
     }
 
     private func settings(_ request: AuditedRange) throws(RequestError) -> AuditSettings {
@@ -51,6 +79,13 @@ final class AuditService: Service {
                 "holdfast: the sizes of all audited ranges may add up to \(quota / 2) bytes, half of --quota-backend-bytes"
             )
         }
+        let share = member.memory.storeBytesMax / 4
+        if settings.isEnabled, others.reduce(settings.bytes, { $0 + $1.bytes }) > share {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: the sizes of all audited ranges may add up to \(share) bytes, half of what the memory limit leaves to the store"
+            )
+        }
         return settings
     }
 
@@ -65,6 +100,7 @@ final class AuditService: Service {
             )
             (listed.values, listed.disabled) = (settings.keepsValues, !settings.isEnabled)
             (listed.records, listed.usedBytes) = (UInt64(range.count), UInt64(range.bytes))
+            listed.lostThroughUnixMilliseconds = lostThrough([range])
             return listed
         }
         call.respond(response.encoded())
@@ -85,6 +121,7 @@ final class AuditService: Service {
         (response.header, response.next, response.audited) = (
             member.header(), page.next ?? 0, audit.covers(request.name)
         )
+        response.lostThroughUnixMilliseconds = lostThrough(audit.ranges(of: request.name, isExact: request.exact))
         // Cluster time stands still while there is no leader, so a record may be older than it says.
         response.entries = page.records.map { AuditEntry($0, clusterNow: clusterNow, unixNow: unixNow) }
             .filter { $0.unixMilliseconds >= unixNow - min(age, unixNow) }

@@ -10,7 +10,7 @@ internal import Replica
 
 /// holdfast.v1.Quotas: sets and lists the quotas of tenants, and enforces the limits that each member has for its own clients.
 final class QuotasService: Service {
-    static let methods: [EtcdMethod] = [.quotasSet, .quotasList]
+    static let methods: [EtcdMethod] = [.quotasSet, .quotasList, .quotasClear]
 
     /// A write that exceeds a rate is rejected after this time. An immediate error would make its client send the next one at once.
     static let pause: Duration = .milliseconds(250)
@@ -38,7 +38,10 @@ final class QuotasService: Service {
 
     @_optimize(none)
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        guard method == .quotasSet else { return try list(call) }
+        if method == .quotasClear { return try member.clear(member.decode(message), call) }
+        guard method == .quotasSet else {
+            return try member.listLocally(call) { [unowned self] () throws(RequestError) in try list(call) }
+        }
         let request: TenantQuota = try member.decode(message)
         var quota = Quota(request.user.isEmpty ? .prefix(request.prefix) : .user(Array(request.user.utf8)))
         (quota.keys, quota.bytes) = (request.keys, request.bytes)
@@ -96,7 +99,7 @@ final class QuotasService: Service {
     /// Counts a write for the quotas of its user and its keys. Returns false if it exceeds a rate: the call then fails after a pause.
     func admits(_ command: Command, _ call: Call) throws(RequestError) -> Bool {
         guard let keys = Self.writtenKeys(of: command) else { return true }
-        let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
+        let user = try member.user(of: call)
         let limited = quotas(of: keys, user, in: table).filter { $0.writesPerSecond > 0 }
         let now = member.loop.now.nanoseconds
         if let exceeded = limited.first(where: { usage[$0.subject]?.busyUntil ?? 0 >= now + 1_000_000_000 }) {

@@ -30,7 +30,7 @@ struct SubscriptionTable {
 
     private var subscriptions: [RequestID: Subscription] = [:]
     private var audiences: [Topic: Audience] = [:]
-    private var followed = 0
+    private(set) var share = FairShare(limit: followedMax)
     private var woken: [Subscription] = []
     /// Subscribers have been woken for the changes up to this revision.
     private var seen = Revision.zero
@@ -42,8 +42,6 @@ struct SubscriptionTable {
     var isEmpty: Bool { subscriptions.isEmpty }
     var hasWoken: Bool { !woken.isEmpty }
 
-    func hasRoom(for topics: Int) -> Bool { followed + topics <= Self.followedMax }
-
     /// Sorted, so that the order is the same in every run.
     var ordered: [Subscription] { subscriptions.keys.sorted().compactMap { subscriptions[$0] } }
 
@@ -53,7 +51,7 @@ struct SubscriptionTable {
         subscriptions[subscription.id] = subscription
         for topic in subscription.reader.topics {
             audiences[topic, default: Audience()].members.append(subscription)
-            followed += 1
+            share.add(1, of: subscription.user)
         }
     }
 
@@ -64,7 +62,7 @@ struct SubscriptionTable {
             audiences[topic]?.ended += 1
             audiences[topic]?.sweep()
             if audiences[topic]?.members.isEmpty == true { audiences[topic] = nil }
-            followed -= 1
+            share.add(-1, of: gone.user)
         }
         if isEmpty { (woken, lastPiece) = ([], nil) }
     }

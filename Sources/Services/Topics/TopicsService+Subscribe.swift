@@ -16,13 +16,14 @@ extension TopicsService {
     func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
         try member.checkReliable()
         guard let view = member.node?.state.view else { return }
-        guard subscriptions.hasRoom(for: starts.count) else {
+        let user = try member.user(of: call)
+        guard subscriptions.share.admits(starts.count, of: user) else {
             throw RequestError(
                 .resourceExhausted,
-                "holdfast: this member has its maximum number of subscribed topics; use another member")
+                "holdfast: this member has its maximum number of subscribed topics, or this user its share of them; use another member"
+            )
         }
         for topic in starts.keys { try member.requireReadable(topic.messages, call) }
-        let user = member.isAuthEnabled ? try member.principal(of: call)?.user : nil
         let reader: TopicReader
         do throws(RegistryError) {
             reader = try TopicReader(starts, on: view)
@@ -100,6 +101,12 @@ extension TopicsService {
     func endCallsThatRequireLeader() {
         for subscription in subscriptions.ordered where subscription.requiresLeader {
             end(subscription, RequestError(EtcdError.noLeader))
+        }
+    }
+
+    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
+        for subscription in subscriptions.ordered where user == nil || subscription.user == user {
+            end(subscription, error)
         }
     }
 

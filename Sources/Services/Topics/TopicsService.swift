@@ -41,7 +41,7 @@ final class TopicsService: Service {
         case .topicsDescribe:
             let request: DescribeTopicsRequest = try member.decode(message)
             let topic = request.topic.isEmpty ? nil : try Topic(named: request.topic)
-            member.read(call) { [unowned self] () throws(RequestError) in
+            member.list(call) { [unowned self] () throws(RequestError) in
                 try describe(topic, after: Array(request.after.utf8), call)
             }
         default:

@@ -38,7 +38,7 @@ final class UniqueService: Service {
             }
         case .uniqueNamespaces:
             let request: NamespacesRequest = try member.decode(message)
-            member.read(call) { [unowned self] () throws(RequestError) in try listNamespaces(request, call) }
+            member.list(call) { [unowned self] () throws(RequestError) in try listNamespaces(request, call) }
         default:
             let request: DefineNamespaceRequest = try member.decode(message)
             member.read(call) { [unowned self] () throws(RequestError) in try define(request, call) }
@@ -52,7 +52,7 @@ final class UniqueService: Service {
     private func read(
         serializable: Bool, _ call: Call, _ body: @escaping () throws(RequestError) -> Void
     ) throws(RequestError) {
-        if serializable { try body() } else { member.read(call, body) }
+        if serializable { try member.listLocally(call, body) } else { member.list(call, body) }
     }
 
     /// The claims as they are now. Rejects the call if the caller may not read `range`.

@@ -14,6 +14,8 @@ final class WatchResponseWriter: WatchEventSink {
     /// Streams with responses to send at the end of the turn, and some that no longer have any.
     private var gathering: [WatchStream] = []
     private var encoded = EncodedChanges()
+    /// Whether `encoded` is too large to stay until the next revision.
+    private var hasLargeEvents = false
     /// The header of the turn's responses. Each response has its own revision in it.
     private var header = ResponseHeader()
     /// The encoded header, which is the same for all watchers of a revision.
@@ -27,7 +29,12 @@ final class WatchResponseWriter: WatchEventSink {
     private let fragmentBytesMax: Int
     private let messageBytesMax: Int
 
-    init(fragmentBytesMax: Int, messageBytesMax: Int) {
+    private unowned let member: ServiceHost
+    /// Events are copied on their way: each by itself, joined, and into the stream's batch, whose arrays grow.
+    private static let copies = 4
+
+    init(_ member: ServiceHost, fragmentBytesMax: Int, messageBytesMax: Int) {
+        self.member = member
         self.fragmentBytesMax = fragmentBytesMax
         self.messageBytesMax = messageBytesMax
     }
@@ -67,6 +74,7 @@ final class WatchResponseWriter: WatchEventSink {
     /// Sends the responses of this turn. If the same events take several turns, responses wait for the last of these:
     /// a client then gets several revisions in one write, which costs more than everything else that is done for it.
     func endTurn() {
+        if !isInTheMiddle, hasLargeEvents { (encoded, hasLargeEvents) = (EncodedChanges(), false) }
         guard !gathering.isEmpty else { return }
         turnsWaited += 1
         guard !isInTheMiddle || turnsWaited >= Self.turnsWaitedMax else { return }
@@ -89,6 +97,28 @@ final class WatchResponseWriter: WatchEventSink {
         return !stream.isFull && stream.call.mayReadHistory()
     }
 
+    func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool {
+        var bytes = 0
+        for place in places { bytes &+= Self.bytes(of: changes[place], for: watcher) }
+        guard bytes > MemoryBudget.smallResponseBytes, let stream = self.places[watcher.stream.place] else {
+            return true
+        }
+        hasLargeEvents = true
+        if hasRoom(for: bytes, on: stream) { return true }
+        stream.waitForMemory()
+        return false
+    }
+
+    @inline(__always)
+    private static func bytes(of change: Change, for watcher: WatchAddress) -> Int {
+        let previous = watcher.wantsPrevious ? change.previous.map { $0.key.count &+ $0.value.count &+ 32 } : nil
+        return change.current.key.count &+ change.current.value.count &+ 48 &+ (previous ?? 0)
+    }
+
+    private func hasRoom(for bytes: Int, on stream: WatchStream) -> Bool {
+        bytes * (Self.copies - 1 + stream.call.responseCopies) <= member.memory.roomForResponses
+    }
+
     func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
         encoded.begin(changes)
         let events = encoded.events(at: places, withPrevious: watcher.wantsPrevious)
@@ -108,6 +138,14 @@ final class WatchResponseWriter: WatchEventSink {
 
     /// Sends all pieces in one response, if it is not fragmented.
     func take(_ pieces: [WatchHub.Piece], readAt revision: Revision, for watcher: WatchAddress) -> Bool {
+        // History is read only while there is some room, so that only a huge revision is refused.
+        let bytes = pieces.reduce(0) { $1.changes.reduce($0) { $0 + Self.bytes(of: $1, for: watcher) } }
+        if bytes > 2 * fragmentBytesMax + (1 << 20), let stream = places[watcher.stream.place],
+            !hasRoom(for: bytes, on: stream)
+        {
+            stream.lacksMemory = true
+            return false
+        }
         let events = pieces.flatMap { piece in
             piece.changes.map { EncodedChanges.encode($0, withPrevious: watcher.wantsPrevious) }
         }

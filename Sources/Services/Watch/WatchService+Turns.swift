@@ -26,6 +26,11 @@ extension WatchService {
     }
 
     private func endOverwhelmed(_ stream: WatchStream, _ revision: Revision) {
+        if stream.lacksMemory {
+            let text =
+                "holdfast: this member has no memory for the events of revision \(revision.number) now; use another member"
+            return endWatch(stream, RequestError(.unavailable, text))
+        }
         let text =
             "holdfast: the events of revision \(revision.number) are too large for one response; set fragment in the watch request"
         endWatch(stream, RequestError(.resourceExhausted, text))

@@ -22,7 +22,7 @@ final class WatchService: Service {
     init(_ member: ServiceHost) {
         self.member = member
         writer = WatchResponseWriter(
-            fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
+            member, fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
     }
 
     func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {

@@ -17,6 +17,8 @@ final class WatchStream {
     /// The client sends no more requests.
     var isHalfClosed = false
     private(set) var hasEnded = false
+    /// The member has no memory for the events of the next revision.
+    var lacksMemory = false
     /// Responses of this turn. Those to many watchers are sent in one frame.
     private var gathered = MessageBatch()
     /// Responses for which the connection had no room. They are sent before all others.
@@ -55,6 +57,12 @@ final class WatchStream {
         guard isFull else { return }
         if unreadBytes == 0 { call.pauseRequests() }
         unreadBytes += bytes.count
+    }
+
+    /// Counts as full until the member has memory again.
+    func waitForMemory() {
+        isCongested = true
+        call.waitForMemory()
     }
 
     /// Updates the memory that the watchers take.

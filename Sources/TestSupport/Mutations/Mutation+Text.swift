@@ -108,6 +108,8 @@ extension Mutation {
         case .ignoresOlderSnapshot: "a start that finds the newest snapshot damaged does not look for an older one"
         case .skipsSnapshotChecksum: "the checksums of a snapshot's contents are not verified"
         case .keepsOneResultTooFew: "of the results kept for a client, one too many is forgotten"
+        case .forgetsRemovedRequestIDs: "a request ID that an operator has removed counts as new"
+        case .executesForRemovedClient: "requests of a client ID that was removed are executed"
         case .defersReadPastDeletion: "deferred previous values are read from the state after their deletion"
         case .transactionIgnoresOwnWrites: "a transaction's reads do not see its own writes"
         case .checksPermissionsByOldRevision:

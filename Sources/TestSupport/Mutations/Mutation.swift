@@ -120,6 +120,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case leaderLeaseIgnoresSuspension = 232
     case votesAtOnceAfterRestart = 233
 
+    // Request IDs that were removed to make room.
+    case forgetsRemovedRequestIDs = 236
+    case executesForRemovedClient = 237
+
     // Elections. Tests of the modules are the first to detect the mutations from here on.
     case electionTimeoutsNotRandom = 241
     case preVoteReplyHasVotersTerm = 242

@@ -38,6 +38,22 @@ import TimeTestKit
         }
     }
 
+    @Test func `a client gives its ID back when it ends`() async throws {
+        try await TestServer.run { server in
+            func clientIDs(_ client: HoldfastClient) async throws -> Substring? {
+                let page = String(decoding: try await client.page("/metrics"), as: UTF8.self)
+                return page.split(separator: "\n").first {
+                    $0.hasPrefix(#"holdfast_table_entries{table="client-ids"}"#)
+                }?.suffix(2)
+            }
+            try await server.withClient { client in
+                try await client.put("a", "1")
+                #expect(try await clientIDs(client) == " 1")
+            }
+            #expect(try await server.withClient { try await clientIDs($0) } == " 0")
+        }
+    }
+
     @Test func `an ID is rejected for other contents, after its outcome was asked for, and when it is too old`()
         async throws
     {

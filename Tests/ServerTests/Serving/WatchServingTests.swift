@@ -101,8 +101,6 @@ import TimeTestKit
     func manyStreams() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
-            // The member closes a connection whose client reads nothing in the first ten seconds.
-            try put("other", [1], &caller)
             var calls: [CallID] = []
             for number in 0..<3_000 {
                 calls.append(try caller.open(.watch))

@@ -7,6 +7,8 @@ extension Command {
         switch self {
         // A lease without keys affects no other user, so every user may grant one.
         case .put, .deleteRange, .transaction, .grantLease, .revokeLease: .effects
+        case .policy(.reclaim(.registryHistory)), .policy(.reclaim(.clientIDs)), .policy(.reclaim(.expiredRequestIDs)):
+            .membership
         case .compact, .migration, .policy: .administration
         case .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .compactByItself:
             .membership

@@ -127,7 +127,7 @@ extension CommandReader {
         case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .authorised, .grantLease,
             .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .alarm, .checkpoint, .compareStates,
             .compactByItself, .conditional, .openOperations, .closeOperations, .settleOperation, .migration, .policy,
-            .attributed, .fence,
+            .attributed, .reclaim, .fence,
             .hold, .topic,
             .unique:
             return nil

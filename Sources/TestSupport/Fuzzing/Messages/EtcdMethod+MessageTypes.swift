@@ -75,6 +75,7 @@ extension EtcdMethod {
         case .auditRead: [ReadAuditRequest.self, ReadAuditResponse.self]
         case .quotasSet: [TenantQuota.self, PolicyResponse.self]
         case .quotasList: [PolicyListRequest.self, TenantQuotas.self]
+        case .quotasClear: [ClearTableRequest.self, PolicyResponse.self]
         case .locksAcquire: [AcquireRequest.self, AcquireResponse.self]
         case .locksWait, .locksRelease: [PlaceRequest.self, PlaceResponse.self]
         case .locksDescribe: [DescribeLockRequest.self, DescribeLockResponse.self]

@@ -146,7 +146,11 @@ enum CommandSeeds {
         var (prefix, user) = (Quota(.prefix(text("ke"))), Quota(.user(text("ann"))))
         (prefix.keys, prefix.bytes, user.watchers) = (1, 20, 2)
         let origin = WriteOrigin(member: 1, unixMilliseconds: 2, address: "127.0.0.1:3", certificate: "app")
-        return [.policy(.audit(audit)), .policy(.quota(prefix)), .policy(.quota(user)), .attributed(origin, keys[0])]
+        return [
+            .policy(.audit(audit)), .policy(.quota(prefix)), .policy(.quota(user)), .attributed(origin, keys[0]),
+            .policy(.reclaim(.clientIDs(bytesKept: 100))), .policy(.reclaim(.registryHistory(before: Revision(2)))),
+            .policy(.reclaim(.clear(.requestIDs, of: UserName("ann")))), .policy(.reclaim(.clear(.audit, of: nil))),
+        ]
             + keys
     }()
 

@@ -1,0 +1,31 @@
+public import MVCC
+
+/// The memory of the replicated state, in bytes. Members differ by what they have swept, so no entry may depend on it.
+public struct StateMemory: Hashable, Sendable {
+    public var store = StoreMemory()
+    public var leases = 0
+    /// Client IDs and named request IDs, each with their stored results.
+    public var clientIDs = 0
+    public var requestIDs = 0
+    public var audit = 0
+    /// Users, roles and tokens.
+    public var auth = 0
+
+    public init() {}
+
+    public var total: Int {
+        store.current + store.history + store.registryHistory + leases + clientIDs + requestIDs + audit + auth
+    }
+}
+
+extension CoordinationState {
+    public var memory: StateMemory {
+        var memory = StateMemory()
+        memory.store = if case .copying(let copy) = migration { copy.view.memory } else { view.memory }
+        memory.leases = leases.memoryBytes
+        (memory.clientIDs, memory.requestIDs) = (operations.clientMemoryBytes, operations.nameMemoryBytes)
+        memory.audit = audit.bytes
+        memory.auth = 2 * auth.recordBytes + 256 * auth.tokens.count
+        return memory
+    }
+}

@@ -1,0 +1,39 @@
+internal import Services
+
+/// The bytes of a request that is arriving and is not gRPC. They count against the member's memory until it has arrived or its client has gone.
+final class BufferedRequest {
+    /// The bytes of all of a member's requests.
+    final class Total {
+        fileprivate var bytes = 0
+    }
+
+    static let refusal = "holdfast: this member has no memory for the request now; it was not applied\n"
+    /// A request of up to this size is always accepted.
+    private static let smallBytes = 16 << 10
+
+    private let total: Total
+    private var bytes = 0
+
+    init(of total: Total) { self.total = total }
+
+    deinit { end() }
+
+    /// Returns false if the request must be refused.
+    func grow(by count: Int, within memory: inout MemoryBudget) -> Bool {
+        // It is copied while it is decoded. One request alone may be larger than the share of all.
+        let fits = total.bytes < memory.limit / 16 + bytes && memory.room(beside: total.bytes - bytes) > 4 * bytes
+        guard bytes + count <= Self.smallBytes || fits else {
+            end()
+            return false
+        }
+        bytes += count
+        total.bytes += count
+        memory.add(count)
+        return true
+    }
+
+    func end() {
+        total.bytes -= bytes
+        bytes = 0
+    }
+}

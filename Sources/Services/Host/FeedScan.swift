@@ -1,0 +1,44 @@
+internal import HoldfastAPI
+internal import MVCC
+
+/// Finds the change feed that is furthest behind. It reads a part of the feeds at a time, so their number has no limit that one user could fill.
+struct FeedScan {
+    /// The lowest position in the last complete pass, among the feeds whose history is kept.
+    private var last: Revision?
+    private var hasCompletePass = false
+    /// The same in the pass that is under way, and the key at which it continues.
+    private var current: Revision?
+    private var next = FeedPosition.prefix
+
+    private(set) var lag: Int64 = 0
+
+    /// Nil if no feed needs history.
+    var oldest: Revision? { [last, current].compactMap { $0 }.min() }
+
+    /// The revision up to which a compaction spares all feeds.
+    func limit(for target: Revision) -> Revision { hasCompletePass ? min(target, oldest ?? target) : .zero }
+
+    mutating func advance(on view: StoreView, feedsMax: Int = FeedPosition.feedsMax) {
+        let floor = max(view.compacted.number, view.revision.number - FeedPosition.revisionsKeptMax)
+        var (count, rest) = (0, [UInt8]?.none)
+        view.scan(KeyRange(key: next, end: KeyRange.prefix(FeedPosition.prefix).end)) { key, value in
+            guard count < feedsMax else {
+                rest = Array(key)
+                return false
+            }
+            count += 1
+            if let position = FeedPosition.revision(in: value), (floor...view.revision.number).contains(position) {
+                current = min(current ?? view.revision, Revision(position))
+            }
+            return true
+        }
+        next = rest ?? FeedPosition.prefix
+        if rest == nil { (last, current, hasCompletePass) = (current, nil, true) }
+        lag = oldest.map { view.revision.number - $0.number } ?? 0
+    }
+}
+
+extension ServiceHost {
+    /// How far the slowest feed whose history is kept was behind at the last look, a second ago.
+    public var feedLag: Int64 { feeds.lag }
+}

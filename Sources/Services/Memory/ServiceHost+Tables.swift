@@ -1,0 +1,96 @@
+internal import Coordination
+internal import Determinism
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Raft
+internal import Reactor
+internal import Replica
+
+/// How full a table is that all users share.
+public struct TableUsage: Hashable, Sendable {
+    public var name: String
+    public var entries: Int
+    /// Nil if only the memory or a size limits it.
+    public var limit: Int?
+}
+
+/// The tables that all users share: no user can fill one for the others, and root can empty each.
+extension ServiceHost {
+    /// The user of a call; nil while authentication is off.
+    func user(of call: Call) throws(RequestError) -> UserName? { isAuthEnabled ? try principal(of: call)?.user : nil }
+
+    /// The memory for each kind of request ID with its results. Together they stay below ``Coordination/ClientRequestLimits/bytesMax``.
+    private var clientBytesMax: Int { min(ClientRequestLimits.bytesMax / 4, memory.storeBytesMax / 16) }
+    private var nameBytesMax: Int { min(ClientRequestLimits.bytesMax / 4 * 3, memory.storeBytesMax / 8) }
+
+    /// Rejects a new named request ID beyond its user's share. Such a record cannot give way to another: its request would be executed again.
+    func checkShare(for id: ClientRequestID, _ call: Call) throws(RequestError) {
+        guard case .named = id, let table = node?.state.operations, let time = node?.state.time else { return }
+        let user = try user(of: call)
+        let own = user.map(table.usage)
+        if FairShare.admits(1, own: own?.names, total: table.total.names, limit: ClientRequestLimits.namesMax),
+            FairShare.admits(1, own: own?.nameBytes, total: table.total.nameBytes, limit: nameBytesMax)
+        {
+            return
+        }
+        guard table.isNew(id, of: user ?? UserName(""), at: time) else { return }
+        throw RequestError(
+            RegistryError(
+                .limit,
+                "this user has its share of the request IDs that the cluster remembers; retry when some have expired, or let them expire sooner",
+                current: Int64((own ?? table.total).names)))
+    }
+
+    /// Proposes the removal of idle client IDs if they take too much memory.
+    func evictClientIDs() {
+        guard memory.state.clientIDs > clientBytesMax, !isEvicting, mayReclaim else { return }
+        isEvicting = true
+        let command = Command.policy(.reclaim(.clientIDs(bytesKept: UInt64(clientBytesMax / 8 * 7))))
+        submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in isEvicting = false }
+    }
+
+    /// Only entries about request IDs remove expired ones, and a full table admits none that would. Call this about once a second.
+    func expireRequestIDs() {
+        guard let node, node.raft.isLeader, mayReclaim,
+            node.state.operations.hasExpiredNames(at: node.clusterTime(at: loop.now), behind: 10_000_000_000)
+        else { return }
+        propose(.policy(.reclaim(.expiredRequestIDs)))
+    }
+
+    @_optimize(none)
+    func clear(_ request: ClearTableRequest, _ call: Call) throws(RequestError) {
+        let user = request.user.isEmpty ? nil : UserName(request.user)
+        let tables: [String: Reclaim.Table] = [
+            "client-ids": .clientIDs, "request-ids": .requestIDs, "tokens": .tokens, "audit": .audit,
+        ]
+        if let table = tables[request.table], table != .audit || user == nil {
+            return try write(.policy(.reclaim(.clear(table, of: user))), call)
+        }
+        guard request.table == "waiting-calls" else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: table must be client-ids, request-ids, tokens or waiting-calls, or audit without a user")
+        }
+        let error = RequestError(.unavailable, "holdfast: an operator ended the calls that wait at this member")
+        for service in services.all { service.endWaitingCalls(of: user, error) }
+        endRevisionWaits(error) { user == nil || $0.user == user }
+        call.respond(HoldfastResponse.headerAlone(header()))
+    }
+
+    public var tables: [TableUsage] {
+        guard let state = node?.state else { return [] }
+        let waiting = [
+            ("etcd-lock-waits", services.etcdLocks.waiters.share), ("lock-waits", services.fencedLocks.share),
+            ("subscriptions", services.topics.subscriptions.share), ("revision-waits", revisionWaitShare),
+        ]
+        return [
+            TableUsage(
+                name: "client-ids", entries: state.operations.clientCount, limit: ClientRequestLimits.clientsMax),
+            TableUsage(name: "request-ids", entries: state.operations.nameCount, limit: ClientRequestLimits.namesMax),
+            TableUsage(name: "tokens", entries: state.auth.tokenCount, limit: AuthLimits.tokensMax),
+            TableUsage(name: "audit", entries: state.audit.ranges.reduce(0) { $0 + $1.count }),
+            TableUsage(name: "feeds", entries: state.view.count(.prefix(FeedPosition.prefix))),
+        ] + waiting.map { TableUsage(name: $0, entries: $1.total, limit: $1.limit) }
+    }
+}

@@ -1,0 +1,109 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import HoldfastAPI
+import MVCC
+import Replica
+import Testing
+
+@testable import Services
+
+@Suite("No user fills a table for the others") struct SharedTableTests {
+    private let member: MemberInMemory
+    private let root: [UInt8]
+    private let ann: [UInt8]
+
+    init() throws {
+        member = try MemberInMemory()
+        try SampleRequests.prepare(member)
+        (root, ann) = (try member.logIn("root"), try member.logIn("ann"))
+    }
+
+    private func send(_ method: EtcdMethod, _ json: String? = nil, as token: [UInt8], id: String? = nil) throws
+        -> RecordedCall
+    {
+        try SampleRequests.send(method, json, to: member) {
+            ($0.token, $0.requestID) = (token, id.map { Array($0.utf8) })
+        }
+    }
+
+    private func entries(_ table: String) -> Int? { member.host.tables.first { $0.name == table }?.entries }
+
+    @Test("one user gets two thirds, the next two thirds of the rest, and without users one gets all")
+    func shares() {
+        var share = FairShare(limit: 900)
+        let taken = [UserName("a"), UserName("b"), UserName("c"), nil].map { user in
+            (0..<900).count { _ in
+                guard share.admits(of: user) else { return false }
+                share.add(1, of: user)
+                return true
+            }
+        }
+        #expect(taken == [600, 200, 67, 33])
+        share.add(-600, of: UserName("a"))
+        #expect(share.admits(of: UserName("b")))
+    }
+
+    @Test("a user at its share of request IDs keeps its retries, others write, and root empties the table")
+    func requestIDs() throws {
+        member.host.memory = MemoryBudget(limit: 1 << 19)
+        let expiry = try #require(member.host.node?.state.time) / 1_000_000 + 30_000
+        func delete(_ number: Int, as token: [UInt8]) throws -> RecordedCall {
+            try send(.leaseRevoke, #"{"ID":77}"#, as: token, id: "u/\(number);expires=\(expiry)")
+        }
+        let refused = try #require(try (0..<200).first { try delete($0, as: ann).status == .resourceExhausted })
+        #expect(refused > 10 && entries("request-ids") == refused)
+        #expect(try delete(0, as: ann).status == .notFound && delete(refused, as: root).status == .notFound)
+        #expect(try send(.quotasClear, #"{"table":"request-ids"}"#, as: ann).status == .permissionDenied)
+        #expect(try send(.quotasClear, #"{"table":"request-ids","user":"ann"}"#, as: root).status == .ok)
+        #expect(entries("request-ids") == 1)
+        #expect(try delete(0, as: ann).error?.outcome == .unknown && delete(refused, as: ann).status == .notFound)
+        // Expired ones go without a further request.
+        try member.pass(.seconds(45))
+        #expect(entries("request-ids") == 0)
+    }
+
+    @Test("client IDs that take too much memory give way, those of the largest user first")
+    func clientIDs() throws {
+        member.host.memory = MemoryBudget(limit: 1 << 19)
+        #expect(try send(.operationsOpen, as: root).status == .ok)
+        for _ in 0..<60 { #expect(try send(.operationsOpen, as: ann).status == .ok) }
+        member.host.measureMemory(resident: 0)
+        member.settle()
+        let table = try #require(member.host.node?.state.operations)
+        #expect(table.usage(of: .root).clients == 1 && (5..<40).contains(table.usage(of: UserName("ann")).clients))
+    }
+
+    @Test("root ends the calls that wait, and the tokens of a user")
+    func waitingCalls() throws {
+        let calls = [
+            try send(.topicsSubscribe, as: root), try send(.electionCampaign, #"{"name":"dC9l","lease":2}"#, as: root),
+        ]
+        #expect(entries("subscriptions") == 1 && entries("etcd-lock-waits") == 1)
+        #expect(try send(.quotasClear, #"{"table":"waiting-calls","user":"ann"}"#, as: root).status == .ok)
+        #expect(calls.map(\.status) == [nil, nil])
+        #expect(try send(.quotasClear, #"{"table":"waiting-calls"}"#, as: root).status == .ok)
+        #expect(calls.map(\.status) == [.unavailable, .unavailable])
+        member.settle()
+        #expect(entries("subscriptions") == 0 && entries("etcd-lock-waits") == 0)
+        #expect(try send(.quotasClear, #"{"table":"tokens","user":"ann"}"#, as: root).status == .ok)
+        #expect(try send(.status, as: ann).status == .unauthenticated && entries("tokens") == 1)
+        #expect(try send(.quotasClear, #"{"table":"keys"}"#, as: root).status == .invalidArgument)
+    }
+
+    @Test("a feed behind many others keeps its history")
+    func feeds() throws {
+        var (store, scan) = (VersionedStore(), FeedScan())
+        for number in 0..<10 as Range<UInt8> {
+            let position = FeedPosition(number == 9 ? 3 : 8, start: [], end: [])
+            _ = store.apply(.put(PutOperation(key: FeedPosition.prefix + [number], value: position.encoded()))) { _ in
+                true
+            }
+        }
+        let limits = (0..<5).map { _ in
+            scan.advance(on: store.view, feedsMax: 4)
+            return scan.limit(for: Revision(10)).number
+        }
+        #expect(limits == [0, 0, 3, 3, 3] && scan.lag == 8)
+    }
+}
