@@ -67,6 +67,8 @@ public enum Mark: UInt8, CaseIterable, Hashable, Sendable {
     // Retries.
     /// A member returned the recorded result of an earlier attempt.
     case answeredAgain
+    /// A request came after its ID had been removed to make room.
+    case requestIDRemoved
     // Registries.
     /// A client wrote with the fencing token of a lock that it had lost, and was rejected.
     case fencedOff

@@ -24,6 +24,8 @@ public struct RunOptions: Sendable {
     var registries: RegistryWorkloadOptions
     /// Whether clients retry writes with request IDs until they have a result.
     var retriesWrites: Bool
+    /// Whether client IDs and request IDs are removed meanwhile, as when memory is short or an operator empties a table.
+    var removesRequestIDs: Bool
     /// Whether clients send the newest revision that they have seen with each local read, so that these reads never go back in time.
     var carriesRevisions: Bool
     /// When members restart with a newer release; nil if all run the same release all the time.
@@ -62,6 +64,7 @@ public struct RunOptions: Sendable {
         replica.resultsKept = retries.pick([2, 2, 8, ClientRequestLimits.sequencesMax])
         // A member that restarts with other options has the default again, so members also differ.
         if retries.draw(below: 2) == 0 { replica.keyBytesKept = 0 }
+        removesRequestIDs = retriesWrites && permissions.users == 0 && retries.draw(below: 2) == 0
         var sessions = SplitMix64.stream(.sessions, of: seed)
         carriesRevisions = sessions.draw(below: profile == .light ? 16 : 4) == 0
         baseline = profile == .light ? .fair : BaselineConditions(drawnFrom: &random)

@@ -21,6 +21,8 @@ enum ClientRequest {
     case compact(revision: Int64)
     /// Requests a client ID, with which the client numbers its writes.
     case open
+    /// Removes client IDs or request IDs.
+    case reclaim(Reclaim)
 
     /// The query of a read.
     var query: RangeQuery? {
@@ -28,14 +30,14 @@ enum ClientRequest {
         case .get(let key), .localGet(let key): RangeQuery(KeyRange(key: key))
         case .list(let prefix), .localList(let prefix): RangeQuery(.prefix(prefix))
         case .getAt(let key, let revision): RangeQuery(KeyRange(key: key), revision: Revision(revision))
-        case .put, .delete, .deletePrefix, .swap, .putBoth, .compact, .open: nil
+        case .put, .delete, .deletePrefix, .swap, .putBoth, .compact, .open, .reclaim: nil
         }
     }
 
     var isLocal: Bool {
         switch self {
         case .localGet, .localList: true
-        case .put, .delete, .deletePrefix, .swap, .putBoth, .get, .list, .getAt, .compact, .open: false
+        case .put, .delete, .deletePrefix, .swap, .putBoth, .get, .list, .getAt, .compact, .open, .reclaim: false
         }
     }
 
@@ -43,13 +45,16 @@ enum ClientRequest {
     var isIdentified: Bool {
         switch self {
         case .put, .swap, .putBoth: true
-        case .delete, .deletePrefix, .get, .list, .localGet, .localList, .getAt, .compact, .open: false
+        case .delete, .deletePrefix, .get, .list, .localGet, .localList, .getAt, .compact, .open, .reclaim: false
         }
     }
 
     /// Whether the request changes nothing that users of the store can read.
-    var isOpening: Bool {
-        if case .open = self { true } else { false }
+    var isAboutRequestIDs: Bool {
+        switch self {
+        case .open, .reclaim: true
+        default: false
+        }
     }
 
     /// The command of a write; nil for reads.
@@ -74,6 +79,7 @@ enum ClientRequest {
                     ]))
         case .compact(let revision): .compact(Compaction(revision: Revision(revision)))
         case .open: .operation(.open)
+        case .reclaim(let reclaim): .policy(.reclaim(reclaim))
         case .get, .list, .localGet, .localList, .getAt: nil
         }
     }
@@ -94,6 +100,7 @@ enum ClientRequest {
         case .getAt(let key, let revision): "get \(name(key)) at \(revision)"
         case .compact(let revision): "compact \(revision)"
         case .open: "open"
+        case .reclaim(let reclaim): "remove \(reclaim)"
         }
     }
 }

@@ -39,7 +39,7 @@ extension KeyValueWorkload {
     /// Checks K1 to K5 and K7.
     private func checkResponses(_ reference: ReferenceState) {
         let history = StoreHistory(
-            operations: operations.indices.filter { !operations[$0].request.isOpening }.map(storeOperation)
+            operations: operations.indices.filter { !operations[$0].request.isAboutRequestIDs }.map(storeOperation)
                 + foreignOperations(reference), log: reference.log,
             initialRevision: 1)
         switch StoreChecker(violationsMax: 3).check(history) {
@@ -147,7 +147,7 @@ extension ClientCall {
             return .read(StoreRange(.prefix(prefix)), at: nil, .serializable(session: sessionID))
         case .getAt(let key, let revision): return .read(StoreRange(.one(key)), at: revision, .linearizable)
         case .compact(let revision): return .compact(through: revision)
-        case .open: unreachable("the store knows nothing of a client's id")
+        case .open, .reclaim: unreachable("the store knows nothing of request IDs")
         }
     }
 
@@ -185,7 +185,7 @@ extension ClientCall {
             return .transaction(held: response.succeeded, responses)
         case .get, .list, .localGet, .localList, .getAt: return range
         case .compact: return .compacted
-        case .open: unreachable("the store knows nothing of a client's id")
+        case .open, .reclaim: unreachable("the store knows nothing of request IDs")
         }
     }
 }

@@ -93,6 +93,14 @@ final class KeyValueWorkload: Workload {
         let request = options.request(of: clients[index], number: operations.count, &random)
         submit(request, of: index)
         if numbersWrites, clients[index].sequences.client == nil { submit(.open, of: index) }
+        if world.options.removesRequestIDs, retryRandom.draw(below: 40) == 0 { submit(.reclaim(removal()), of: index) }
+    }
+
+    private func removal() -> Reclaim {
+        let ofClients: [Reclaim] = [.clear(.clientIDs, of: nil), .clientIDs(bytesKept: retryRandom.draw(below: 1_000))]
+        // Clients of registries rely on a result for each of their named requests.
+        let ofNames: [Reclaim] = world.options.registries.users.isEmpty ? [.clear(.requestIDs, of: nil)] : []
+        return retryRandom.pick(ofClients + ofNames + [.expiredRequestIDs])
     }
 
     private func maybeSwitchMember(_ index: Int) {
@@ -187,6 +195,12 @@ final class KeyValueWorkload: Workload {
             if case .success(.denied(let rejection)) = outcome.result {
                 permissions?.recordRejection(rejection)
                 respond(number, .rejected)
+            } else if wasRemoved(outcome) {
+                world.marks.hit(.requestIDRemoved)
+                if let retry = operations[number].retry {
+                    clients[operations[number].client].sequences.removed(retry.operation)
+                }
+                respond(number, .unknown)
             } else {
                 respond(number, .responded(ClientResponse(outcome)))
             }
@@ -285,7 +299,7 @@ final class KeyValueWorkload: Workload {
             if let slot = slot(key) { clients[client].seen[slot] = 0 }
         case .get(let key):
             if response.count == 0, let slot = slot(key) { clients[client].seen[slot] = 0 }
-        case .deletePrefix, .list, .localGet, .localList, .getAt, .compact, .open: break
+        case .deletePrefix, .list, .localGet, .localList, .getAt, .compact, .open, .reclaim: break
         }
     }
 
@@ -299,7 +313,8 @@ final class KeyValueWorkload: Workload {
 
     /// The request ID for a new write; nil for reads and in runs without retries.
     private func makeRetry(of request: ClientRequest, number: Int, by client: Int) -> RetriedWrite? {
-        guard world.options.retriesWrites, world.workloads.areActive, request.command != nil, !request.isOpening else {
+        guard world.options.retriesWrites, world.workloads.areActive, request.command != nil, !request.isAboutRequestIDs
+        else {
             return nil
         }
         // Half of the writes use a name chosen by the client, which is valid for longer than the run.
@@ -339,6 +354,14 @@ final class KeyValueWorkload: Workload {
         return true
     }
 
+    /// Whether the ID of a request had been removed. An earlier attempt may have been executed.
+    private func wasRemoved(_ outcome: Outcome) -> Bool {
+        guard world.options.removesRequestIDs, case .success(.rejected(let rejection)) = outcome.result else {
+            return false
+        }
+        return rejection.code == .operationForgotten
+    }
+
     /// K6: all results of an operation equal the first one.
     private func checkRetry(_ number: Int, _ outcome: Outcome) {
         guard let retry = operations[number].retry else { return }
@@ -346,7 +369,7 @@ final class KeyValueWorkload: Workload {
         case .success(.denied), .failure(.noSpace), .failure(.corrupt): return
         case .success(.rejected(let rejection)):
             // A late attempt may find that the client has released the result.
-            guard operations[number].isPending else { return }
+            guard operations[number].isPending, !wasRemoved(outcome) else { return }
             return violate(
                 .k6, "request \(number + 1) is rejected under its id: \(rejection.code.name), \(rejection.reason)")
         case .success, .failure: break

@@ -49,6 +49,11 @@ struct Sequences {
             .issued(client: client, sequence: last), acknowledged: (open.min() ?? last) - 1)
     }
 
+    /// The client needs another ID.
+    mutating func removed(_ operation: ClientRequestID) {
+        if case .issued(let number, _) = operation, number == client { client = nil }
+    }
+
     /// The client has the result or has given up.
     mutating func ended(_ operation: ClientRequestID) {
         if case .issued(_, let sequence) = operation { open.remove(sequence) }
