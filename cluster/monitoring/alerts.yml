@@ -56,6 +56,21 @@ groups:
         annotations:
           summary: "the store of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its quota"
           description: "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+      - alert: HoldfastMemoryNearlyFull
+        expr: holdfast_memory_store_bytes / holdfast_memory_store_limit_bytes > 0.85 or process_resident_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.85
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of what its memory limit allows"
+          description: "Run `holdfast check`. Delete keys and compact, or give the member more memory."
+      - alert: HoldfastAuditRecordsDropped
+        expr: increase(holdfast_audit_records_dropped_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has deleted audit records before their age"
+          description: "`holdfast audit ranges` shows the range that is full. Raise its --size, or give the busy keys a range of their own."
       - alert: HoldfastDiskNearlyFull
         expr: holdfast_disk_free_bytes < 2 * etcd_mvcc_db_total_size_in_bytes + 256 * 2^20
         for: 5m

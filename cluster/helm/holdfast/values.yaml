@@ -65,7 +65,7 @@ restore:
   # Path of the backup within the claim.
   file: ""
 
-# The store is in memory: a memory limit must be well above quota-backend-bytes.
+# With limits.memory, members stay within nine tenths of it. The store can then take about a third; see the manual's page on memory.
 resources:
   requests:
     cpu: 100m

@@ -34,6 +34,9 @@ data-dir: /var/lib/holdfast
 # Maximum store size in bytes, old revisions included. The whole store is in memory.
 #quota-backend-bytes: 2147483648
 
+# Maximum memory of the process. Set it if other programs share the machine.
+#memory-limit: 4GiB
+
 # How long to keep old revisions (default: until the store exceeds 80 % of its maximum size).
 #auto-compaction-retention: 8h
 

@@ -125,6 +125,11 @@ env:
   - {name: HOLDFAST_PEER_TRUSTED_CA_FILE, value: /etc/holdfast/peer/ca.crt}
   - {name: HOLDFAST_PEER_CLIENT_CERT_AUTH, value: "true"}
   {{- end }}
+  {{- with dig "limits" "memory" "" (.Values.resources | default dict) }}
+  {{- if not (hasKey $.Values.settings "memory-limit") }}
+  - {name: HOLDFAST_MEMORY_LIMIT, value: {{ include "holdfast.memoryLimit" . | quote }}}
+  {{- end }}
+  {{- end }}
   {{- range $flag, $value := .Values.settings }}
   {{- /* toJson prints a large number without an exponent. */}}
   - name: HOLDFAST_{{ $flag | upper | replace "-" "_" }}
@@ -166,4 +171,12 @@ volumeMounts:
 {{- fail (printf "settings.%s is not supported: the chart sets the members' names, directories, URLs and certificates" $flag) }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* Nine tenths of a quantity such as 2Gi, in bytes. A sandboxed container does not see the cgroup that has its limit. */}}
+{{- define "holdfast.memoryLimit" -}}
+{{- $text := ternary . (toJson .) (kindIs "string" .) -}}
+{{- $unit := regexFind "[A-Za-z]*$" $text -}}
+{{- $factors := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- mulf (trimSuffix $unit $text | float64) (get $factors $unit | default 0) 0.9 | int64 -}}
 {{- end }}
