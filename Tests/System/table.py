@@ -52,6 +52,7 @@ PARTS = [
     Part("disks", tests("faults/disks.py"), GATE, after=RELEASE, short=["one_copy", "leader_set_back"]),
     Part("damage", tests("faults/damage.py"), GATE, after=RELEASE, short=["scrub"]),
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
+    Part("memory", tests("faults/memory.py"), load=ALONE, after=RELEASE, minutes=60),
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=60),
     Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=60,

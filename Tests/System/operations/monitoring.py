@@ -145,6 +145,14 @@ def of_single_members(lab, prometheus, overdue, slow):
     prometheus.fires("BackupOverdue")
     member.kill()
 
+    shutil.rmtree(member.directory)
+    member = overdue.start("--memory-limit", "128MiB", "--quota-compaction=false")
+    prometheus.sees(member)
+    run(lab.holdfast, "audit", "configure", "audited/", "--size", "1000", "--endpoints", member.endpoint, "--timeout", "60s")
+    prometheus.fires("AuditRecordsDropped", lambda: try_put(member, "audited/key"))
+    prometheus.fires("MemoryNearlyFull", lambda: try_put(member, f"more/{time.time()}", "x" * 1_000_000))
+    member.kill()
+
     with lab.small_disk("small", "200m") as is_mounted:
         os.mkdir("small/data", 0o700)
         os.symlink("small/data", slow.directory)
