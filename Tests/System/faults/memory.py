@@ -14,7 +14,20 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from harness import Cluster, Lab, Member, Rejected, Server, encode, expect, messages, rejection, run, skip, wait_until
+from harness import (
+    Cluster,
+    Lab,
+    Member,
+    Rejected,
+    Server,
+    attempt,
+    encode,
+    expect,
+    messages,
+    rejection,
+    skip,
+    wait_until,
+)
 from harness import http2 as h2
 
 SCALE = int(os.environ.get("MEMORY_SCALE", "1"))
@@ -293,7 +306,8 @@ def test_parallel_responses(lab: Lab) -> None:
     for threads in ["0", "2"]:
         with limited(lab, 1, "--connection-threads", threads) as cluster:
             for size, count in [(3_000, 5000), (50_000, 1000), (1_000_000, 60)]:
-                cluster[0].put("big", b"v" * size)
+                # Beside the history of the round before, the writes would not fit.
+                cluster[0].call("kv/compaction", revision=cluster[0].put("big", b"v" * size), physical=True)
                 put = {"key": b"big", "prev_kv": 1, "ignore_value": 1}
                 for path, request in [("Range", {"key": b"big"}), ("Put", put)]:
                     count = min(count, 500) if path == "Put" else count
@@ -336,7 +350,15 @@ def test_snapshot_and_backup(lab: Lab) -> None:
             wait_until("a value is rewritten",
                        lambda key=number % keys: rejection(running[0].put_all, large_value(key)) == "accepted")
         away.start().process.wait_for_output("installed a snapshot from the leader")
-        run(lab.holdfast, "snapshot", "save", "saved.db", "--endpoints", running[0].endpoint, "--timeout", "180s")
+
+        def save() -> bool:
+            """While a scheduled backup keeps an old state, the member may end a download."""
+            done = attempt(lab.holdfast, "snapshot", "save", "saved.db", "--endpoints", running[0].endpoint,
+                           "--timeout", "180s")
+            expect("a download fails only for memory", done.returncode == 0 or "short of memory" in done.stderr)
+            return done.returncode == 0
+
+        wait_until("a backup is saved", save)
         for connection in stalled:
             connection.close()
 
