@@ -127,6 +127,7 @@ final class RecordingConnection: CallConnection {
     var hasRoomForResponses = true
     private(set) var lists: [() throws(RequestError) -> Void] = []
     let responseCopies = 1
+    let hasStalledLately = false
     func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) { lists.append(read) }
     func hasRoom(forResponseOf bytes: Int) -> Bool { hasRoomForResponses }
     func waitForMemory(_ call: CallID) {}

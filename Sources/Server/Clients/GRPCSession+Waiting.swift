@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Determinism
 internal import GRPC
 internal import HTTP2
 internal import MVCC
@@ -37,6 +38,8 @@ extension GRPCSession {
     }
 
     var responseCopies: Int { isOfGateway ? GatewayLink.copies : 1 }
+
+    var hasStalledLately: Bool { stalledAt.map { member.loop.now < $0 + .seconds(60) } ?? false }
 
     /// Whether to hold back events for a watch stream. The stream is notified when its client has read more.
     func holdsBack(_ call: CallID) -> Bool {
@@ -137,6 +140,7 @@ extension GRPCSession {
     }
 
     private func cutShort(_ call: CallID) {
+        stalledAt = member.loop.now
         if exchanges[call] != nil {
             forget(call)
             return transport.reset(call, .cancel)

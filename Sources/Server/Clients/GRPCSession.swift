@@ -30,6 +30,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private(set) var heldBytes = 0
     var watcherBytes = 0
     var postponed = PostponedResponses()
+    /// When a call was last ended because the client did not read it.
+    var stalledAt: Instant?
     /// The link whose calls this session serves, if its client speaks JSON.
     weak var gateway: GatewayLink? { didSet { isOfGateway = true } }
     /// Reading a weak reference costs more than a response.

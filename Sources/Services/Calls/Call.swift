@@ -84,6 +84,8 @@ public struct Call: Hashable {
     /// How many times its size a response takes in memory on its way to the client.
     var responseCopies: Int { connection.responseCopies }
 
+    var hasStalledLately: Bool { connection.hasStalledLately }
+
     // MARK: Several responses
 
     /// Sends the initial metadata at once, so that the client knows that the call has begun.

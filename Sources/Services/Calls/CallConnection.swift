@@ -40,6 +40,9 @@ public protocol CallConnection: AnyObject {
     func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void)
     func hasRoom(forResponseOf bytes: Int) -> Bool
     var responseCopies: Int { get }
+
+    /// Whether a call was ended in the last minute, because the client did not read it.
+    var hasStalledLately: Bool { get }
     func waitForMemory(_ call: CallID)
     func pauseRequests(_ call: CallID)
     func resumeRequests(_ call: CallID)

@@ -169,7 +169,8 @@ final class LargeResponses {
             return .done
         }
         let isNext = response.call.hasRoom(forResponseOf: size)
-        let waitsForMemory = isNext && needed > member.memory.roomForResponses
+        let fits = needed <= member.memory.roomForResponses
+        let waitsForMemory = isNext && !(fits && (!response.call.hasStalledLately || member.memory.hasSpare(needed)))
         note(response, waitsForMemory: waitsForMemory)
         guard isNext, !waitsForMemory else { return .blocked }
         response.reserved = needed

@@ -87,6 +87,11 @@ public struct MemoryBudget: Sendable {
         min(room(beside: responseBytes + reserved), hasManyResponses ? limit / 64 : .max)
     }
 
+    /// Whether a response of a client that may not read it leaves room for those of others.
+    func hasSpare(_ bytes: Int) -> Bool {
+        responseBytes &+ reserved <= 1 << 20 || responseBytes &+ reserved &+ bytes <= limit / 8
+    }
+
     /// Whether lists, streams and watchers that are behind must wait.
     public var isShort: Bool { hasManyResponses || roomForResponses <= Self.smallResponseBytes }
 
