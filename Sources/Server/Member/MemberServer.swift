@@ -110,6 +110,7 @@ final class MemberServer {
         if waitsForClients {
             (limits.transport.handshakeNanoseconds, limits.transport.headersNanoseconds) = (0, 0)
             (limits.transport.dataFrameNanoseconds, limits.transport.writeStallNanoseconds) = (0, 0)
+            limits.messageNanoseconds = 1 << 60
         }
         grpcLimits = limits
         certificates = try Certificates(settings, self.log)
