@@ -7,8 +7,10 @@
 #include <unistd.h>
 
 #include "CLinux.h"
+#include "simulation.h"
 
 int64_t clinux_memory_bytes(void) {
+    SIMULATED(MEMORY_BYTES, 0, 0, 0, 0);
     int64_t bytes = (int64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE);
     struct rlimit limit;
     if (getrlimit(RLIMIT_DATA, &limit) == 0 && limit.rlim_cur < (rlim_t)bytes) return (int64_t)limit.rlim_cur;
@@ -21,6 +23,7 @@ static int statm = -1;
 static void open_statm(void) { statm = open("/proc/self/statm", O_RDONLY | O_CLOEXEC); }
 
 int64_t clinux_resident_bytes(void) {
+    SIMULATED(RESIDENT_BYTES, 0, 0, 0, 0);
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, open_statm);
     char text[128];
@@ -35,6 +38,6 @@ int64_t clinux_resident_bytes(void) {
 
 void clinux_trim_memory(void) {
 #ifdef __GLIBC__
-    malloc_trim(0);
+    if (!clinux_is_simulated()) malloc_trim(0);
 #endif
 }

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "CLinux.h"
+#include "simulation.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,6 +22,7 @@ enum { DESCRIPTORS_MAX = 16 };
 int clinux_spawn(
     int32_t *pid, const char *path, char *const arguments[], char *const environment[], const int *descriptors,
     int descriptor_count, const char *directory, int own_group) {
+    SIMULATED(SPAWN, 0, 0, 0, 0);
     if (descriptor_count < 0 || descriptor_count > DESCRIPTORS_MAX) return EINVAL;
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
@@ -87,7 +89,10 @@ int clinux_pipe(int *reader, int *writer) {
     return 0;
 }
 
-int64_t clinux_read(int descriptor, void *bytes, size_t count) { return read(descriptor, bytes, count); }
+int64_t clinux_read(int descriptor, void *bytes, size_t count) {
+    SIMULATED(READ, descriptor, bytes, count, 0);
+    return read(descriptor, bytes, count);
+}
 
 int clinux_wait(int32_t pid, int block, int *exit_code, int *signal) {
     int status = 0;
@@ -113,11 +118,20 @@ void clinux_kill_on_event(int descriptor, int32_t owner) {
 
 int clinux_become(const char *path, char *const arguments[]) { return execv(path, arguments); }
 
-int32_t clinux_pid(void) { return getpid(); }
+int32_t clinux_pid(void) {
+    SIMULATED(PID, 0, 0, 0, 0);
+    return getpid();
+}
+
+int clinux_host_name(char *name, size_t count) {
+    SIMULATED(HOST_NAME, name, count, 0, 0);
+    return gethostname(name, count);
+}
 
 int32_t clinux_parent_pid(void) { return getppid(); }
 
 int32_t clinux_thread_id(void) {
+    SIMULATED(THREAD_ID, 0, 0, 0, 0);
     static _Thread_local int32_t known;
     if (known == 0) known = (int32_t)syscall(SYS_gettid);
     return known;
@@ -130,6 +144,7 @@ int64_t clinux_clock_ticks_per_second(void) { return sysconf(_SC_CLK_TCK); }
 int64_t clinux_page_size(void) { return sysconf(_SC_PAGESIZE); }
 
 int clinux_processor_count(void) {
+    SIMULATED(PROCESSORS, 0, 0, 0, 0);
     cpu_set_t set;
     if (sched_getaffinity(0, sizeof set, &set) == 0) return CPU_COUNT(&set);
     long online = sysconf(_SC_NPROCESSORS_ONLN);
@@ -166,6 +181,7 @@ static void *thread_main(void *argument) {
 }
 
 int clinux_thread_start(uint64_t *thread, const char *name, void (*body)(void *), void *context) {
+    SIMULATED(THREAD_START, thread, name, body, context);
     struct start *start = malloc(sizeof *start);
     if (start == NULL) return ENOMEM;
     start->body = body;
@@ -190,10 +206,19 @@ int clinux_thread_start(uint64_t *thread, const char *name, void (*body)(void *)
     return 0;
 }
 
-int clinux_thread_join(uint64_t thread) { return pthread_join((pthread_t)thread, NULL); }
+int clinux_thread_join(uint64_t thread) {
+    SIMULATED(THREAD_JOIN, thread, 0, 0, 0);
+    return pthread_join((pthread_t)thread, NULL);
+}
 
 // On Linux the niceness of "process" 0 is that of the calling thread alone.
-void clinux_thread_lower_priority(void) { setpriority(PRIO_PROCESS, 0, 10); }
+void clinux_thread_lower_priority(void) {
+    if (!clinux_is_simulated()) setpriority(PRIO_PROCESS, 0, 10);
+}
+
+void clinux_thread_detach(void) {
+    if (!clinux_is_simulated()) pthread_detach(pthread_self());
+}
 
 int clinux_is_terminal(int descriptor) { return isatty(descriptor); }
 

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "CLinux.h"
+#include "simulation.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -57,25 +58,32 @@ static void from_system(const union storage *storage, struct clinux_address *add
 }
 
 int clinux_socket(const struct clinux_address *address) {
+    SIMULATED(SOCKET, address, 0, 0, 0);
     int family = address->is_path ? AF_UNIX : address->is_v6 ? AF_INET6 : AF_INET;
     return socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 }
 
 int clinux_bind(int descriptor, const struct clinux_address *address) {
+    SIMULATED(BIND, descriptor, address, 0, 0);
     union storage storage;
     socklen_t length = to_system(address, &storage);
     return bind(descriptor, &storage.any, length);
 }
 
-int clinux_listen(int descriptor, int backlog) { return listen(descriptor, backlog); }
+int clinux_listen(int descriptor, int backlog) {
+    SIMULATED(LISTEN, descriptor, backlog, 0, 0);
+    return listen(descriptor, backlog);
+}
 
 int clinux_connect(int descriptor, const struct clinux_address *address) {
+    SIMULATED(CONNECT, descriptor, address, 0, 0);
     union storage storage;
     socklen_t length = to_system(address, &storage);
     return connect(descriptor, &storage.any, length);
 }
 
 int clinux_accept(int descriptor, struct clinux_address *peer) {
+    SIMULATED(ACCEPT, descriptor, peer, 0, 0);
     union storage storage;
     memset(&storage, 0, sizeof storage);
     socklen_t length = sizeof storage;
@@ -85,6 +93,7 @@ int clinux_accept(int descriptor, struct clinux_address *peer) {
 }
 
 int clinux_local_address(int descriptor, struct clinux_address *address) {
+    SIMULATED(LOCAL_ADDRESS, descriptor, address, 0, 0);
     union storage storage;
     memset(&storage, 0, sizeof storage);
     socklen_t length = sizeof storage;
@@ -94,6 +103,7 @@ int clinux_local_address(int descriptor, struct clinux_address *address) {
 }
 
 int clinux_peer_address(int descriptor, struct clinux_address *address) {
+    SIMULATED(PEER_ADDRESS, descriptor, address, 0, 0);
     union storage storage;
     memset(&storage, 0, sizeof storage);
     socklen_t length = sizeof storage;
@@ -103,6 +113,7 @@ int clinux_peer_address(int descriptor, struct clinux_address *address) {
 }
 
 int clinux_set_option(int descriptor, int option, int value) {
+    SIMULATED(SET_OPTION, descriptor, option, value, 0);
     static const struct {
         int level, name;
     } options[] = {
@@ -119,19 +130,27 @@ int clinux_set_option(int descriptor, int option, int value) {
 }
 
 int clinux_socket_error(int descriptor) {
+    SIMULATED(SOCKET_ERROR, descriptor, 0, 0, 0);
     int failure = 0;
     socklen_t length = sizeof failure;
     if (getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &failure, &length) != 0) return errno;
     return failure;
 }
 
-int64_t clinux_receive(int descriptor, void *bytes, size_t count) { return recv(descriptor, bytes, count, 0); }
+int64_t clinux_receive(int descriptor, void *bytes, size_t count) {
+    SIMULATED(RECEIVE, descriptor, bytes, count, 0);
+    return recv(descriptor, bytes, count, 0);
+}
 
 int64_t clinux_send(int descriptor, const void *bytes, size_t count) {
+    SIMULATED(SEND, descriptor, bytes, count, 0);
     return send(descriptor, bytes, count, MSG_NOSIGNAL);
 }
 
-int clinux_shutdown_writing(int descriptor) { return shutdown(descriptor, SHUT_WR); }
+int clinux_shutdown_writing(int descriptor) {
+    SIMULATED(SHUTDOWN, descriptor, 0, 0, 0);
+    return shutdown(descriptor, SHUT_WR);
+}
 
 int clinux_parse_address(const char *text, struct clinux_address *address) {
     if (inet_pton(AF_INET, text, address->bytes) == 1) {
@@ -150,6 +169,7 @@ int clinux_print_address(const struct clinux_address *address, char *text, size_
 }
 
 int clinux_resolve(const char *host, struct clinux_address *found, int found_max, const char **failure) {
+    SIMULATED(RESOLVE, host, found, found_max, failure);
     // Without AI_ADDRCONFIG, which leaves out ::1 on machines with IPv4 addresses only. Unreachable addresses come last.
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
     struct addrinfo *list = NULL;

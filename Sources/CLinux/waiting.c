@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "CLinux.h"
+#include "simulation.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -13,7 +14,10 @@
 _Static_assert(CLINUX_READABLE == EPOLLIN && CLINUX_WRITABLE == EPOLLOUT, "the flags are epoll's");
 _Static_assert(CLINUX_ERROR == EPOLLERR && CLINUX_HANGUP == EPOLLHUP, "the flags are epoll's");
 
-int clinux_epoll_create(void) { return epoll_create1(EPOLL_CLOEXEC); }
+int clinux_epoll_create(void) {
+    SIMULATED(POLL_CREATE, 0, 0, 0, 0);
+    return epoll_create1(EPOLL_CLOEXEC);
+}
 
 static int control(int epoll, int operation, int descriptor, uint32_t interest, uint64_t data) {
     struct epoll_event event = {.events = interest, .data = {.u64 = data}};
@@ -21,19 +25,29 @@ static int control(int epoll, int operation, int descriptor, uint32_t interest, 
 }
 
 int clinux_epoll_add(int epoll, int descriptor, uint32_t interest, uint64_t data) {
+    SIMULATED(POLL_ADD, epoll, descriptor, interest, data);
     return control(epoll, EPOLL_CTL_ADD, descriptor, interest, data);
 }
 
 int clinux_epoll_modify(int epoll, int descriptor, uint32_t interest, uint64_t data) {
+    SIMULATED(POLL_MODIFY, epoll, descriptor, interest, data);
     return control(epoll, EPOLL_CTL_MOD, descriptor, interest, data);
 }
 
-int clinux_epoll_remove(int epoll, int descriptor) { return control(epoll, EPOLL_CTL_DEL, descriptor, 0, 0); }
+int clinux_epoll_remove(int epoll, int descriptor) {
+    SIMULATED(POLL_REMOVE, epoll, descriptor, 0, 0);
+    return control(epoll, EPOLL_CTL_DEL, descriptor, 0, 0);
+}
 
 size_t clinux_epoll_event_size(void) { return sizeof(struct epoll_event); }
 
 int clinux_epoll_wait(int epoll, void *events, int events_max, int milliseconds) {
+    SIMULATED(POLL_WAIT, epoll, events, events_max, milliseconds);
     return epoll_wait(epoll, events, events_max, milliseconds);
+}
+
+void clinux_epoll_set_event(void *events, int position, uint32_t flags, uint64_t data) {
+    ((struct epoll_event *)events)[position] = (struct epoll_event){.events = flags, .data = {.u64 = data}};
 }
 
 uint32_t clinux_epoll_event_flags(const void *events, int position) {
@@ -44,9 +58,30 @@ uint64_t clinux_epoll_event_data(const void *events, int position) {
     return ((const struct epoll_event *)events)[position].data.u64;
 }
 
-int clinux_eventfd(int non_blocking) { return eventfd(0, EFD_CLOEXEC | (non_blocking ? EFD_NONBLOCK : 0)); }
+int clinux_eventfd(int non_blocking) {
+    SIMULATED(COUNTER_CREATE, non_blocking, 0, 0, 0);
+    return eventfd(0, EFD_CLOEXEC | (non_blocking ? EFD_NONBLOCK : 0));
+}
+
+void clinux_eventfd_ring(int descriptor) {
+    if (clinux_is_simulated()) {
+        clinux_simulate(CLINUX_CALL_COUNTER_RING, descriptor, 0, 0, 0);
+        return;
+    }
+    // The write fails only if the counter is full (2^64 - 2 pending calls). The waiting thread wakes up then as well.
+    while (eventfd_write(descriptor, 1) < 0 && errno == EINTR) {}
+}
+
+int clinux_eventfd_take(int descriptor) {
+    SIMULATED(COUNTER_TAKE, descriptor, 0, 0, 0);
+    eventfd_t count;
+    int result = eventfd_read(descriptor, &count);
+    while (result < 0 && errno == EINTR) result = eventfd_read(descriptor, &count);
+    return result == 0;
+}
 
 int clinux_signalfd(const int *signals, int count) {
+    SIMULATED(SIGNALS_CREATE, 0, 0, 0, 0);
     sigset_t set;
     sigemptyset(&set);
     for (int i = 0; i < count; i++)
@@ -60,6 +95,7 @@ int clinux_signalfd(const int *signals, int count) {
 }
 
 int clinux_signalfd_next(int descriptor) {
+    SIMULATED(SIGNALS_NEXT, descriptor, 0, 0, 0);
     struct signalfd_siginfo info;
     ssize_t count = read(descriptor, &info, sizeof info);
     if (count == (ssize_t)sizeof info) return (int)info.ssi_signo;
@@ -77,15 +113,27 @@ static uint64_t nanoseconds(struct timespec time) {
 }
 
 uint64_t clinux_clock_nanoseconds(int clock) {
+    SIMULATED(CLOCK, clock, 0, 0, 0);
     struct timespec time = {0};
     clock_gettime(clocks[clock], &time);
     return nanoseconds(time);
 }
 
 uint64_t clinux_clock_step_nanoseconds(int clock) {
+    SIMULATED(CLOCK_STEP, 0, 0, 0, 0);
     struct timespec step = {0};
     clock_getres(clocks[clock], &step);
     return nanoseconds(step);
 }
 
-int64_t clinux_random(void *bytes, size_t count) { return getrandom(bytes, count, 0); }
+int clinux_sleep(int64_t seconds, int64_t nanoseconds) {
+    SIMULATED(SLEEP, seconds, nanoseconds, 0, 0);
+    struct timespec left = {.tv_sec = seconds, .tv_nsec = nanoseconds};
+    while (nanosleep(&left, &left) < 0 && errno == EINTR) {}
+    return 0;
+}
+
+int64_t clinux_random(void *bytes, size_t count) {
+    SIMULATED(RANDOM, bytes, count, 0, 0);
+    return getrandom(bytes, count, 0);
+}

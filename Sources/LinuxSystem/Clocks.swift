@@ -1,5 +1,4 @@
 internal import CLinux
-internal import Glibc
 
 /// The kernel's clocks, in nanoseconds. A reading costs about 22 ns: take one per loop turn.
 public enum Clocks {
@@ -19,8 +18,6 @@ public enum Clocks {
     public static func sleep(_ duration: Duration) {
         let (seconds, attoseconds) = duration.components
         guard seconds >= 0, attoseconds >= 0 else { return }
-        var wanted = timespec(tv_sec: Int(seconds), tv_nsec: Int(attoseconds / 1_000_000_000))
-        var left = timespec()
-        while nanosleep(&wanted, &left) == -1, errno == EINTR { wanted = left }
+        _ = clinux_sleep(seconds, attoseconds / 1_000_000_000)
     }
 }

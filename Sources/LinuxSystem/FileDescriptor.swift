@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Glibc
+internal import CLinux
 
 /// Owns an open descriptor and closes it when destroyed. Each descriptor has exactly one owner.
 public struct FileDescriptor: ~Copyable, Sendable {
@@ -20,5 +20,8 @@ public struct FileDescriptor: ~Copyable, Sendable {
 
     /// Closes once and never retries: on Linux the number is free even when close(2) reports an error, and a second call could close a descriptor
     /// that another thread has just opened.
-    deinit { _ = Glibc.close(raw) }
+    deinit { _ = clinux_close(raw) }
+
+    /// A small number for tables. No two open descriptors that one thread uses have the same.
+    public static func index(of raw: Int32) -> Int { Int(raw) & (CLINUX_SIMULATED_DESCRIPTOR - 1) }
 }

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "CLinuxServices.h"
+#include "CLinuxSimulation.h"
 #include "CLinuxSystem.h"
 
 // CRC32C (Castagnoli) of `length` bytes, continuing from `seed` (0 at the start). Uses the SSE 4.2

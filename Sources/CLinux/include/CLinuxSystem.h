@@ -20,8 +20,12 @@ size_t clinux_epoll_event_size(void);
 int clinux_epoll_wait(int epoll, void *events, int events_max, int milliseconds);
 uint32_t clinux_epoll_event_flags(const void *events, int position);
 uint64_t clinux_epoll_event_data(const void *events, int position);
+void clinux_epoll_set_event(void *events, int position, uint32_t flags, uint64_t data);
 
 int clinux_eventfd(int non_blocking);
+void clinux_eventfd_ring(int descriptor);
+// Resets the counter. 1 if it was above zero, else 0.
+int clinux_eventfd_take(int descriptor);
 
 // MARK: Signals
 
@@ -38,6 +42,7 @@ enum { CLINUX_CLOCK_MONOTONIC, CLINUX_CLOCK_BOOTTIME, CLINUX_CLOCK_REALTIME };
 
 uint64_t clinux_clock_nanoseconds(int clock);
 uint64_t clinux_clock_step_nanoseconds(int clock);
+int clinux_sleep(int64_t seconds, int64_t nanoseconds);
 int64_t clinux_random(void *bytes, size_t count);
 
 // MARK: Files
@@ -49,11 +54,14 @@ enum {
     CLINUX_OPEN_CREATE = 3,
     CLINUX_OPEN_DIRECTORY = 4,
     CLINUX_OPEN_APPEND = 5,
+    CLINUX_OPEN_FOLLOWING = 6,         // for reading, through symbolic links
+    CLINUX_OPEN_FOLLOWING_AT_ONCE = 7, // the same, without waiting for the writer of a pipe
 };
 
 int clinux_at_working_directory(void);
-// Never follows a symbolic link in the last component. New files get mode 0600.
+// Follows a symbolic link in the last component only where the way of opening says so. New files get mode 0600.
 int clinux_open(int directory, const char *path, int how, int direct);
+int clinux_close(int descriptor);
 int clinux_make_directory(int directory, const char *path);
 int clinux_rename(int directory, const char *from, const char *to);
 int64_t clinux_read_link(int directory, const char *name, void *target, size_t count);
@@ -77,12 +85,13 @@ struct clinux_stamp {
 int clinux_file_stamp(const char *path, struct clinux_stamp *stamp);
 int clinux_fsync(int descriptor);
 int clinux_fdatasync(int descriptor);
-// Takes the exclusive advisory lock of flock(2) without waiting.
 // The commit that was written into the program's file, or an empty string.
 const char *clinux_build_commit(void);
 
+// The advisory locks of flock(2), without waiting.
 int clinux_lock_shared(int descriptor);
 int clinux_lock_exclusive(int descriptor);
+int clinux_unlock(int descriptor);
 int64_t clinux_file_system_free(int descriptor);
 
 enum { CLINUX_KIND_FILE, CLINUX_KIND_DIRECTORY, CLINUX_KIND_OTHER };
@@ -175,6 +184,7 @@ void clinux_kill_on_event(int descriptor, int32_t owner);
 // Runs another program in this process. Returns only when that fails.
 int clinux_become(const char *path, char *const arguments[]);
 int32_t clinux_pid(void);
+int clinux_host_name(char *name, size_t count);
 int32_t clinux_parent_pid(void);
 int32_t clinux_thread_id(void);
 // Asks the kernel to send `signal` to this process when the thread that started it ends.
@@ -192,6 +202,8 @@ int clinux_set_descriptor_limit(uint64_t soft);
 // Starts a thread with every signal blocked that a thread can do without. Returns 0 or an errno value.
 int clinux_thread_start(uint64_t *thread, const char *name, void (*body)(void *), void *context);
 int clinux_thread_join(uint64_t thread);
+// The calling thread will never be joined.
+void clinux_thread_detach(void);
 
 // Gives the calling thread a tenth of the processor time that others have under contention.
 void clinux_thread_lower_priority(void);

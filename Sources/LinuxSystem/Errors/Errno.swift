@@ -35,7 +35,7 @@ public struct Errno: RawRepresentable, Hashable, Sendable, CustomStringConvertib
     public static let wouldBlock = Errno(rawValue: EAGAIN)
 
     static let badAddress = Errno(rawValue: EFAULT)
-    static let badDescriptor = Errno(rawValue: EBADF)
+    package static let badDescriptor = Errno(rawValue: EBADF)
 
     /// The error of the last failed call on this thread.
     static var current: Errno { Errno(rawValue: errno) }

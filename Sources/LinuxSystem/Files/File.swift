@@ -1,6 +1,5 @@
 internal import Bytes
 internal import CLinux
-internal import Glibc
 
 /// An open file. Reads and writes take offsets in bytes. Thread-safe.
 public struct File: ~Copyable, Sendable {
@@ -189,7 +188,7 @@ public struct File: ~Copyable, Sendable {
     }
 
     /// Releases a lock of flock(2), also for all copies of the descriptor.
-    borrowing func unlock() { descriptor.withRaw { _ = flock($0, LOCK_UN) } }
+    borrowing func unlock() { descriptor.withRaw { _ = clinux_unlock($0) } }
 
     /// Takes the exclusive lock of flock(2). Returns false if another open file description holds it.
     borrowing func lockExclusively() throws(SystemError) -> Bool {
@@ -202,7 +201,9 @@ public struct File: ~Copyable, Sendable {
 extension File {
     /// Opens a file that a user has named, for reading. Follows symbolic links, and does not wait for the writer of a pipe.
     public static func openFollowingLinks(_ path: String) throws(SystemError) -> File {
-        let raw = try Syscall.perform("open", on: path) { Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) }
+        let raw = try Syscall.perform("open", on: path) {
+            clinux_open(clinux_at_working_directory(), path, Int32(CLINUX_OPEN_FOLLOWING_AT_ONCE), 0)
+        }
         return File(FileDescriptor(owning: raw), path: path)
     }
 
@@ -211,13 +212,15 @@ extension File {
     ///
     /// - Returns: nil if the file has more than `bytesMax` bytes.
     public static func contents(of path: String, bytesMax: Int) throws(SystemError) -> [UInt8]? {
-        let raw = try Syscall.perform("open", on: path) { Glibc.open(path, O_RDONLY | O_CLOEXEC) }
+        let raw = try Syscall.perform("open", on: path) {
+            clinux_open(clinux_at_working_directory(), path, Int32(CLINUX_OPEN_FOLLOWING), 0)
+        }
         let descriptor = FileDescriptor(owning: raw)
         return try descriptor.withRaw { (raw) throws(SystemError) -> [UInt8]? in
             var bytes: [UInt8] = []
             var piece = [UInt8](repeating: 0, count: 64 << 10)
             while bytes.count <= bytesMax {
-                let count = try Syscall.perform("read", on: path) { Glibc.read(raw, &piece, piece.count) }
+                let count = Int(try Syscall.perform("read", on: path) { clinux_read(raw, &piece, piece.count) })
                 if count == 0 { return bytes }
                 bytes += piece[..<count]
             }

@@ -5,6 +5,12 @@ internal import Glibc
 public enum ThisProcess {
     public static var id: Int32 { clinux_pid() }
 
+    public static var hostName: String {
+        var name = [CChar](repeating: 0, count: 256)
+        _ = clinux_host_name(&name, name.count - 1)
+        return String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+    }
+
     /// The kernel's ID of the calling thread; equals `id` on the main thread.
     public static var threadID: Int32 { clinux_thread_id() }
 

@@ -113,6 +113,9 @@ extension EventLoop {
         flushOutput()
     }
 
+    /// Runs the work that other threads have posted. Each turn does this.
+    public func runPosted() { for work in handle.takePosted() { work() } }
+
     /// Reads the clock, for callers that need a newer time than `now`. Does not change `now`.
     public func readClock() -> Instant { clock.read() }
 
@@ -298,7 +301,7 @@ extension EventLoop {
 extension EventLoop {
     /// Watches a descriptor and returns the number of the registration.
     func register(_ raw: Int32, _ interest: EventPoll.Events, _ source: EventSource) throws(SystemError) -> UInt32 {
-        let row = Int(raw)
+        let row = FileDescriptor.index(of: raw)
         while registrations.count <= row { registrations.append(Registration()) }
         lastNumber &+= 1
         try poll.add(raw, interest, data: Registration.eventData(number: lastNumber, raw: raw))
@@ -312,8 +315,7 @@ extension EventLoop {
 
     func unregister(_ raw: Int32) {
         poll.remove(raw)
-        registrations[Int(raw)].source = .none
-        registrations[Int(raw)].number = 0
+        registrations[FileDescriptor.index(of: raw)] = Registration()
     }
 
     func addToFlush(_ connection: Connection) { withOutput.append(connection) }
@@ -349,7 +351,7 @@ extension EventLoop {
         }
         switch registration.source {
         case .none: break
-        case .bell: for work in handle.takePosted() { work() }
+        case .bell: runPosted()
         case .signals: takeSignals()
         case .listener(let listener): arriving.append(listener)
         case .attempt(let attempt): attempt.decide()

@@ -1,3 +1,5 @@
+internal import LinuxSystem
+
 /// The owner of a watched descriptor.
 enum EventSource {
     case none
@@ -17,6 +19,6 @@ struct Registration {
     var source = EventSource.none
 
     static func eventData(number: UInt32, raw: Int32) -> UInt64 {
-        UInt64(number) << 32 | UInt64(UInt32(bitPattern: raw))
+        UInt64(number) << 32 | UInt64(truncatingIfNeeded: FileDescriptor.index(of: raw))
     }
 }
