@@ -75,7 +75,7 @@ struct CacheFile: Sendable {
     func keepSaving(_ cache: KeyCache) async throws {
         var (changes, idle) = (cache.current.changes, 0)
         while true {
-            try await Task.sleep(for: .seconds(1))
+            try await HoldfastClock().sleep(for: .seconds(1))
             let contents = cache.current
             idle += 1
             guard contents.changes != changes || idle >= Self.idleSeconds else { continue }

@@ -58,7 +58,7 @@ extension HoldfastClient {
                     return error.kind != .unavailable
                 }
             }
-            race.addTask { (try? await Task.sleep(for: time)) == nil }
+            race.addTask { (try? await HoldfastClock().sleep(for: time)) == nil }
             defer { race.cancelAll() }
             return await race.next() ?? false
         }
@@ -86,7 +86,7 @@ extension HoldfastClient {
                 guard error.code == .compacted || error.kind == .unavailable else { throw error }
                 isBehind = isBehind || error.code == .compacted
                 // The cache keeps its contents until a member is reachable again.
-                if error.kind == .unavailable { try await pause(for: .milliseconds(100)) }
+                if error.kind == .unavailable { try await pauseBeforeRestart() }
             }
         }
     }
@@ -94,7 +94,7 @@ extension HoldfastClient {
     /// A silent watch proves nothing: its member may be cut off from the others. A linearizable read does.
     private func checkAge(of cache: KeyCache, _ range: KeyRange, _ changes: WatchEvents) async throws {
         while true {
-            try await Task.sleep(for: .seconds(5))
+            try await HoldfastClock().sleep(for: .seconds(5))
             let time = KeyCache.now
             guard let revision = try? await currentRevision(readableIn: range) else { continue }
             cache.expect(revision, readAt: time)

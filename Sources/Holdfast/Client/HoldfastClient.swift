@@ -164,10 +164,14 @@ extension HoldfastClient {
         }
     }
 
+    /// Waits before a long-running call begins again. With a typed error, its loops crash the optimiser of Swift 6.3.
+    @inline(never)
+    func pauseBeforeRestart() async throws { try await pause(for: .milliseconds(100)) }
+
     /// Waits before a retry.
     func pause(for time: Duration) async throws(HoldfastError) {
         do {
-            try await Task.sleep(for: time)
+            try await HoldfastClock().sleep(for: time)
         } catch {
             throw HoldfastError(.cancelled, .notApplied, "the task was cancelled")
         }

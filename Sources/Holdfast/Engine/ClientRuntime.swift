@@ -20,6 +20,8 @@ final class ClientRuntime: Sendable {
 
     let configuration: HoldfastClient.Configuration
     private let state = Mutex(State.unstarted([], waiting: [:]))
+    /// The simulation in which the client was created, if any.
+    private let simulation = CurrentSimulation.system
     private let isStopping = Atomic(false)
     private let lastTicket = Atomic<UInt64>(0)
     /// The highest revision that any response contained.
@@ -36,7 +38,7 @@ final class ClientRuntime: Sendable {
     /// Waits until ``HoldfastClient/run()`` has started, and returns the remaining time.
     func awaitRun(within timeout: Duration) async throws(HoldfastError) -> Duration {
         guard case .unstarted = state.withLock({ $0 }) else { return timeout }
-        let (start, ticket) = (ContinuousClock.now, newTicket())
+        let (start, ticket) = (HoldfastClock().now, newTicket())
         let (begun, signal) = AsyncStream.makeStream(of: Never.self)
         changeWaiting { $0[ticket] = signal }
         defer { changeWaiting { $0[ticket] = nil } }
@@ -46,7 +48,7 @@ final class ClientRuntime: Sendable {
                 return true
             }
             race.addTask {
-                try? await Task.sleep(for: timeout)
+                try? await HoldfastClock().sleep(for: timeout)
                 return false
             }
             defer { race.cancelAll() }
@@ -89,7 +91,7 @@ final class ClientRuntime: Sendable {
         first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
     ) async throws(HoldfastError) -> CallResponse {
         guard hasCallHooks else { return try await send(request, isFinal: isFinal, first: first) }
-        let (hooks, began) = (configuration.hooks, ContinuousClock.now)
+        let (hooks, began) = (configuration.hooks, HoldfastClock().now)
         let span = hooks.trace?(request.method.path)
         var request = request
         request.fields += span?.fields ?? []
@@ -204,6 +206,10 @@ final class ClientRuntime: Sendable {
     }
 
     private func post(_ work: @escaping Work) {
+        if let simulation, simulation !== CurrentSimulation.system {
+            simulation.noteUseFromOutside()
+            return work(nil)
+        }
         let isTaken = state.withLock { state in
             switch state {
             case .unstarted(var works, let waiting):
@@ -259,12 +265,15 @@ final class ClientRuntime: Sendable {
             guard publish(engine, of: loop) else {
                 return .failure(HoldfastError(.notRunning, .notApplied, "run() was called before: create a new client"))
             }
+            // Also if the loop fails: no call may wait for ever.
+            defer {
+                end()
+                // Run the work that was posted before the end, so that ``Engine/close()`` ends its calls too.
+                loop.runPosted()
+                engine.close()
+                try? loop.turn(waitingAtMost: .zero)
+            }
             if !isStopping.load(ordering: .sequentiallyConsistent) { try loop.run() }
-            end()
-            // Run the work that was posted before the end, so that ``Engine/close()`` ends its calls too.
-            try loop.turn(waitingAtMost: .zero)
-            engine.close()
-            try loop.turn(waitingAtMost: .zero)
             return .success(())
         } catch {
             return .failure(HoldfastError(.failed, .notApplied, "\(error)"))
@@ -278,7 +287,7 @@ final class ClientRuntime: Sendable {
             guard case .unstarted(let works, let waiting) = state else { return false }
             state = .running(loop.handle, engine)
             for work in works { loop.handle.post { work(engine.value) } }
-            for signal in waiting.values { signal.finish() }
+            for ticket in waiting.keys.sorted() { waiting[ticket]?.finish() }
             return true
         }
     }
@@ -288,7 +297,7 @@ final class ClientRuntime: Sendable {
             if case .ended = state { return [Work]() }
             defer { state = .ended(failure) }
             guard case .unstarted(let works, let waiting) = state else { return [Work]() }
-            for signal in waiting.values { signal.finish() }
+            for ticket in waiting.keys.sorted() { waiting[ticket]?.finish() }
             return works
         }
         for work in left { work(nil) }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import Determinism
 internal import EtcdAPI
@@ -140,13 +144,18 @@ extension Engine {
         var error = HoldfastError(
             isReached ? .timedOut : .unavailable, mayBeApplied && call.request.isWrite ? .unknown : .notApplied,
             reasons.isEmpty ? text : "\(text) (\(reasons.joined(separator: "; ")))")
+        #if Mutations
+            if error.outcome == .unknown, hasMutation(.callsLostResponseNotApplied) {
+                (error.outcome, call.mayHaveBeenApplied) = (.notApplied, false)
+            }
+        #endif
         error.request = call.id.map { RequestID(text: $0.text) }
         end(call, .failure(error))
     }
 
     /// Ends the calls that wait for a connection or for the login.
     func expireWaitingCalls() {
-        for ticket in calls.filter({ $0.value.place == nil }).keys {
+        for ticket in calls.filter({ $0.value.place == nil }).keys.sorted() {
             login.remove(ticket)
             feed(.withdrawn(ticket))
             expire(ticket, mayBeApplied: false)

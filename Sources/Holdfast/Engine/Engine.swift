@@ -46,8 +46,7 @@ final class Engine {
         } catch {
             throw HoldfastError(.invalidArgument, .notApplied, "TLS cannot be used: \(error)")
         }
-        var random = SystemRandomNumberGenerator()
-        router = CallRouter(endpoints: configuration.endpoints.count, seed: random.next())
+        router = CallRouter(endpoints: configuration.endpoints.count, seed: SystemRandom.seed())
         channels = Array(repeating: nil, count: configuration.endpoints.count)
         loop.onEndOfTurn { [unowned self] in endTurn() }
         feed(.tick)
@@ -65,7 +64,9 @@ final class Engine {
     func forget(_ lease: LeaseID) { keepers[lease] = nil }
 
     /// Renews all leases now, to find out which sessions are still valid.
-    func renewLeases() { for keeper in Array(keepers.values) { keeper.renewNow() } }
+    func renewLeases() { for keeper in orderedKeepers { keeper.renewNow() } }
+
+    private var orderedKeepers: [LeaseKeeper] { keepers.sorted { $0.key.number < $1.key.number }.map(\.value) }
 
     func schedule(after time: Duration, _ action: @escaping () -> Void) -> TimerID {
         loop.schedule(after: time, action)
@@ -130,7 +131,7 @@ final class Engine {
     func close() {
         isClosed = true
         let stopped = HoldfastError(.notRunning, .notApplied, "the client was stopped")
-        for keeper in Array(keepers.values) { keeper.end(stopped) }
+        for keeper in orderedKeepers { keeper.end(stopped) }
         for call in calls.values.sorted(by: { $0.ticket < $1.ticket }) {
             guard calls.removeValue(forKey: call.ticket) != nil else { continue }
             let mayBeApplied = call.request.isWrite && call.attempts > 0

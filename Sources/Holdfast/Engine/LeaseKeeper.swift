@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 internal import Protobuf
@@ -48,6 +52,11 @@ final class LeaseKeeper {
                 return lose("lease \(session.lease) expired or was revoked")
             }
             session.clock.renewed(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
+            #if Mutations
+                if hasMutation(.countsSessionFromResponse) {
+                    session.clock.renewed(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
+                }
+            #endif
             // Renew earlier after a slow response, because the TTL counts from when the renewal was sent.
             let early = max(session.remaining - session.timeToLive * 3 / 5, session.timeToLive / 20)
             wait(min(early, session.timeToLive / 3))

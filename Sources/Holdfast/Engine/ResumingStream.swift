@@ -12,7 +12,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         var stream: (ticket: RoutedCallID, inbox: StreamInbox)?
         var failures = 0
         /// The deadline until which a member must have accepted the stream; nil once one has.
-        var mustBeginBy: ContinuousClock.Instant?
+        var mustBeginBy: HoldfastClock.Instant?
     }
 
     private let runtime: ClientRuntime
@@ -47,6 +47,8 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     /// The progress of the stream, from which it resumes.
     var course: Course { state.withLock { $0.course } }
 
+    func changeCourse(_ change: (inout Course) -> Void) { state.withLock { change(&$0.course) } }
+
     /// Waits for the next response, from any member, and returns what it means.
     func next() async throws(HoldfastError) -> Course.Step {
         while true {
@@ -64,7 +66,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 }
             } catch {
                 let end = state.withLock { $0.mustBeginBy }
-                guard error.code == .unavailable, end.map({ ContinuousClock.now < $0 }) ?? true else { throw error }
+                guard error.code == .unavailable, end.map({ HoldfastClock().now < $0 }) ?? true else { throw error }
                 try await beginAgain()
             }
         }
@@ -79,12 +81,12 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         end()
         let pause = min(Duration.milliseconds(10 << min(failures, 10)), .seconds(1))
         do {
-            try await Task.sleep(for: pause * Double.random(in: 0.5...1))
+            try await HoldfastClock().sleep(for: pause.randomPart(atLeast: 0.5))
         } catch {
             throw HoldfastError(.cancelled, .notApplied, "the task was cancelled")
         }
         let end = state.withLock { $0.mustBeginBy }
-        open(within: end.map { ContinuousClock.now.duration(to: $0) } ?? .seconds(1 << 30))
+        open(within: end.map { HoldfastClock().now.duration(to: $0) } ?? .seconds(1 << 30))
     }
 
     /// Opens the stream again with a new token.

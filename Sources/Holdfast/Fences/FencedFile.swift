@@ -113,7 +113,7 @@ public struct FencedFile: Sendable {
             } catch {
                 guard case .inUse = error else { throw error }
             }
-            try await Task.sleep(for: .milliseconds(5))
+            try await HoldfastClock().sleep(for: .milliseconds(5))
         }
     }
 }

@@ -97,7 +97,7 @@ extension Session {
 
     private func withLocks<Result>(
         _ names: ArraySlice<String>, held: [String: HeldLock], _ mode: LockMode,
-        until deadline: ContinuousClock.Instant?,
+        until deadline: HoldfastClock.Instant?,
         _ label: String, isolation: isolated (any Actor)? = #isolation,
         _ body: ([String: HeldLock]) async throws -> Result
     ) async throws -> Result {

@@ -1,5 +1,4 @@
 internal import EtcdAPI
-internal import Glibc
 internal import HoldfastAPI
 internal import LinuxSystem
 
@@ -82,12 +81,7 @@ extension Session {
         }
     }
 
-    private static let processLabel = {
-        var name = [CChar](repeating: 0, count: 256)
-        _ = gethostname(&name, 255)
-        let host = String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
-        return "\(host) pid \(ThisProcess.id)"
-    }()
+    private static var processLabel: String { "\(ThisProcess.hostName) pid \(ThisProcess.id)" }
 
     private func hold<Result>(
         _ place: any LockEntry, _ mode: LockMode, waitAtMost time: Duration? = nil,

@@ -43,7 +43,7 @@ extension Session {
     }
 
     private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup) async throws -> Int64 {
-        let timeLimit = ContinuousClock.now + timeToLive
+        let timeLimit = HoldfastClock().now + timeToLive
         while true {
             do throws(HoldfastError) {
                 return try await ask(request, FencingContext.current, isFinal: false)
@@ -56,9 +56,9 @@ extension Session {
                     await leave(group, joined)
                 }
                 // A member that lost its session and joins again may still be in the group until the old session has ended.
-                guard error.code == .taken, ContinuousClock.now < timeLimit else { throw error }
+                guard error.code == .taken, HoldfastClock().now < timeLimit else { throw error }
             }
-            try await Task.sleep(for: .milliseconds(100))
+            try await HoldfastClock().sleep(for: .milliseconds(100))
         }
     }
 

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Synchronization
 
@@ -54,6 +58,9 @@ extension Topic {
                 for try await message in messages {
                     // Messages that have arrived already are delivered after a cancellation too.
                     try Task.checkCancellation()
+                    #if Mutations
+                        if hasMutation(.commitsMessageBeforeProcessing) { try commits.processed(message) }
+                    #endif
                     try await process(message)
                     try commits.processed(message)
                 }

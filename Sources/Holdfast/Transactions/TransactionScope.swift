@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
@@ -18,7 +22,7 @@ extension HoldfastClient {
     ) async throws -> Result {
         for attempt in 0..<max(1, attempts) {
             // Random pauses let one of many competing clients finish.
-            if attempt > 1 { try await pause(for: .milliseconds(1 << min(attempt, 8)) * Double.random(in: 0...1)) }
+            if attempt > 1 { try await pause(for: .milliseconds(1 << min(attempt, 8)).randomPart(atLeast: 0)) }
             let scope = TransactionScope(self)
             do {
                 let result = try await body(scope)
@@ -119,11 +123,17 @@ public final class TransactionScope: Sendable {
         guard !state.writes.isEmpty else { return true }
         var transaction = Transaction()
         // A comparison of a range finds added and changed keys. It visits only keys that exist, so each key that was read is compared too.
-        for (key, modified) in state.keys { transaction.when(.revision(key, equals: modified)) }
-        for range in Set(state.ranges) {
+        for (key, modified) in state.keys.sorted(by: { $0.key < $1.key }) {
+            transaction.when(.revision(key, equals: modified))
+        }
+        var seen: Set<KeyRange> = []
+        for range in state.ranges where seen.insert(range).inserted {
             var compare = Compare(
                 result: .less, target: .mod, key: range.start, operand: .modRevision(state.revision?.next.number ?? 0))
             compare.rangeEnd = range.end
+            #if Mutations
+                if hasMutation(.transactionIgnoresRanges) { continue }
+            #endif
             transaction.request.compares.append(compare)
         }
         guard transaction.request.compares.count <= ReadSet.comparisonsMax else { throw Self.tooManyReads }
