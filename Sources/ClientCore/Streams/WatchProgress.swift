@@ -36,6 +36,9 @@ public struct WatchProgress: StreamProgress {
         self.withPrevious = withPrevious
     }
 
+    /// Gives up the changes up to this revision, because they were compacted.
+    public mutating func skip(through revision: Int64) { next = revision + 1 }
+
     public mutating func begin() -> WatchRequest {
         parts = []
         var create = WatchCreateRequest(key: key, rangeEnd: rangeEnd)

@@ -48,11 +48,7 @@ struct ElectionCandidate {
     func win(since entered: Revision) async throws {
         let client = session.client
         while let before = try await last(before: entered) {
-            try await client.withWatch(of: .key(before.content.key), after: before.revision) { changes in
-                for try await batch in changes {
-                    for case .deleted in batch.events { return }
-                }
-            }
+            try await client.waitForChange(of: .key(before.content.key), after: before.revision, where: \.isDeletion)
         }
         guard try await client.get(key).content?.created == entered else {
             throw HoldfastError(
@@ -66,7 +62,7 @@ struct ElectionCandidate {
         try await withThrowingTaskGroup(of: Void.self) { race in
             race.addTask { try await win(since: entered) }
             race.addTask {
-                try await Task.sleep(for: time)
+                try await HoldfastClock().sleep(for: time)
                 throw HoldfastError(.timedOut, .notApplied, "other clients hold \(election), or wait ahead of this one")
             }
             defer { race.cancelAll() }

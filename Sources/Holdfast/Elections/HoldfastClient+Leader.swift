@@ -45,7 +45,7 @@ public struct Leaders: AsyncSequence, Sendable {
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> Leader?? {
             while true {
-                if reported != nil { while try await changes.reader.next().events.isEmpty {} }
+                if reported != nil { try await waitForChange() }
                 let (client, election) = (client, election)
                 let leader = try await client.whenAvailable { () throws(HoldfastError) in
                     try await client.leader(of: election)
@@ -53,6 +53,16 @@ public struct Leaders: AsyncSequence, Sendable {
                 guard reported != .some(leader) else { continue }
                 reported = .some(leader)
                 return .some(leader)
+            }
+        }
+
+        private func waitForChange(isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError) {
+            do throws(HoldfastError) {
+                while try await changes.reader.next().events.isEmpty {}
+            } catch {
+                guard error.code == .compacted, let revision = error.restartAt else { throw error }
+                // The leader is read after this.
+                try await changes.reader.resume(after: revision)
             }
         }
     }

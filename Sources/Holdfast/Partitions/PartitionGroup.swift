@@ -21,14 +21,18 @@ public struct PartitionGroup: Sendable {
         return PartitionTable(routes: PartitionRoutes(response), revision: client.revision(response.header))
     }
 
+    fileprivate func tableWhenAvailable() async throws(HoldfastError) -> PartitionTable {
+        try await client.whenAvailable { () throws(HoldfastError) in try await table() }
+    }
+
     /// Provides the owners of all partitions, now and after every change, while `body` runs.
     @discardableResult
     public func withTables<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (PartitionTables) async throws -> Result
     ) async throws -> Result {
-        let table = try await client.whenAvailable { () throws(HoldfastError) in try await self.table() }
+        let table = try await tableWhenAvailable()
         return try await client.withWatch(of: .prefix(Key(table.routes.prefix)), after: table.revision) { changes in
-            try await body(PartitionTables(first: table, changes: changes))
+            try await body(PartitionTables(group: self, first: table, changes: changes))
         }
     }
 }
@@ -37,22 +41,25 @@ extension HoldfastClient {
     public func partitions(of group: String) -> PartitionGroup { PartitionGroup(name: group, client: withoutPrefix) }
 }
 
-/// The table of a group, and a new one after each change. For one reader.
+/// The table of a group, and a new one after each change. Tables that a compaction has overtaken are left out. For one reader.
 public struct PartitionTables: AsyncSequence, Sendable {
     public typealias Element = PartitionTable
     public typealias Failure = HoldfastError
 
+    let group: PartitionGroup
     let first: PartitionTable
     let changes: WatchEvents
 
-    public func makeAsyncIterator() -> Iterator { Iterator(table: first, changes: changes) }
+    public func makeAsyncIterator() -> Iterator { Iterator(group: group, table: first, changes: changes) }
 
     public struct Iterator: AsyncIteratorProtocol {
+        private let group: PartitionGroup
         private var table: PartitionTable
         private let changes: WatchEvents
         private var isFirst = true
 
-        init(table: PartitionTable, changes: WatchEvents) {
+        init(group: PartitionGroup, table: PartitionTable, changes: WatchEvents) {
+            self.group = group
             self.table = table
             self.changes = changes
         }
@@ -62,6 +69,19 @@ public struct PartitionTables: AsyncSequence, Sendable {
                 isFirst = false
                 return table
             }
+            do throws(HoldfastError) {
+                return try await nextChange()
+            } catch {
+                guard error.code == .compacted else { throw error }
+                table = try await group.tableWhenAvailable()
+                try await changes.reader.resume(after: table.revision)
+                return table
+            }
+        }
+
+        private mutating func nextChange(
+            isolation: isolated (any Actor)? = #isolation
+        ) async throws(HoldfastError) -> PartitionTable {
             while true {
                 let batch = try await changes.reader.next()
                 guard !batch.events.isEmpty else { continue }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import Synchronization
 
@@ -88,15 +92,7 @@ extension WorkQueue {
     private func waitForChange(after revision: Revision) async throws {
         try await withThrowingTaskGroup(of: Void.self) { race in
             for keys in [items, taken] {
-                race.addTask {
-                    do {
-                        try await client.withWatch(of: .prefix(keys), after: revision) { changes in
-                            for try await batch in changes where !batch.events.isEmpty { return }
-                        }
-                    } catch let error as HoldfastError {
-                        guard error.code == .compacted else { throw error }
-                    }
-                }
+                race.addTask { try await client.waitForChange(of: .prefix(keys), after: revision) }
             }
             defer { race.cancelAll() }
             try await race.next()
@@ -209,6 +205,15 @@ public final class QueueItem: Sendable {
     ) async throws(HoldfastError) -> Bool {
         var transaction = Transaction()
         transaction.when(.value(keys.taken, equals: mark))
+        #if Mutations
+            if hasMutation(.completesItemOfOtherWorker) {
+                transaction = Transaction()
+                transaction.then(build)
+                let _: TxnResponse = try await client.write(
+                    .kvTxn, transaction.request, grants: FencingContext(), isFinal: true)
+                return true
+            }
+        #endif
         transaction.then(build)
         let response: TxnResponse = try await client.write(.kvTxn, transaction.request, isFinal: isFinal)
         return response.succeeded

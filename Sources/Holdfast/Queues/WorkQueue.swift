@@ -30,7 +30,7 @@ public struct WorkQueue: Sendable {
             let text = String(number, radix: 16)
             return String(repeating: "0", count: 16 - text.count) + text
         }
-        return Array("t\(digits(Clocks.realtime()))\(digits(.random(in: .min ... .max)))".utf8)
+        return Array("t\(digits(Clocks.realtime()))\(digits(SystemRandom.seed()))".utf8)
     }
 
     /// Counts the items.
@@ -87,9 +87,7 @@ public struct WorkQueue: Sendable {
         while true {
             let oldest = try await oldest()
             guard let item = oldest.content else {
-                try await client.withWatch(of: .prefix(items), after: oldest.revision) { changes in
-                    for try await batch in changes where !batch.events.isEmpty { return }
-                }
+                try await client.waitForChange(of: .prefix(items), after: oldest.revision)
                 continue
             }
             let outcome = try await client.transaction {

@@ -20,12 +20,11 @@ extension HoldfastClient {
 
     /// Waits until a key does not exist.
     func waitForEnd(of key: Key) async throws {
-        let read = try await get(key)
-        guard read.content != nil else { return }
-        try await withWatch(of: .key(key), after: read.revision) { changes in
-            for try await batch in changes {
-                for case .deleted in batch.events { return }
-            }
+        var read = try await get(key)
+        guard let created = read.content?.created else { return }
+        while try await !waitForChange(of: .key(key), after: read.revision, where: \.isDeletion) {
+            read = try await get(key)
+            guard read.content?.created == created else { return }
         }
     }
 }

@@ -23,9 +23,7 @@ extension Session {
                     try await client.put(start, "")
                     break
                 }
-                try await client.withWatch(of: all, after: present.revision) { changes in
-                    for try await batch in changes where !batch.events.isEmpty { return }
-                }
+                try await client.waitForChange(of: all, after: present.revision)
             }
             let result = try await body()
             try await client.delete(.key(place))

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 
 extension HoldfastClient {
@@ -30,6 +34,24 @@ extension HoldfastClient {
         let snapshot = try await whenAvailable { () throws(HoldfastError) in try await list(range) }
         return try await withWatch(of: range, after: snapshot.revision) { changes in
             try await body(snapshot, changes)
+        }
+    }
+
+    /// Waits for a matching change after a read. Returns false if the changes since then were compacted: read again.
+    @discardableResult
+    func waitForChange(
+        of range: KeyRange, after revision: Revision, where matches: (WatchEvent) -> Bool = { _ in true }
+    ) async throws -> Bool {
+        do {
+            try await withWatch(of: range, after: revision) { changes in
+                for try await batch in changes where batch.events.contains(where: matches) { return }
+            }
+            return true
+        } catch let error as HoldfastError where error.code == .compacted {
+            #if Mutations
+                if hasMutation(.waitEndsAtCompaction) { throw error }
+            #endif
+            return false
         }
     }
 }

@@ -19,6 +19,8 @@ public enum WatchEvent: Hashable, Sendable {
         }
     }
 
+    var isDeletion: Bool { if case .deleted = self { true } else { false } }
+
     init?(_ event: Event) {
         guard let keyValue = event.kv else { return nil }
         let previous = event.prevKV.map(KeyValue.init)

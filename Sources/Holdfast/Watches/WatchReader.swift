@@ -43,6 +43,12 @@ final class WatchReader: Sendable {
         }
     }
 
+    /// Continues a watch that has ended with ``HoldfastError/Code/compacted``, after the revision of a new read.
+    func resume(after revision: Revision) async throws(HoldfastError) {
+        stream.changeCourse { $0.skip(through: revision.number) }
+        try await stream.beginAgain()
+    }
+
     func end() { stream.end() }
 
     func requestProgress() {
