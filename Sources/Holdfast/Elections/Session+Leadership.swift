@@ -52,7 +52,7 @@ extension HoldfastClient {
 
     /// Runs `body` each time this process leads, and stands for election again after each loss, also through outages.
     ///
-    /// It ends when `body` returns, or throws an error other than one about the loss or the outage.
+    /// It ends when `body` returns, or throws an error other than one about the loss, the outage, or a cluster that is overloaded or out of space.
     @discardableResult
     public func campaign<Success>(
         in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10),

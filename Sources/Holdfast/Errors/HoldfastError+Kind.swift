@@ -1,3 +1,9 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+
 extension HoldfastError {
     /// What a program can do about an error. Each code belongs to exactly one kind, and later releases add no kinds.
     public enum Kind: Hashable, Sendable, CaseIterable {
@@ -36,5 +42,19 @@ extension HoldfastError {
         case .permissionDenied: .permissionDenied
         default: .other
         }
+    }
+}
+
+extension HoldfastError {
+    /// Whether calls that go on until they are cancelled wait for its end: an outage, an overload or a lack of space.
+    var isPassing: Bool {
+        let shortages = [
+            EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
+            "holdfast: no space left on this member's disk",
+        ]
+        #if Mutations
+            if code == .resourceExhausted, hasMutation(.fullDiskEndsCampaign) { return false }
+        #endif
+        return kind == .unavailable || (code == .resourceExhausted && shortages.contains(message))
     }
 }

@@ -42,12 +42,12 @@ public struct ChangeFeed: Sendable {
                 }
             } catch let error as HoldfastError {
                 let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
-                guard mustRebuild || error.kind == .unavailable || error.code == .conflict else { throw error }
+                guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
                 client.configuration.log(
                     .warning, "a change feed starts again", ["feed": name, "reason": error.message])
                 // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
                 needsSnapshot = error.code == .snapshotNeeded
-                if !needsSnapshot { try await client.pause(for: .milliseconds(100)) }
+                if !needsSnapshot { try await client.pauseBeforeRestart() }
             }
         }
     }
@@ -76,7 +76,7 @@ public struct ChangeFeed: Sendable {
     /// Without this, a feed of keys that rarely change would fall behind the writes to other keys.
     private static func requestProgress(of events: WatchEvents) async throws {
         while true {
-            try await Task.sleep(for: .seconds(2))
+            try await HoldfastClock().sleep(for: .seconds(2))
             events.requestProgress()
         }
     }

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import LinuxSystem
 internal import Protobuf
 
 extension HoldfastClient {
@@ -56,10 +57,10 @@ extension HoldfastClient {
                 let outer = FencingContext.current
                 let isOwnLoss =
                     error.code == .sessionExpired ? outer.isAlive : outer.tokens.isEmpty && outer.conditions.isEmpty
-                guard error.kind == .lost && isOwnLoss || error.kind == .unavailable else { throw error }
+                guard error.kind == .lost && isOwnLoss || error.isPassing else { throw error }
                 configuration.log(.warning, "starting again with a new session", ["reason": error.message])
             }
-            try await pause(for: .milliseconds(100))
+            try await pauseBeforeRestart()
         }
     }
 }
@@ -106,7 +107,7 @@ struct SessionLease: Sendable {
         }
         let whole = seconds + (attoseconds > 0 ? 1 : 0)
         // The client chooses the ID, so that it is known from the first attempt on.
-        let id = Int64.random(in: 1...Int64.max)
+        let id = max(1, Int64(SystemRandom.seed() >> 1))
         var request = CallRequest(
             method: .leaseGrant, message: LeaseGrantRequest(ttl: whole, id: id).encoded(),
             timeout: client.configuration.requestTimeout, isWrite: true, isRepeatable: false)
