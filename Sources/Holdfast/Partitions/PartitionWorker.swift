@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -16,6 +20,8 @@ struct PartitionWorker {
         /// Finishing this stream cancels the work.
         let recall: AsyncStream<Never>.Continuation
         var hasEnded = false
+        /// The cluster may withdraw a recall, but work that was cancelled does not go on.
+        var wasRecalled = false
     }
 
     let group: PartitionGroup
@@ -23,6 +29,8 @@ struct PartitionWorker {
     let client: HoldfastClient
     let work: @Sendable (Partition) async throws -> Void
     private var tasks: [Int: Task] = [:]
+    /// The epoch in which each partition was last released. The table shows that later.
+    private var released: [Int: Int64] = [:]
     private var table: PartitionTable?
 
     init(
@@ -73,12 +81,19 @@ struct PartitionWorker {
         let isMine = place.owner == member
         if let task = tasks[number] {
             let isSame = isMine && place.epoch == task.partition.token.number
-            if isSame, !place.isRecalled { return }
+            #if Mutations
+                if isSame, !place.isRecalled, task.wasRecalled, hasMutation(.keepsPartitionAfterRecall) { return }
+                if isSame, place.isRecalled, !task.hasEnded, hasMutation(.releasesPartitionAtRecall) {
+                    release(task.partition, &children, reported)
+                }
+            #endif
+            if isSame, !place.isRecalled, !task.wasRecalled { return }
+            tasks[number]?.wasRecalled = true
             guard task.hasEnded else { return task.recall.finish() }
             tasks[number] = nil
             if isSame { return release(task.partition, &children, reported) }
         }
-        guard isMine else { return }
+        guard isMine, released[number] != place.epoch else { return }
         let token = FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
         let partition = Partition(group: group.name, number: number, token: token)
         guard !place.isRecalled else { return release(partition, &children, reported) }
@@ -124,10 +139,11 @@ struct PartitionWorker {
         }
     }
 
-    private func release(
+    private mutating func release(
         _ partition: Partition, _ children: inout ThrowingTaskGroup<Void, any Error>,
         _ reported: AsyncStream<Event>.Continuation
     ) {
+        released[partition.number] = partition.token.number
         var request = ReleasePartitionsRequest()
         request.group = group.name
         request.member = member
