@@ -1,6 +1,6 @@
 internal import Determinism
 internal import LinuxSystem
-internal import Observability
+package import Observability
 public import ServerConfiguration
 internal import YAML
 
@@ -75,18 +75,23 @@ public enum ServeProgram {
             case .warning: log.warn("settings", ["note": .text(note.text)])
             }
         }
+        guard let failure = serve(settings, log: log) else { return 0 }
+        Terminal.write("holdfast: \(failure.message)\n", to: .error)
+        return failure.code
+    }
+
+    /// Runs a member on the calling thread. Returns nil if it was asked to stop.
+    @_optimize(none)
+    package static func serve(
+        _ settings: ServerSettings, log: Logger, limits: MemberLimits = MemberLimits()
+    ) -> StartError? {
         do throws(StartError) {
-            switch try MemberServer(settings: try ServiceDiscovery.complete(settings, log), log: log).run() {
-            case .stopped:
-                log.info("stopped")
-                return 0
-            case .failed(let code, let message):
-                Terminal.write("holdfast: \(message)\n", to: .error)
-                return code
-            }
+            let member = try MemberServer(settings: ServiceDiscovery.complete(settings, log), log: log, limits: limits)
+            if case .failed(let code, let message) = member.run() { return StartError(message, code: code) }
+            log.info("stopped")
+            return nil
         } catch {
-            Terminal.write("holdfast: \(error.message)\n", to: .error)
-            return error.code
+            return error
         }
     }
 }

@@ -51,6 +51,7 @@ extension MemberServer {
         options.commandBytesPendingMax = max(
             options.commandBytesPendingMax, Self.largestRequestsPending * settings.requestBytesMax)
         options.retainedStretch = max(1, min(options.retainedStretch, memory / 16 / options.retainedBytesMax))
+        limitChanges.replica(&options)
         return options
     }
 

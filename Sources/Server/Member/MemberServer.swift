@@ -25,6 +25,7 @@ internal import Transport
 /// Only the loop's thread may use this class.
 final class MemberServer {
     let settings: ServerSettings
+    let limitChanges: MemberLimits
     private(set) var origin: MemberIdentity?
     let loop: EventLoop
     let log: Logger
@@ -97,8 +98,11 @@ final class MemberServer {
 
     /// - Parameter waitsForClients: whether a gRPC client may take any time to read and to write, as in a test on a busy machine.
     @_optimize(none)
-    init(settings: ServerSettings, log: Logger, waitsForClients: Bool = false) throws(StartError) {
-        self.settings = settings
+    init(
+        settings: ServerSettings, log: Logger, limits changes: MemberLimits = MemberLimits(),
+        waitsForClients: Bool = false
+    ) throws(StartError) {
+        (self.settings, limitChanges) = (settings, changes)
         self.log = log.scoped(to: "server", ["member": .text(settings.name)])
         var limits = GRPC.Limits()
         limits.messageBytesMax = settings.requestBytesMax + MemberServer.requestOverheadBytes
@@ -233,9 +237,11 @@ final class MemberServer {
     func startRecovery() {
         guard let origin else { return }
         let identity = Identity(clusterID: clusterID, memberID: id, storeID: SystemRandom.seed())
+        var storage = Self.storageOptions(settings, freeBytes: freeBytes)
+        limitChanges.storage(&storage)
         var recovery = ReplicaRecovery(
             member: id, options: replicaOptions,
-            storage: DurableLog(options: Self.storageOptions(settings, freeBytes: freeBytes), identity: identity),
+            storage: DurableLog(options: storage, identity: identity),
             start: origin.start,
             description: MemberDescription(
                 name: settings.name,

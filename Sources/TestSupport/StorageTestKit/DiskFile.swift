@@ -101,6 +101,14 @@ struct DiskFile: Sendable {
         isChanged = true
     }
 
+    /// Shortens the file.
+    mutating func truncate(to length: Int) {
+        guard length > 0 else { return empty() }
+        cached.removeLast(cached.count - length)
+        shortest = min(shortest, length)
+        isChanged = true
+    }
+
     /// Writes the dirty sectors to the medium, and records their previous contents in `stale`.
     mutating func flush(_ stale: inout StaleSectors) {
         guard isChanged else { return }

@@ -66,6 +66,13 @@ public struct SimulatedDisk: Sendable {
         return report
     }
 
+    /// Shortens a file that is longer, like ftruncate(2).
+    public mutating func shorten(_ name: FileName, to length: Int) {
+        guard let file = names.look(for: name), length < files[file].cached.count else { return }
+        files[file].truncate(to: length)
+        recountUsedBytes()
+    }
+
     // MARK: Operations
 
     private func completion(_ id: OperationID, _ failure: DiskError?) -> DiskCompletion {

@@ -136,7 +136,9 @@ public struct Diagram {
 
     private func drawLane(_ member: Int, _ svg: inout SVG) {
         let y = y(member)
-        svg.text(14, y + 4, "m\(member + 1)", "font-size=\"14\" font-weight=\"bold\"")
+        let name = window.names[member] ?? "m\(member + 1)"
+        // A long name would run into its lane.
+        svg.text(14, name.count > 4 ? y - 8 : y + 4, name, "font-size=\"14\" font-weight=\"bold\"")
         var x = Self.left
         var isDown = window.down.contains(member)
         var isPaused = window.paused.contains(member)

@@ -22,6 +22,9 @@ struct DiagramWindow {
     private(set) var paused: Set<Int> = []
     private(set) var faults: [TraceEvent] = []
 
+    /// The names of lanes that are not just numbered members.
+    private(set) var names: [Int: String] = [:]
+
     /// - Parameter all: all events, in order.
     init(_ all: [TraceEvent]) {
         var first = all.firstIndex { $0.kind == .violated }.map { $0 + 1 } ?? all.count
@@ -42,6 +45,7 @@ struct DiagramWindow {
         begin = items.first?.event.at ?? 0
         end = items.last?.event.at ?? 0
         for event in all[..<first] { pass(event) }
+        for event in all where event.kind == .started && !event.text.isEmpty { names[event.member] = event.text }
     }
 
     /// The search runs backwards, so the items found last are the next ones in time.

@@ -15,15 +15,8 @@ extension FaultInjector {
         let hit = hit(target, &chance)
         for member in hit {
             switch fault.kind {
-            case .flushFails:
-                member.disk.faults.flush = .once(after: chance.draw(below: 20))
-                member.disk.faults.failedFlushWritesSome = chance.draw(below: 2) == 0
-                add(.restoreDisk(member.index), to: index)
-            case .writeFails:
-                member.disk.faults.write = .once(after: chance.draw(below: 20))
-                add(.restoreDisk(member.index), to: index)
-            case .full:
-                member.disk.faults.capacityBytes = member.disk.usedBytes + 512 * chance.draw(below: 64)
+            case .flushFails, .writeFails, .full:
+                member.disk.suffer(fault.kind, &chance)
                 add(.restoreDisk(member.index), to: index)
             case .slowDisk(_, let factor):
                 member.latency.slowness = factor

@@ -172,26 +172,8 @@ final class FaultInjector: EventHandler {
 
     /// Selects the members that a fault hits, among those that are up. Each fault does this when it begins.
     func hit(_ target: Target, _ chance: inout SplitMix64) -> [SimulatedMember] {
-        var up = members.filter { $0.isUp && !$0.isBarred }
-        guard !up.isEmpty else { return [] }
-        let leader = leader
-        func some(_ count: Int, _ chance: inout SplitMix64) -> [SimulatedMember] {
-            var chosen: [SimulatedMember] = []
-            while chosen.count < count, !up.isEmpty { chosen.append(up.remove(at: chance.draw(below: up.count))) }
-            return chosen
-        }
-        let voters = max(1, configuration.voters.count)
-        switch target {
-        case .anyone: return some(1, &chance)
-        case .leader: return leader.map { [members[$0]] } ?? some(1, &chance)
-        case .follower:
-            up.removeAll { $0.index == leader }
-            return some(1, &chance)
-        case .minority: return some(max(1, (voters - 1) / 2), &chance)
-        case .half: return some(max(1, voters / 2), &chance)
-        case .majority: return some(voters / 2 + 1, &chance)
-        case .all: return up
-        }
+        let up = members.filter { $0.isUp && !$0.isBarred }.map(\.index)
+        return target.choose(among: up, leader: leader, voters: configuration.voters.count, &chance).map { members[$0] }
     }
 
     // MARK: Clients
@@ -213,7 +195,7 @@ final class FaultInjector: EventHandler {
     /// Called for each message that a member sends. Starts the fault that waits for such a message.
     func triggerFault(_ envelope: PeerEnvelope, from sender: SimulatedMember) {
         guard !triggers.isEmpty, case .raft(let message) = envelope.message,
-            let place = triggers.firstIndex(where: { isMet($0.trigger, by: message) })
+            let place = triggers.firstIndex(where: { $0.trigger.isMet(by: message) })
         else { return }
         let waiting = triggers.remove(at: place)
         world.log("trigger \(waiting.trigger): m\(sender.index + 1) \(waiting.effect)")
@@ -241,17 +223,4 @@ final class FaultInjector: EventHandler {
 
     /// About the time that a new leader needs to commit its first entry.
     private static let hasteNanoseconds: UInt64 = 2_000_000
-
-    private func isMet(_ trigger: TriggerPoint, by message: Message) -> Bool {
-        switch (trigger, message.body) {
-        case (.vote, .voteReply(granted: true)), (.vote, .requestVote): true
-        case (.firstAppendOfTerm, .append(let append)):
-            append.entries.contains { $0.kind == .noOperation && $0.term == message.term }
-        case (.configuration, .append(let append)): append.entries.contains { $0.kind == .configuration }
-        case (.snapshotHalfSent, .installSnapshot(let chunk, _)): chunk.offset > 0
-        case (.timeoutNow, .timeoutNow): true
-        case (.acknowledgement, .appendAccepted): true
-        default: false
-        }
-    }
 }

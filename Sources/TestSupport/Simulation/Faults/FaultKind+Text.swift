@@ -1,6 +1,6 @@
 /// The names of faults in traces, schedules and diagrams.
 extension FaultKind: CustomStringConvertible {
-    var description: String {
+    package var description: String {
         switch self {
         case .cut(let shape): "cut \(shape)"
         case .flap(let shape, let period): "flap \(shape) every \(Self.milliseconds(period))"
@@ -24,6 +24,9 @@ extension FaultKind: CustomStringConvertible {
         case .depart(let target): "hand-over and end of \(target)"
         case .reconfigure(let target): "restart of \(target) with other settings"
         case .trigger(let trigger, let effect): "trigger: who sends \(trigger) \(effect)"
+        case .killClients(let target): "kill \(target) of the clients"
+        case .pauseClients(let target): "pause \(target) of the clients"
+        case .isolateClients(let target): "cut \(target) of the clients off"
         case .drift(let target, let drift): "clock of \(target): \(Self.text(drift))"
         case .suspend(let target): "suspend \(target)"
         case .flushFails(let target): "failing flush of \(target)"

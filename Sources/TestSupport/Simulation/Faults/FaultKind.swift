@@ -1,5 +1,5 @@
 /// The members that a fault hits.
-enum Target: UInt8, CaseIterable, Hashable {
+package enum Target: UInt8, CaseIterable, Hashable {
     case anyone
     case leader
     case follower
@@ -10,7 +10,7 @@ enum Target: UInt8, CaseIterable, Hashable {
 }
 
 /// The links that a network partition cuts.
-enum NetworkPartitionShape: UInt8, CaseIterable, Hashable {
+package enum NetworkPartitionShape: UInt8, CaseIterable, Hashable {
     /// Isolates one member.
     case one
     case leader
@@ -32,7 +32,7 @@ enum NetworkPartitionShape: UInt8, CaseIterable, Hashable {
 }
 
 /// The kinds of messages that a filter lets pass, or blocks.
-enum FilterShape: UInt8, CaseIterable, Hashable {
+package enum FilterShape: UInt8, CaseIterable, Hashable {
     case onlyVotes
     case onlyHeartbeats
     case noSnapshots
@@ -42,7 +42,7 @@ enum FilterShape: UInt8, CaseIterable, Hashable {
 }
 
 /// The message that triggers a fault.
-enum TriggerPoint: UInt8, CaseIterable, Hashable {
+package enum TriggerPoint: UInt8, CaseIterable, Hashable {
     case vote
     case firstAppendOfTerm
     case configuration
@@ -52,7 +52,7 @@ enum TriggerPoint: UInt8, CaseIterable, Hashable {
 }
 
 /// What a triggered fault does to the sender of the message.
-enum TriggeredFault: UInt8, Hashable {
+package enum TriggeredFault: UInt8, Hashable {
     case losesPower
     case stops
     case isIsolated
@@ -67,7 +67,7 @@ enum TriggeredFault: UInt8, Hashable {
 }
 
 /// A kind of fault.
-enum FaultKind: Hashable {
+package enum FaultKind: Hashable {
     // Network.
     case cut(NetworkPartitionShape)
     /// Cuts and restores links periodically; the period is in nanoseconds.
@@ -109,6 +109,12 @@ enum FaultKind: Hashable {
     case reconfigure(Target)
     case trigger(TriggerPoint, TriggeredFault)
 
+    // Processes of clients, in whole runs.
+    case killClients(Target)
+    case pauseClients(Target)
+    /// The clients reach no member.
+    case isolateClients(Target)
+
     // Clocks.
     case drift(Target, Drift)
     /// Suspends the machine: no process runs, and its monotonic clock stops.
@@ -147,7 +153,7 @@ enum FaultKind: Hashable {
     case burst(requests: Int)
 
     /// The classes of faults. Each run uses some of them.
-    enum Class: UInt8, CaseIterable, Hashable {
+    package enum Class: UInt8, CaseIterable, Hashable {
         case network
         case process
         case clock
@@ -157,12 +163,14 @@ enum FaultKind: Hashable {
         case load
     }
 
-    var `class`: Class {
+    package var `class`: Class {
         switch self {
         case .cut, .flap, .swizzle, .filter, .degradedNetwork, .slowLink, .reset, .replay, .fragile, .cutClients,
-            .leaseScenario, .missedElection:
+            .leaseScenario, .missedElection, .isolateClients:
             .network
-        case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .trigger: .process
+        case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .trigger,
+            .killClients, .pauseClients:
+            .process
         case .drift, .suspend: .clock
         case .flushFails, .writeFails, .full, .slowDisk, .stall: .disk
         case .damage, .wipe, .loneRepair, .corruption, .snapshotDamage, .setBack, .startCopy: .damage

@@ -1,7 +1,7 @@
 internal import Determinism
 
 /// Chooses the faults of a run at random.
-enum FaultPlan {
+package enum FaultPlan {
     static func draw(for options: RunOptions, _ random: inout SplitMix64) -> [PlannedFault] {
         let classes = classes(of: options.profile, &random)
         let perTwentySeconds = options.profile == .light ? random.within(1...3) : random.within(5...14)
@@ -27,13 +27,13 @@ enum FaultPlan {
     }
 
     /// The start of simulated time.
-    static let firstNanoseconds: UInt64 = 1_000_000_000
+    package static let firstNanoseconds: UInt64 = 1_000_000_000
 
     private static func classes(of profile: Profile, _ random: inout SplitMix64) -> [FaultKind.Class] {
         var all: [FaultKind.Class] =
             switch profile {
             case .light: [.network, .process, .disk]
-            case .full, .long: FaultKind.Class.allCases
+            case .full, .long, .whole: FaultKind.Class.allCases
             }
         let count = profile == .light ? random.within(1...2) : random.within(3...all.count)
         var chosen: [FaultKind.Class] = []
@@ -41,7 +41,7 @@ enum FaultPlan {
         return chosen
     }
 
-    private static func kind(
+    static func kind(
         of choice: FaultKind.Class, _ options: RunOptions, _ random: inout SplitMix64
     ) -> FaultKind {
         let election = options.electionNanoseconds

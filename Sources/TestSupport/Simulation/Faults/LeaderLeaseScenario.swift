@@ -2,7 +2,7 @@ internal import Determinism
 internal import Replica
 
 /// Scenarios in which a leader that reads by its lease is replaced. It has to stop such reads in time.
-enum LeaderLeaseScenario: UInt8, CaseIterable, Hashable {
+package enum LeaderLeaseScenario: UInt8, CaseIterable, Hashable {
     /// Messages to the leader take most of an election timeout. Later its own messages are lost.
     case lateAnswers
     /// The leader transfers leadership, and messages from the new leader reach it late.

@@ -1,7 +1,7 @@
 /// The invariants of a run, by their identifiers in reports.
 ///
 /// S: consensus, checked on the memory, disks and messages of all members. K: what clients see. V: liveness, checked only after the faults have ended.
-/// W: watches. L: leases and locks. B, U, A: topics, unique names, partitions. R: permissions. E: upgrades. H: the simulator itself.
+/// W: watches. L: leases and locks. B, U, A: topics, unique names, partitions. Q: queues. R: permissions. E: upgrades. H: the simulator itself.
 public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case s1 = "S1"
     case s2 = "S2"
@@ -36,6 +36,7 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case v6 = "V6"
     case v8 = "V8"
     case v9 = "V9"
+    case v10 = "V10"
     case w1 = "W1"
     case w2 = "W2"
     case w3 = "W3"
@@ -65,6 +66,9 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case a4 = "A4"
     case a5 = "A5"
     case a6 = "A6"
+    case q1 = "Q1"
+    case q2 = "Q2"
+    case q3 = "Q3"
     case r1 = "R1"
     case e1 = "E1"
     case e2 = "E2"
@@ -72,6 +76,9 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case h2 = "H2"
     case h3 = "H3"
     case h5 = "H5"
+    case h6 = "H6"
+    /// An expectation of a user's test.
+    case test = "test"
     /// An `invariant` in the code under test was violated.
     case own = "own"
 
@@ -113,6 +120,7 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .v6: "queues, memory and disk usage stay below their limits"
         case .v8: "leadership transfers and membership changes complete or fail"
         case .v9: "a member that lost some of its links does not depose a leader that a majority reaches"
+        case .v10: "long-running calls of the client library go on through every error that passes"
         case .w1: "a watch delivers events in the order of revisions"
         case .w2: "a watch delivers no event twice"
         case .w3: "a watch misses no event between its start and the last delivered one"
@@ -142,6 +150,9 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .a4: "no partition is without an owner while its group has members"
         case .a5: "a member that joins or leaves a group moves no partition between other members"
         case .a6: "the members of a group own equally many partitions, within one"
+        case .q1: "every item of a queue is completed"
+        case .q2: "an item of a queue is completed once, by the worker that has it"
+        case .q3: "an item of a queue fails for good only by its own attempts"
         case .r1: "no user reads or changes anything without permission"
         case .e1: "no member receives a log entry of a kind that it does not know"
         case .e2: "the feature level rises soon after all members were upgraded"
@@ -149,6 +160,8 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .h2: "a campaign contains enough operations and faults of each kind"
         case .h3: "every rare event happens in some run of a campaign"
         case .h5: "injected failures are reported"
+        case .h6: "all code runs within the simulation"
+        case .test: "the expectations of the test hold"
         case .own: "the internal invariants of the members hold"
         }
     }

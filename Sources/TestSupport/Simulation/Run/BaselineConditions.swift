@@ -1,17 +1,17 @@
 internal import Determinism
 
 /// The behaviour of network and disks without faults.
-struct BaselineConditions: Sendable {
+package struct BaselineConditions: Sendable {
     var delay: DelayDistribution
     var loss: Odds
     var duplication: Odds
     var corruption: Odds
     /// Whether messages of a link arrive in order.
     var isOrdered: Bool
-    var disk: DiskLatency
+    package var disk: DiskLatency
 
     /// The options for the network.
-    var network: NetworkOptions {
+    package var network: NetworkOptions {
         var options = NetworkOptions()
         options.delay = delay
         options.loss = loss
@@ -21,7 +21,7 @@ struct BaselineConditions: Sendable {
         return options
     }
 
-    static let fair = BaselineConditions(
+    package static let fair = BaselineConditions(
         delay: DelayDistribution(minimum: 100_000, mean: 200_000), loss: .never, duplication: .never,
         corruption: .never,
         isOrdered: true, disk: DiskLatency())

@@ -49,7 +49,7 @@ public enum Counter: UInt8, CaseIterable, Hashable, Sendable {
 
 extension FaultKind.Class {
     /// The counter for faults of this class.
-    var counter: Counter {
+    package var counter: Counter {
         switch self {
         case .network: .networkFaults
         case .process: .processFaults

@@ -6,4 +6,6 @@ public enum Profile: String, CaseIterable, Hashable, Sendable {
     case full
     /// Like ``full``, but for minutes, with messages that are repeated minutes later.
     case long
+    /// Whole members and clients, which the module `WholeRuns` executes.
+    case whole
 }

@@ -1,4 +1,4 @@
-internal import Determinism
+package import Determinism
 
 /// A separate random stream for each purpose, so that an additional draw in one does not change the others. Workloads own their streams.
 struct RandomStreams {
@@ -15,7 +15,7 @@ struct RandomStreams {
 
 extension SplitMix64 {
     /// The purposes of the random streams.
-    enum Purpose: UInt64 {
+    package enum Purpose: UInt64 {
         case options = 1
         case network
         case clocks
@@ -43,20 +43,23 @@ extension SplitMix64 {
         case earlierDisks = 39
         case snapshotDamage = 40
         case missedElections = 41
+        case kernel = 42
+        case wholePlan = 43
+        case features = 44
     }
 
-    static func seed(of purpose: Purpose, _ seed: UInt64) -> UInt64 {
+    package static func seed(of purpose: Purpose, _ seed: UInt64) -> UInt64 {
         var mixer = SplitMix64(seed: seed &* 0x9E37_79B9_7F4A_7C15 &+ purpose.rawValue &* 0xD1B5_4A32_D192_ED03)
         return mixer.next()
     }
 
     /// The random stream of a seed for one purpose.
-    static func stream(_ purpose: Purpose, of seed: UInt64) -> SplitMix64 {
+    package static func stream(_ purpose: Purpose, of seed: UInt64) -> SplitMix64 {
         SplitMix64(seed: Self.seed(of: purpose, seed))
     }
 
     /// A number below `bound`, which is above 0.
-    mutating func draw(below bound: UInt64) -> UInt64 { next().multipliedFullWidth(by: bound).high }
+    package mutating func draw(below bound: UInt64) -> UInt64 { next().multipliedFullWidth(by: bound).high }
 
     /// A number in the range, including both ends.
     mutating func within(_ range: ClosedRange<UInt64>) -> UInt64 {
@@ -64,10 +67,10 @@ extension SplitMix64 {
         return span == .max ? next() : range.lowerBound + draw(below: span + 1)
     }
 
-    mutating func within(_ range: ClosedRange<Int>) -> Int {
+    package mutating func within(_ range: ClosedRange<Int>) -> Int {
         range.lowerBound + draw(below: range.upperBound - range.lowerBound + 1)
     }
 
     /// A random element. There must be at least one.
-    mutating func pick<Choice>(_ choices: [Choice]) -> Choice { choices[draw(below: choices.count)] }
+    package mutating func pick<Choice>(_ choices: [Choice]) -> Choice { choices[draw(below: choices.count)] }
 }

@@ -16,7 +16,7 @@ public struct RunOptions: Sendable {
     public var faultNanoseconds: UInt64
     public var replica: Replica.Options
     public var storage: StorageOptions
-    var clients: Int
+    package var clients: Int
     var keyValue: KeyValueWorkloadOptions
     var watch: WatchWorkloadOptions
     var lease: LeaseWorkloadOptions
@@ -30,7 +30,7 @@ public struct RunOptions: Sendable {
     var carriesRevisions: Bool
     /// When members restart with a newer release; nil if all run the same release all the time.
     var upgrade: UpgradePlan?
-    var baseline: BaselineConditions
+    package var baseline: BaselineConditions
     /// Maximum drift of the members' clocks in parts per million.
     var driftMax: Int
     /// Whether every step of every core is compared with the reference implementation of Raft (S18). Only some light runs do this.
@@ -38,7 +38,7 @@ public struct RunOptions: Sendable {
     /// Whether a disk reports a write together with the flush that waits behind it, as if both completions had become ready at once.
     var reportsWritesWithFlush: Bool { profile == .light }
     /// The planned faults.
-    var plan: [PlannedFault]
+    package var plan: [PlannedFault]
 
     /// The run of a seed.
     public init(seed: UInt64, profile: Profile) {
@@ -77,6 +77,10 @@ public struct RunOptions: Sendable {
         var leaderLeases = SplitMix64.stream(.leaderLeases, of: seed)
         replica.pledgesVote = leaderLeases.draw(below: profile == .light ? 16 : 4) == 0
         plan = []
+        guard profile != .whole else {
+            makeWhole()
+            return
+        }
         if profile == .light { lighten() }
         plan = FaultPlan.draw(for: self, &random)
         if profile != .light, let corruption = BitRotPlan(faultNanoseconds: faultNanoseconds, seed: seed) {
@@ -124,7 +128,7 @@ public struct RunOptions: Sendable {
         return isPlanned || profile == .long ? Odds(perMillion: 20) : .never
     }
 
-    func makeClock(member: Int) -> MemberClock {
+    package func makeClock(member: Int) -> MemberClock {
         var random = SplitMix64(seed: SplitMix64.seed(of: .clocks, seed) &+ UInt64(member))
         return MemberClock(
             reading: Instant(nanoseconds: random.within(0...1 << 50)),

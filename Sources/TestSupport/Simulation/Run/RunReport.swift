@@ -15,6 +15,14 @@ public struct RunReport: Hashable, Sendable {
 }
 
 extension RunReport {
+    package init(
+        of options: RunOptions, violations: [Violation], counters: Counters, traceHash: UInt64, nanoseconds: UInt64
+    ) {
+        self.init(
+            seed: options.seed, profile: options.profile, violations: violations, counters: counters, marks: Marks(),
+            traceHash: traceHash, nanoseconds: nanoseconds, livenessSkipReason: nil)
+    }
+
     /// The report of a run that ended with its process, because an invariant of the code under test failed. It contains nothing else.
     public init(of seed: UInt64, profile: Profile, endedBy finding: String) {
         self.init(

@@ -39,6 +39,12 @@ public struct Shrinker {
         }
     }
 
+    /// Only removes and shortens faults.
+    package mutating func shrinkFaults() {
+        dropFaults()
+        shortenFaults()
+    }
+
     /// Keeps the smaller cut if it still violates the same invariant.
     private mutating func take(_ smaller: Cut) -> Bool {
         guard attempts < attemptsMax else { return false }

@@ -2,7 +2,7 @@ internal import Bytes
 internal import Replica
 
 /// The events of a run, in order: as a hash that identifies the run and, if there is a listener, as lines.
-struct Trace {
+package struct Trace {
     /// Events of a process or disk that have no value.
     enum Mark: UInt64 {
         case started = 1
@@ -14,18 +14,18 @@ struct Trace {
 
     private var folded = StableHash()
     /// Called with each line; nil if none are needed.
-    let listener: ((String) -> Void)?
+    package let listener: ((String) -> Void)?
 
     /// Called with the events that a diagram shows; nil if none are needed.
     let recorder: ((TraceEvent) -> Void)?
 
-    init(listener: ((String) -> Void)? = nil, recorder: ((TraceEvent) -> Void)? = nil) {
+    package init(listener: ((String) -> Void)? = nil, recorder: ((TraceEvent) -> Void)? = nil) {
         self.listener = listener
         self.recorder = recorder
     }
 
     /// The same for equal runs.
-    var hash: UInt64 { folded.value }
+    package var hash: UInt64 { folded.value }
 
     private mutating func fold(_ time: UInt64, _ code: UInt64) { folded.add(time &* 0x1_0000_0001 ^ code << 20) }
 
@@ -60,6 +60,12 @@ struct Trace {
         }
     }
 
+    /// Bytes that a machine has sent.
+    package mutating func carried(_ time: UInt64, _ bytes: UnsafeRawBufferPointer, from machine: Int) {
+        fold(time, 0x70000 | UInt64(machine))
+        folded.add(bytes)
+    }
+
     mutating func requested(_ time: UInt64, _ client: Int, _ number: Int, _ member: Int) {
         fold(time, 0x30000 | UInt64(client))
         if let listener { listener("\(Self.stamp(time)) c\(client + 1) asks m\(member + 1) #\(number + 1)") }
@@ -83,17 +89,17 @@ struct Trace {
     }
 
     /// Records an event for diagrams only. It is not part of the hash.
-    func record(_ event: @autoclosure () -> TraceEvent) {
+    package func record(_ event: @autoclosure () -> TraceEvent) {
         if let recorder { recorder(event()) }
     }
 
     /// Writes a line for readers. It is not part of the hash.
-    func log(_ time: UInt64, _ text: @autoclosure () -> String) {
+    package func log(_ time: UInt64, _ text: @autoclosure () -> String) {
         if let listener { listener("\(Self.stamp(time)) \(text())") }
     }
 
     /// Seconds with six decimal places, such as `12.345678`.
-    static func stamp(_ nanoseconds: UInt64) -> String {
+    package static func stamp(_ nanoseconds: UInt64) -> String {
         let micro = nanoseconds / 1_000
         let fraction = String(micro % 1_000_000)
         return "\(micro / 1_000_000)." + String(repeating: "0", count: 6 - fraction.count) + fraction

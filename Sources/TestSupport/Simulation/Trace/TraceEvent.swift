@@ -1,7 +1,7 @@
 /// An event of a run that a diagram shows.
 public struct TraceEvent: Hashable, Sendable {
     public enum Kind: String, CaseIterable, Hashable, Sendable {
-        /// A process started.
+        /// A process started. The text is the name of its lane, if it has one.
         case started
         /// A process ended.
         case ended
@@ -32,7 +32,9 @@ public struct TraceEvent: Hashable, Sendable {
     public var since: UInt64
     public var text: String
 
-    init(_ at: UInt64, _ kind: Kind, _ member: Int = 0, other: Int = 0, since: UInt64 = 0, _ text: String = "") {
+    package init(
+        _ at: UInt64, _ kind: Kind, _ member: Int = 0, other: Int = 0, since: UInt64 = 0, _ text: String = ""
+    ) {
         self.at = at
         self.kind = kind
         self.member = member

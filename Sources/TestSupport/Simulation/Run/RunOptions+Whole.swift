@@ -1,0 +1,49 @@
+internal import Determinism
+
+/// The options of whole runs, in which members and clients have the timeouts that people deploy.
+extension RunOptions {
+    /// The plan is drawn in parts of this length, so that a longer plan begins like a shorter one.
+    private static let partNanoseconds: UInt64 = 20_000_000_000
+
+    mutating func makeWhole() {
+        var random = SplitMix64.stream(.wholePlan, of: seed)
+        members = random.pick([1, 3, 3, 3, 3, 3, 3, 5])
+        electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
+        planWholeRun(lasting: 2 * Self.partNanoseconds)
+    }
+
+    /// Draws the faults of a whole run.
+    package mutating func planWholeRun(lasting nanoseconds: UInt64) {
+        var random = SplitMix64.stream(.wholePlan, of: ~seed)
+        let all: [FaultKind.Class?] = [.network, .network, .process, .process, .clock, .disk, nil, nil]
+        let classes = Array(random.shuffled(all).prefix(random.within(2...all.count)))
+        let perPart = random.within(1...6)
+        (faultNanoseconds, plan) = (nanoseconds, [])
+        for part in stride(from: 0, to: nanoseconds, by: Int(Self.partNanoseconds)) {
+            for _ in 0..<perPart {
+                let kind = wholeKind(of: random.pick(classes), &random)
+                let begins = FaultPlan.firstNanoseconds + part + random.draw(below: Self.partNanoseconds)
+                let length = electionNanoseconds * random.pick([1, 1, 2, 3, 5, 8, 15])
+                plan.append(PlannedFault(kind: kind, begins: begins, ends: begins + length, seed: random.next()))
+            }
+        }
+        plan.removeAll { $0.begins >= FaultPlan.firstNanoseconds + nanoseconds }
+        plan.sort { ($0.begins, $0.seed) < ($1.begins, $1.seed) }
+        for number in plan.indices { plan[number].number = number }
+    }
+
+    /// - Parameter choice: nil for a fault of clients.
+    private func wholeKind(of choice: FaultKind.Class?, _ random: inout SplitMix64) -> FaultKind {
+        guard let choice else {
+            let target: Target = random.pick([.anyone, .anyone, .anyone, .half, .all])
+            return random.pick([.killClients(target), .pauseClients(target), .isolateClients(target)])
+        }
+        while true {
+            switch FaultPlan.kind(of: choice, self, &random) {
+            // TCP repeats nothing.
+            case .replay, .trigger(.configuration, _): continue
+            case let kind: return kind
+            }
+        }
+    }
+}
