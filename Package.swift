@@ -121,7 +121,7 @@ let shells: [Target] = [
         [
             "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
             "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
-            "EtcdFiles", "Storage",
+            "EtcdFiles", "Storage", mutations,
         ]),
     module("BackupArchive", ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica"])
         .optimisedForSize,
@@ -139,7 +139,7 @@ let shells: [Target] = [
         "Holdfast",
         [
             "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
-            "Bytes", "HoldfastAPI",
+            "Bytes", "HoldfastAPI", mutations,
         ]),
     module("HoldfastFoundation", ["Holdfast"]),
     module(
@@ -168,7 +168,6 @@ let support: [Target] = [
     testSupport("TLSTestKit", ["TLS", "LinuxSystem"]),
     testSupport("MVCCTestKit", ["MVCC"]),
     testSupport("StorageTestKit", ["Storage", "Determinism"]),
-    testSupport("HoldfastTestKit", ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server"]),
     // Checks histories of clients. Shares no code with the product.
     testSupport("Linearizability"),
     testSupport("ModelChecking", ["Raft", "Bytes"]),
@@ -178,6 +177,18 @@ let support: [Target] = [
             "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
             "Bytes", "StorageTestKit", "Arguments",
         ]),
+    .target(name: "CSimulation", path: "Sources/TestSupport/CSimulation"),
+    testSupport(
+        "WholeSimulation",
+        [
+            "Bytes", "CLinux", "CSimulation", "Determinism", "Holdfast", "LinuxSystem", "Observability", "Raft",
+            "Replica", "Server", "ServerConfiguration", "Simulation", "Storage", "StorageTestKit", "Transport",
+        ]),
+    testSupport("Workloads", ["Determinism", "Holdfast"]).unoptimised,
+    testSupport("WholeRuns", ["Determinism", "Holdfast", "Simulation", "WholeSimulation", "Workloads"]).unoptimised,
+    testSupport(
+        "HoldfastTestKit",
+        ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server", "Simulation", "WholeSimulation"]),
     testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"], path: "chaos/Network"),
     testSupport(
         "ChaosCore",
@@ -215,7 +226,11 @@ let programs: [Target] = [
     )
     .selfContained,
     program(
-        "SimulateCLI", ["Arguments", "LinuxSystem", "Simulation", "ModelChecking", "Bytes", mutations],
+        "SimulateCLI",
+        [
+            "Arguments", "LinuxSystem", "Simulation", "ModelChecking", "Bytes", "WholeRuns", "WholeSimulation",
+            mutations,
+        ],
         path: "Sources/TestSupport/SimulateCLI"
     ).selfContained,
     program(
@@ -244,6 +259,8 @@ let testTargets: [Target] = [
             "StorageTestKit",
         ],
         exclude: ["Seeds"]),
+    tests(
+        "WholeSimulationTests", ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Simulation", "WholeRuns", "Workloads"]),
     tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
     tests("RaftTests", ["Raft", "ModelChecking", "Determinism", "Bytes"], exclude: ["Transcripts", "Vectors"]),
     tests("MVCCTests", ["MVCC", "MVCCTestKit", "Bytes"]),

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
@@ -67,6 +71,9 @@ final class KVService: Service {
         let transaction = try member.accepted(request, of: call)
         guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
         try member.holdMemory(for: transaction)
+        #if Mutations
+            if hasMutation(.readOnlyTransactionSkipsReadIndex) { return try respond(transaction, call) }
+        #endif
         if transaction.isSerializable {
             try respond(transaction, call)
         } else {

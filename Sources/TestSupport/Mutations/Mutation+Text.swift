@@ -120,6 +120,18 @@ extension Mutation {
         case .heartbeatCommitIndexNotCapped:
             "a heartbeat names a commit index beyond what its receiver has acknowledged"
         case .removedLeaderCountsItself: "a leader that was removed counts itself"
+        case .countsSessionFromResponse:
+            "a session counts its TTL from the response to a renewal instead of the request"
+        case .releasesPartitionAtRecall: "a partition is released before its work has ended"
+        case .completesItemOfOtherWorker: "a worker completes an item that another has taken since"
+        case .readOnlyTransactionSkipsReadIndex: "a read-only transaction skips the read index"
+        case .sendsCachedEventOfOtherKey: "a watcher gets the cached event of the revision before"
+        case .callsLostResponseNotApplied: "a write whose response was lost is called not applied"
+        case .transactionIgnoresRanges: "a closure transaction does not compare the ranges that it has read"
+        case .commitsMessageBeforeProcessing: "a consumer commits a message before it has processed it"
+        case .keepsPartitionAfterRecall: "a partition whose recall is withdrawn stays owned, without work"
+        case .waitEndsAtCompaction: "a candidate gives up when a compaction overtakes its watch"
+        case .fullDiskEndsCampaign: "campaigns, workers and consumers end when a disk is full"
         }
     }
 }

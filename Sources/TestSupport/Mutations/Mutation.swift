@@ -146,6 +146,21 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case heartbeatCommitIndexNotCapped = 254
     case removedLeaderCountsItself = 255
 
+    // Services and the client library. Only whole runs execute them.
+    case countsSessionFromResponse = 301
+    case releasesPartitionAtRecall = 302
+    case completesItemOfOtherWorker = 303
+    case readOnlyTransactionSkipsReadIndex = 304
+    case sendsCachedEventOfOtherKey = 305
+    case callsLostResponseNotApplied = 306
+    case transactionIgnoresRanges = 307
+    case commitsMessageBeforeProcessing = 308
+    case keepsPartitionAfterRecall = 309
+    case waitEndsAtCompaction = 310
+    case fullDiskEndsCampaign = 311
+
+    public var needsWholeRuns: Bool { rawValue > 300 }
+
     /// The row's name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }
 

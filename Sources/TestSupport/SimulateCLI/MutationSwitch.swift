@@ -19,6 +19,15 @@ enum MutationSwitch {
         #endif
     }
 
+    /// Whether only runs of the profile `whole` execute the mutated line.
+    static func needsWholeRuns(_ chosen: ChosenMutation) -> Bool {
+        #if Mutations
+            Mutation(id: chosen.id)?.needsWholeRuns == true
+        #else
+            false
+        #endif
+    }
+
     static func choose(_ chosen: ChosenMutation?) throws(CommandError) {
         #if Mutations
             guard let chosen else { return MutationChoice.choose(nil) }

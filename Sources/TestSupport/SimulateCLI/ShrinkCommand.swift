@@ -1,5 +1,6 @@
 internal import LinuxSystem
 internal import Simulation
+internal import WholeSimulation
 
 /// `simulate shrink`: finds the smallest part of a failing run that still fails, and shows it as a list, a command and a diagram.
 enum ShrinkCommand {
@@ -70,9 +71,7 @@ enum ShrinkCommand {
             finding: shrinker.violation.finding, command: request.command)
         let path = options.svg ?? "/tmp/holdfast-simulate-\(options.run.seed).svg"
         do throws(SystemError) {
-            let file = try File.open(path, .create)
-            try file.truncate(to: 0)
-            try file.write(Array(diagram.svg.utf8), at: 0)
+            try diagram.write(to: path)
         } catch {
             throw CommandError(error.description)
         }

@@ -2,6 +2,7 @@ internal import Arguments
 internal import Glibc
 internal import LinuxSystem
 internal import Simulation
+internal import WholeRuns
 
 /// `simulate`: runs whole clusters on simulated hardware and checks their behaviour.
 ///
@@ -54,8 +55,8 @@ enum LeasesCommand {
 enum RunCommand {
     static func run(_ request: RunRequest) throws(CommandError) -> Int32 {
         try MutationSwitch.choose(request.mutation)
-        let report = Run.execute(
-            request.options, listener: request.isTraced ? { Terminal.write($0 + "\n", to: .output) } : nil)
+        let report = request.options.execute(
+            listener: request.isTraced ? { Terminal.write($0 + "\n", to: .output) } : nil)
         let counts = Counter.allCases.filter { report.counters[$0] > 0 }.map { "\($0.name) \(report.counters[$0])" }
         Terminal.write(
             "seed \(report.seed), profile \(report.profile.rawValue): \(counts.joined(separator: ", "))\n", to: .output)
@@ -66,6 +67,7 @@ enum RunCommand {
             Terminal.write("recovery was not checked: \(livenessSkipReason)\n", to: .output)
         }
         for violation in report.violations { Terminal.write("violated: \(violation)\n", to: .output) }
+        Terminal.write(report.violations.isEmpty ? "passed\n" : "FAILED\n", to: .output)
         return report.violations.isEmpty ? 0 : CommandError.failureCode
     }
 }
@@ -96,6 +98,7 @@ enum CampaignCommand {
         for finding in campaign.findings { progress.printLine("violated: \(finding)") }
         if ending == .interrupted { progress.printLine("interrupted") }
         let isGood = campaign.failures.isEmpty && campaign.findings.isEmpty && ending != .interrupted
+        progress.printLine(isGood ? "passed" : "FAILED")
         return isGood ? 0 : CommandError.failureCode
     }
 
@@ -125,7 +128,7 @@ enum WorkCommand {
             }
             var options = RunOptions(seed: seed, profile: order.profile)
             options.apply(order.cut)
-            var report = Run.execute(options, recorder: order.records ? { emit(.happened($0)) } : nil)
+            var report = options.execute(recorder: order.records ? { emit(.happened($0)) } : nil)
             if order.hasCanary { Canary.sing(&report) }
             let now = processorNanoseconds()
             let line = WorkerReport(run: report, processorNanoseconds: now - spent, hits: MutationSwitch.hits)
@@ -142,5 +145,16 @@ enum WorkCommand {
 
     private static func processorNanoseconds() -> UInt64 {
         (try? ProcessStatistics(pid: ThisProcess.id).processorNanoseconds) ?? 0
+    }
+}
+
+extension RunOptions {
+    /// Executes a run of any profile.
+    fileprivate func execute(
+        listener: ((String) -> Void)? = nil, recorder: ((TraceEvent) -> Void)? = nil
+    ) -> RunReport {
+        profile == .whole
+            ? WholeRun.execute(self, listener: listener, recorder: recorder)
+            : Run.execute(self, listener: listener, recorder: recorder)
     }
 }

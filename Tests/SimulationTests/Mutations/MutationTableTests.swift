@@ -57,7 +57,8 @@ import Testing
     @Test("a bug with a mask counts when it is caught with it or without")
     func masked() throws {
         var table = MutationTable(
-            [row(ChosenMutation("Z03")), row(ChosenMutation("Z03", isUnmasked: true))], profile: .full)
+            [row(ChosenMutation("Z03")), row(ChosenMutation("Z03", isUnmasked: true))]
+        ) { _ in .full }
         let masked = try takeOrder(of: &table)
         let unmasked = try takeOrder(of: &table)
         table.ended(masked, lost: nil, rest: nil)
@@ -73,7 +74,7 @@ import Testing
     }
 
     private func table(_ ids: [String]) -> MutationTable {
-        MutationTable(ids.map { row(ChosenMutation($0)) }, profile: .full)
+        MutationTable(ids.map { row(ChosenMutation($0)) }) { _ in .full }
     }
 
     private func takeOrder(of table: inout MutationTable) throws -> WorkerOrder {

@@ -18,3 +18,10 @@ def test_stored_seeds(_: Lab) -> None:
 def test_thousand_seeds(_: Lab) -> None:
     """As one range, because only a campaign of this size is checked for the faults and states that it has reached."""
     expect("the seeds pass", subprocess.run([SIMULATE, "--seeds", "0..<1000"]).returncode, 0)
+
+
+def test_whole_runs(_: Lab) -> None:
+    """Some seeds run in two processes, which finds code that depends on the order of a dictionary."""
+    for seeds, twice in [("0..<20", "all"), ("20..<200", "none")]:
+        run = subprocess.run([SIMULATE, "--profile", "whole", "--seeds", seeds, "--twice", twice])
+        expect(f"whole runs {seeds} pass", run.returncode, 0)

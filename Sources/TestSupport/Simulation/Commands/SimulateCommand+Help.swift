@@ -18,8 +18,8 @@ extension SimulateCommand {
           simulate help               print this text
 
         Flags for one seed or a range
-          --profile NAME    light: 3 members, few faults; full: everything, drawn from the seed; long: full, for minutes
-                            (default: full)
+          --profile NAME    light: 3 members, few faults; full: everything, drawn from the seed; long: full, for minutes;
+                            whole: whole members, and clients of the library (default: full)
           --mutation ID     inject the known bug ID, such as Z21; only in builds with --traits Mutations
           --unmasked        with --mutation: also remove the second defence that hides the bug
 

@@ -1,6 +1,6 @@
 /// The mutations, each with a seed that detects it.
 public enum FastCatches {
-    /// In full runs. A change that alters simulated runs may need other seeds: `simulate mutations --fast` finds and prints them.
+    /// In full runs, or in whole runs for mutations that need them. A change that alters simulated runs may need other seeds: `simulate mutations --fast` finds and prints them.
     public static let all: [(mutation: ChosenMutation, seed: UInt64)] = [
         (ChosenMutation("Z01"), 0),
         (ChosenMutation("Z02"), 1),
@@ -107,5 +107,9 @@ public enum FastCatches {
         (ChosenMutation("Z254"), 0),
         (ChosenMutation("Z254", isUnmasked: true), 0),
         (ChosenMutation("Z255"), 8),
+        (ChosenMutation("Z302"), 0),
+        (ChosenMutation("Z303"), 10),
+        (ChosenMutation("Z304"), 8),
+        (ChosenMutation("Z305"), 1),
     ]
 }

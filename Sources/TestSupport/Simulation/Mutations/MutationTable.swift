@@ -3,17 +3,15 @@
 /// One worker processes a row, in the order of the seeds, so the result is the first seed that detects the mutation.
 public struct MutationTable: WorkScheduler, Sendable {
     public private(set) var rows: [MutationRow]
-    private let profile: Profile
     private var waiting: [WorkerOrder]
     /// Indexes of the decided rows, in the order of their decisions.
     public private(set) var decided: [Int] = []
 
-    public init(_ rows: [MutationRow], profile: Profile) {
+    public init(_ rows: [MutationRow], profile: (ChosenMutation) -> Profile) {
         self.rows = rows
-        self.profile = profile
         waiting = rows.map { row in
             var order = WorkerOrder(
-                SeedSlice(from: row.seeds.lowerBound, below: row.seeds.upperBound), profile: profile)
+                SeedSlice(from: row.seeds.lowerBound, below: row.seeds.upperBound), profile: profile(row.mutation))
             order.mutation = row.mutation
             order.stopsAtViolation = true
             return order

@@ -1,0 +1,79 @@
+internal import LinuxSystem
+internal import Simulation
+internal import WholeSimulation
+
+/// A seed for which a simulated test fails.
+public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
+    public let seed: UInt64
+    /// The failed expectation, the error, or how code left the simulation.
+    public let finding: String
+    /// The faults that are needed for the failure, one per line.
+    public let faults: [String]
+    /// The path of an SVG diagram of the last events; nil if it could not be written, or would show nothing about the failure.
+    public let diagram: String?
+    /// False if a second run of the seed differed: the test depends on something that the seed does not decide.
+    public let isRepeatable: Bool
+
+    public var description: String {
+        var lines = ["seed \(seed) failed: \(finding)"]
+        if isRepeatable {
+            lines.append(faults.isEmpty ? "it fails without faults" : "it needs these faults:")
+            lines += faults.map { "  \($0)" }
+        } else {
+            lines.append(
+                "a second run of this seed differed: create all state within the test, use world.random(in:) instead of Int.random or UUID, and sort sets and dictionaries before you go through them"
+            )
+        }
+        return (lines + (diagram.map { ["diagram: \($0)"] } ?? [])).joined(separator: "\n")
+    }
+
+    /// Maximum number of runs that look for fewer faults.
+    private static let attemptsMax = 100
+
+    init(
+        reducing violation: Violation, of whole: RunOptions, _ report: RunReport, in directory: String,
+        _ test: @escaping @Sendable (SimulatedWorld) async throws -> Void
+    ) async throws {
+        seed = whole.seed
+        guard violation.invariant != .h6 else {
+            (finding, faults, diagram, isRepeatable) = (
+                "code has left the simulation: \(violation.finding)", [], nil, true
+            )
+            return
+        }
+        var options = whole
+        var run = try await TestRun(options, records: true, test)
+        isRepeatable = run.report == report
+        if isRepeatable {
+            options.apply(try await Self.fewestFaults(for: violation, of: whole, test))
+            run = try await TestRun(options, records: true, test)
+        }
+        finding = (run.report.violations.first ?? violation).finding
+        faults = options.schedule
+        let picture = Diagram(run.events, title: "Seed \(seed)", finding: finding, command: "")
+        let path = "\(directory)/holdfast-simulation-\(seed)-\(String(run.report.traceHash, radix: 16)).svg"
+        diagram = run.report.violations.isEmpty || (try? picture.write(to: path)) == nil ? nil : path
+    }
+
+    /// The shrinker is not async, so it is run again with one more known result until it asks for no new one.
+    private static func fewestFaults(
+        for violation: Violation, of whole: RunOptions,
+        _ test: @escaping @Sendable (SimulatedWorld) async throws -> Void
+    ) async throws -> Cut {
+        var known: [Cut: Violation?] = [Cut(): violation]
+        while true {
+            try Task.checkCancellation()
+            var wanted: Cut?
+            var shrinker = Shrinker(whole) { cut in
+                if let result = known[cut] { return result }
+                wanted = wanted ?? cut
+                return nil
+            }
+            shrinker?.shrinkFaults()
+            guard let wanted, known.count <= attemptsMax else { return shrinker?.cut ?? Cut() }
+            var options = whole
+            options.apply(wanted)
+            known[wanted] = .some(try await TestRun(options, test).report.violations.first)
+        }
+    }
+}

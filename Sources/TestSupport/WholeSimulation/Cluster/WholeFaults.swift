@@ -1,0 +1,288 @@
+internal import Determinism
+internal import LinuxSystem
+internal import Raft
+internal import Replica
+internal import Simulation
+internal import StorageTestKit
+
+/// Begins and ends the planned faults of a whole run.
+final class WholeFaults {
+    /// A fault that has begun.
+    private final class Active {
+        let planned: PlannedFault
+        let ends: Instant
+        var chance: SplitMix64
+        var cleanups: [() -> Void] = []
+        var isOver = false
+
+        init(_ planned: PlannedFault, ends: Instant) {
+            (self.planned, self.ends, chance) = (planned, ends, SplitMix64(seed: planned.seed))
+        }
+    }
+
+    private unowned let world: WholeWorld
+    private var active: [Active] = []
+    private var triggers: [(fault: Active, point: TriggerPoint, effect: TriggeredFault)] = []
+    /// The member that has sent entries or heartbeats in the highest term.
+    private var leader: (node: NetworkNode, term: Term)?
+    /// Rises with each end of all faults.
+    private var period = 0
+
+    init(_ world: WholeWorld) {
+        self.world = world
+        world.kernel.makeTap = { [weak self] port in
+            port == MemberService.peerPort ? PeerTap { self?.observe($0, from: $1, to: $2) } : nil
+        }
+    }
+
+    private var kernel: Kernel { world.kernel }
+    private var memberNodes: NodeSet { NodeSet(world.members.map(\.machine.node)) }
+    private var clientNodes: NodeSet { NodeSet(world.clients.map(\.machine.node)) }
+
+    /// Schedules a part of the plan from now on.
+    func schedule(planFrom offset: UInt64, lasting nanoseconds: UInt64) {
+        let first = FaultPlan.firstNanoseconds + offset
+        let end = min(first + nanoseconds, FaultPlan.firstNanoseconds + world.options.faultNanoseconds)
+        for fault in world.options.plan where fault.begins >= first && fault.begins < end {
+            let ends = kernel.now + .nanoseconds(min(fault.ends, end) - first)
+            kernel.schedule(after: .nanoseconds(fault.begins - first)) { [weak self, period] in
+                if let self, self.period == period { begin(Active(fault, ends: ends)) }
+            }
+        }
+    }
+
+    func endAll() {
+        period += 1
+        for fault in active { end(fault) }
+    }
+
+    private func begin(_ fault: Active) {
+        let (kind, number) = (fault.planned.kind, fault.planned.number)
+        kernel.log("fault \(number): \(kind) until \(Trace.stamp(fault.ends.nanoseconds))")
+        kernel.counters[kind.class.counter] += 1
+        kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultBegan, other: number, "\(kind.class): \(kind)"))
+        active.append(fault)
+        switch kind.class {
+        case .network: beginNetworkFault(fault)
+        case .process, .clock: beginProcessFault(fault)
+        case .disk: beginDiskFault(fault)
+        case .damage, .membership, .load: kernel.violate(.own, "whole runs have no fault \(kind)")
+        }
+        kernel.schedule(at: fault.ends) { [weak self] in self?.end(fault) }
+    }
+
+    private func end(_ fault: Active) {
+        guard !fault.isOver else { return }
+        fault.isOver = true
+        active.removeAll { $0 === fault }
+        triggers.removeAll { $0.fault === fault }
+        kernel.log("fault \(fault.planned.number) ends")
+        kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultEnded, other: fault.planned.number))
+        for cleanup in fault.cleanups { cleanup() }
+        fault.cleanups = []
+    }
+
+    /// Runs the action after a delay, unless the fault has ended by then.
+    private func after(_ nanoseconds: UInt64, in fault: Active, _ action: @escaping () -> Void) {
+        kernel.schedule(after: .nanoseconds(nanoseconds)) { if !fault.isOver { action() } }
+    }
+
+    private func members(_ target: Target, _ fault: Active) -> [MemberService] {
+        let up = world.members.indices.filter { world.members[$0].process != nil }
+        return target.choose(among: up, leader: leader?.node.position, voters: world.members.count, &fault.chance)
+            .map { world.members[$0] }
+    }
+
+    private func clients(_ target: Target, _ fault: Active) -> [ClientService] {
+        let up = world.clients.indices.filter { world.clients[$0].process != nil }
+        return target.choose(among: up, leader: nil, voters: up.count, &fault.chance).map { world.clients[$0] }
+    }
+
+    // MARK: Network
+
+    private func beginNetworkFault(_ fault: Active) {
+        let (kind, everyone) = (fault.planned.kind, memberNodes.union(clientNodes))
+        switch kind {
+        case .cut(let shape):
+            guard let links = shape.links(among: memberNodes, leader: leader?.node, &fault.chance) else { return }
+            lay(.blocks(.all), on: links, fault)
+        case .flap, .filter, .degradedNetwork:
+            let nodes = kind == .degradedNetwork ? everyone : memberNodes
+            for layer in kind.layers(among: nodes, leader: leader?.node, at: kernel.now, world.options, &fault.chance) {
+                lay(layer.effect, on: layer.links, fault)
+            }
+        case .swizzle:
+            let time = Int(fault.ends.nanoseconds - kernel.now.nanoseconds)
+            for clog in Swizzle(of: everyone, from: kernel.now, lasting: time, using: &fault.chance).clogs {
+                let layer = clog.layer(among: everyone)
+                after(clog.begin.nanoseconds - kernel.now.nanoseconds, in: fault) { [unowned self] in
+                    lay(layer.effect, on: layer.links, fault)
+                }
+            }
+        case .slowLink(let bytesPerSecond):
+            let sender = fault.chance.pick(world.members).machine
+            let receiver = NodeSet([fault.chance.pick(everyone.nodes)])
+            lay(
+                .limits(bytesPerSecond: Int(bytesPerSecond)), on: .oneWay(from: NodeSet([sender.node]), to: receiver),
+                fault)
+        case .reset(let target):
+            for member in members(target, fault) {
+                for case let socket as SimulatedSocket in kernel.descriptors.all where socket.connects(member.machine) {
+                    socket.reset()
+                }
+            }
+        case .fragile(let target):
+            for member in members(target, fault) {
+                lay(.breaks(Odds(perMillion: 50_000)), on: .isolating(member.machine.node, among: everyone), fault)
+            }
+        case .cutClients(let target):
+            lay(
+                .blocks(.all), on: .between(NodeSet(members(target, fault).map(\.machine.node)), and: clientNodes),
+                fault)
+        case .isolateClients(let target):
+            let cut = NodeSet(clients(target, fault).map(\.machine.node))
+            // In one direction, requests take effect without a response.
+            let isOneWay = fault.chance.draw(below: 3) == 0
+            lay(
+                .blocks(.all), on: isOneWay ? .oneWay(from: memberNodes, to: cut) : .between(memberNodes, and: cut),
+                fault)
+        default: kernel.violate(.own, "whole runs have no fault \(kind)")
+        }
+    }
+
+    private func lay(_ effect: LinkEffect, on links: LinkSet, _ fault: Active) {
+        let layer = kernel.network.add(NetworkLayer(effect, on: links))
+        fault.cleanups.append { [kernel] in kernel.network.remove(layer) }
+    }
+
+    // MARK: Processes and clocks
+
+    private func beginProcessFault(_ fault: Active) {
+        switch fault.planned.kind {
+        case .stop(let target): for member in members(target, fault) { hold(member, fault).kill() }
+        case .killClients(let target): for client in clients(target, fault) { hold(client, fault).kill() }
+        case .losePower(let target):
+            // Mostly while the disk is busy, because only then can writes be torn.
+            let place = fault.chance.draw(below: 4)
+            for member in members(target, fault) {
+                if place == 0 { hold(member, fault).losePower() } else { losePower(member, beforeFlush: place, fault) }
+            }
+        case .losePowerWithin(let target, let effects):
+            for member in members(target, fault) { losePower(member, beforeChange: 1 + effects, fault) }
+        case .crashLoop(let target, let times): for member in members(target, fault) { crash(member, times, fault) }
+        case .pause(let target): for member in members(target, fault) { pause(member, fault) }
+        case .pauseClients(let target): for client in clients(target, fault) { pause(client, fault) }
+        case .slow(let target, let nanoseconds):
+            for member in members(target, fault) {
+                member.machine.stepNanoseconds = nanoseconds
+                fault.cleanups.append { member.machine.stepNanoseconds = 0 }
+            }
+        case .depart(let target): for member in members(target, fault) { hold(member, fault).process?.send(.terminate) }
+        case .reconfigure(let target):
+            for member in members(target, fault) {
+                hold(member, fault).kill()
+                member.features.limits = MemberFeatures(world.options, seed: fault.chance.next()).limits
+            }
+        case .trigger(let point, let effect): triggers.append((fault, point, effect))
+        case .drift(let target, let drift):
+            for member in members(target, fault) { member.machine.clock.setDrift(drift, at: kernel.now) }
+        case .suspend(let target):
+            for member in members(target, fault) {
+                member.machine.clock.suspend(at: kernel.now)
+                fault.cleanups.append { [kernel] in member.machine.clock.resume(at: kernel.now) }
+                // Also a process that would start meanwhile.
+                pause(hold(member, fault), fault)
+            }
+        default: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
+        }
+    }
+
+    /// Keeps a program from starting until the fault ends.
+    private func hold(_ service: Service, _ fault: Active) -> Service {
+        service.holds += 1
+        fault.cleanups.append {
+            service.holds -= 1
+            service.start()
+        }
+        return service
+    }
+
+    private func pause(_ service: Service, _ fault: Active) {
+        guard let process = service.process else { return }
+        process.pause()
+        world.note(.paused, service.machine)
+        fault.cleanups.append { [unowned world] in
+            process.resume()
+            if !process.isDead, !process.isPaused { world.note(.resumed, service.machine) }
+        }
+    }
+
+    /// Cuts the power before a flush or any change of the disk, counted from 1.
+    private func losePower(_ member: Service, beforeFlush: Int? = nil, beforeChange: Int = 0, _ fault: Active) {
+        var left = beforeFlush ?? beforeChange
+        member.machine.beforeDiskChange = { [unowned self, unowned member] isFlush in
+            guard isFlush || beforeFlush == nil, !fault.isOver else { return }
+            left -= 1
+            if left == 0 { hold(member, fault).losePower() }
+        }
+    }
+
+    private func crash(_ member: Service, _ times: Int, _ fault: Active) {
+        member.losePower()
+        fault.cleanups.append(member.start)
+        guard times > 0 else { return }
+        after(fault.chance.draw(below: world.options.electionNanoseconds), in: fault) { [unowned self] in
+            member.start()
+            after(fault.chance.draw(below: 20_000_000 as UInt64), in: fault) { [unowned self] in
+                crash(member, times - 1, fault)
+            }
+        }
+    }
+
+    private func observe(_ message: PeerMessage, from sender: Machine, to receiver: Machine) {
+        guard case .raft(let message) = message else { return }
+        let kind = MessageKind(message.body)
+        if kind == .append || kind == .heartbeat, leader.map({ message.term > $0.term }) ?? true {
+            leader = (sender.node, message.term)
+            kernel.counters[.elections] += 1
+            world.note(.leads, sender, "\(message.term.number)")
+        }
+        guard let place = triggers.firstIndex(where: { $0.point.isMet(by: message) }) else { return }
+        let (fault, _, effect) = triggers.remove(at: place)
+        let member = world.members[sender.node.position]
+        // When the message has left.
+        after(0, in: fault) { [unowned self] in
+            switch effect {
+            case .losesPower: hold(member, fault).losePower()
+            case .stops: hold(member, fault).kill()
+            case .isIsolated: lay(.blocks(.all), on: .isolating(sender.node, among: memberNodes), fault)
+            case .isPaused: pause(member, fault)
+            case .receiverLosesPower: losePower(world.members[receiver.node.position], beforeFlush: 1, fault)
+            case .isAskedForChange: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
+            }
+        }
+    }
+
+    // MARK: Disks
+
+    private func beginDiskFault(_ fault: Active) {
+        switch fault.planned.kind {
+        case .flushFails(let target), .writeFails(let target), .full(let target):
+            for member in members(target, fault) {
+                member.data.disk.suffer(fault.planned.kind, &fault.chance)
+                (member.hadDiskFault, member.diskFaults) = (true, member.diskFaults + 1)
+                fault.cleanups.append {
+                    (member.data.disk.faults, member.diskFaults) = (DiskFaults(), member.diskFaults - 1)
+                }
+            }
+        case .slowDisk(let target, let factor):
+            for member in members(target, fault) {
+                member.machine.latency.slowness = factor
+                fault.cleanups.append { member.machine.latency.slowness = 1 }
+            }
+        case .stall(let target):
+            for member in members(target, fault) { member.machine.latency.stalledUntil = fault.ends }
+        default: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
+        }
+    }
+}

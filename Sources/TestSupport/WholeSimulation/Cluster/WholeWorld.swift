@@ -1,0 +1,220 @@
+internal import Determinism
+package import Holdfast
+internal import LinuxSystem
+package import Simulation
+
+/// One whole run: the members, the processes of clients and the faults, under the control of a script.
+///
+/// Unchecked: only tasks of the simulation use it, and they run on one thread.
+package final class WholeWorld: @unchecked Sendable {
+    package typealias Script = @Sendable (WholeWorld) async throws -> Void
+
+    package let options: RunOptions
+    /// For clients that are started from now on.
+    package var user: HoldfastClient.Configuration.User?
+    /// How much of the planned time of faults has passed.
+    package private(set) var faultNanoseconds: UInt64 = 0
+
+    let kernel: Kernel
+    private(set) var members: [MemberService] = []
+    private(set) var clients: [ClientService] = []
+    private(set) var faults: WholeFaults?
+    private var processes: [SimulatedProcess] = []
+    private let launches = AsyncStream.makeStream(of: (@Sendable () -> Void).self)
+    private var isOver = false
+    /// Nil while faults happen.
+    private var deadline: Instant?
+
+    /// How long a script may take before its faults, and after them.
+    private static let patience = Duration.seconds(300)
+    /// After the end of the faults. It covers the longest pause between retransmissions.
+    private static let recoveryTimeMax = Duration.seconds(60)
+    package static let clientsMax = 40
+
+    /// Call this in the task whose task-local values the processes shall have.
+    package init(
+        _ options: RunOptions, features: MemberFeatures, listener: ((String) -> Void)? = nil,
+        recorder: ((TraceEvent) -> Void)? = nil, _ script: @escaping Script
+    ) {
+        self.options = options
+        kernel = Kernel(options, trace: Trace(listener: listener, recorder: recorder))
+        let machines = (1...options.members).map { addMachine("m\($0)") }
+        members = machines.map { MemberService(on: $0, among: machines, features, in: self) }
+        faults = WholeFaults(self)
+        deadline = kernel.now + Self.patience
+        let test = start(on: addMachine("test"))
+        CurrentSimulation.run(kernel) {
+            test.task = Task(executorPreference: test) { [self] in
+                await withDiscardingTaskGroup { group in
+                    group.addTask { await self.play(script) }
+                    // Tasks inherit task-local values only from the task that creates them.
+                    for await launch in launches.stream { launch() }
+                }
+                test.task = nil
+            }
+        }
+    }
+
+    /// Runs to the end of the script or to the first violation. Call it once, on a thread that runs no task.
+    package func execute() -> RunReport {
+        let start = kernel.now
+        var (end, hash, counters) = (start, UInt64(0), Counters())
+        Escape.observeExecutors()
+        CurrentSimulation.run(kernel) {
+            for member in members { member.start() }
+            _ = kernel.run { isOver || !kernel.violations.isEmpty || kernel.now > deadline ?? kernel.now }
+            if !isOver { kernel.violate(.v2, "the test has not ended after \(Self.patience) without faults") }
+            (end, hash, counters) = (kernel.now, kernel.trace.hash, kernel.counters)
+            shutDown()
+        }
+        return RunReport(
+            of: options, violations: kernel.violations, counters: counters, traceHash: hash,
+            nanoseconds: end.nanoseconds - start.nanoseconds)
+    }
+
+    private func play(_ script: Script) async {
+        do {
+            try await script(self)
+        } catch {
+            if !isOver { kernel.violate(.test, "the test threw: \(error)") }
+        }
+        isOver = true
+    }
+
+    /// Kills all processes, and waits until they have freed their memory.
+    private func shutDown() {
+        isOver = true
+        for service in services { service.holds += 1 }
+        for process in processes { process.kill(isSilent: true) }
+        let end = kernel.now + Self.patience
+        _ = kernel.run { kernel.now > end || !processes.contains(where: \.isRunning) }
+        if let left = processes.first(where: \.isRunning) {
+            kernel.violate(.h6, "\(left.machine.name): \(Escape.endlessWait.advice)")
+        }
+        kernel.dissolve()
+        (members, clients, faults, processes) = ([], [], nil, [])
+    }
+
+    // MARK: Machines and processes
+
+    var services: [Service] { members + clients }
+
+    private func addMachine(_ name: String) -> Machine {
+        let machine = Machine(name, node: kernel.machines.count, options)
+        kernel.add(machine)
+        return machine
+    }
+
+    func start(on machine: Machine) -> SimulatedProcess {
+        let process = machine.start(in: kernel)
+        processes.removeAll { $0.isDead && !$0.isRunning }
+        processes.append(process)
+        note(.started, machine, machine.name)
+        return process
+    }
+
+    /// Gives a process its task.
+    func launch(in process: SimulatedProcess, _ body: @escaping @Sendable () async -> Void) {
+        launches.continuation.yield {
+            guard !process.isDead else { return }
+            process.task = Task(executorPreference: process) {
+                await body()
+                process.task = nil
+            }
+        }
+    }
+
+    func note(_ kind: TraceEvent.Kind, _ machine: Machine, _ text: String = "") {
+        guard !isOver else { return }
+        kernel.log("\(machine.name) \(kind)")
+        kernel.trace.record(TraceEvent(kernel.now.nanoseconds, kind, machine.node.position, text))
+    }
+
+    // MARK: For scripts and their processes
+
+    /// False on another thread, which must not use the world. The run then fails.
+    package var isInside: Bool {
+        if CurrentSimulation.system === kernel { return true }
+        kernel.noteUseFromOutside()
+        return false
+    }
+
+    /// The true time since the start of the run, which no machine knows.
+    package var elapsed: Duration { kernel.now - Instant(nanoseconds: FaultPlan.firstNanoseconds) }
+
+    /// Whether the calling task belongs to a process that has been killed.
+    package var isCallerDead: Bool { kernel.process?.isDead ?? false }
+
+    package func violate(_ invariant: Invariant, _ finding: String) {
+        guard isInside, !isCallerDead else { return }
+        kernel.violate(invariant, finding)
+    }
+
+    package func log(_ text: @autoclosure () -> String) {
+        guard isInside, !isCallerDead else { return }
+        kernel.log("\(kernel.process?.machine.name ?? ""): \(text())")
+    }
+
+    package func sleepWithoutCancellation(for time: Duration) async {
+        await withCheckedContinuation { continuation in kernel.schedule(after: time) { continuation.resume() } }
+    }
+
+    package func count(_ counter: Simulation.Counter) { kernel.counters[counter] += 1 }
+
+    /// Starts a program on a machine of its own. It is started again when it was killed, or threw an error about an outage or a loss.
+    package func addClient(_ name: String, _ body: @escaping @Sendable (HoldfastClient) async throws -> Void) {
+        guard clients.count < Self.clientsMax else {
+            return violate(.test, "a simulation has at most \(Self.clientsMax) processes")
+        }
+        let client = ClientService(on: addMachine(name), in: self, body)
+        clients.append(client)
+        client.start()
+    }
+
+    /// Runs `body` with a client on the machine of the script, which no fault hits.
+    package func withClient<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
+        try await HoldfastClient.connected(with: configuration(), body)
+    }
+
+    /// The same, once each member has served a write.
+    package func withRecoveredCluster<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
+        for member in members {
+            var configuration = try HoldfastClient.Configuration(endpoints: [member.endpoint])
+            (configuration.user, configuration.requestTimeout) = (user, .seconds(2))
+            try await HoldfastClient.connected(with: configuration) { client in
+                let end = elapsed + Self.recoveryTimeMax
+                while true {
+                    do {
+                        // A lease leaves no revision behind.
+                        return try await client.revoke(client.grantLease(timeToLive: .seconds(10)).id)
+                    } catch {
+                        if elapsed > end { violate(.v5, "\(member.machine.name) does not recover: \(error)") }
+                        try await client.clock.sleep(for: .milliseconds(200))
+                    }
+                }
+            }
+        }
+        return try await withClient(body)
+    }
+
+    func configuration() throws -> HoldfastClient.Configuration {
+        var configuration = try HoldfastClient.Configuration(endpoints: members.map(\.endpoint))
+        configuration.user = user
+        if kernel.trace.listener != nil {
+            configuration.hooks.log = { [weak self] entry in
+                self?.log(([entry.message] + entry.fields.map { "\($0)=\($1)" }.sorted()).joined(separator: " "))
+            }
+        }
+        return configuration
+    }
+
+    /// Lets the next part of the plan happen, and then ends all faults.
+    package func injectFaults(for duration: Duration) async throws {
+        let nanoseconds = (Instant(nanoseconds: 0) + duration).nanoseconds
+        faults?.schedule(planFrom: faultNanoseconds, lasting: nanoseconds)
+        (faultNanoseconds, deadline) = (faultNanoseconds + nanoseconds, nil)
+        defer { deadline = kernel.now + Self.patience }
+        try await HoldfastClock().sleep(for: duration)
+        faults?.endAll()
+    }
+}

@@ -1,0 +1,16 @@
+// `Task.sleep` of Swift 6.3 passes the runtime's hooks by, but asks the task's executor first. That protocol is experimental.
+#if compiler(>=6.3) && compiler(<6.4)
+    @_spi(ExperimentalScheduling) internal import _Concurrency
+    internal import LinuxSystem
+    internal import Simulation
+
+    extension SimulatedProcess: SchedulingExecutor {
+        func enqueue<C: Clock>(_ job: consuming ExecutorJob, after delay: C.Duration, tolerance: C.Duration?, clock: C)
+        {
+            if CurrentSimulation.system === kernel {
+                kernel.violate(.h6, "\(machine.name): \(Escape.realTimer.advice)")
+            }
+            enqueue(job)
+        }
+    }
+#endif

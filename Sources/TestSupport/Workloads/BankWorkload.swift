@@ -1,0 +1,50 @@
+package import Holdfast
+
+/// Moves money between accounts in closure transactions, which also open and close accounts.
+package final class BankWorkload: Workload {
+    private static let total = 100
+    private static let accounts = KeyRange.prefix("bank/")
+    private let host: any WorkloadHost
+
+    package init(_ host: any WorkloadHost) { self.host = host }
+
+    package func prepare(_ client: HoldfastClient) async throws {
+        try await client.put("bank/0", Value("\(Self.total)"))
+    }
+
+    package func work(_ worker: Worker) async throws {
+        try await worker.takeTurns(every: .milliseconds(500)) {
+            do {
+                let sum = try await worker.client.transaction { scope in
+                    let accounts = try await scope.range(Self.accounts)
+                    guard worker.draw(below: 4) > 0, !accounts.isEmpty else { return Self.sum(accounts) }
+                    let (from, to) = (
+                        accounts[worker.draw(below: accounts.count)], Key("bank/\(worker.draw(below: 5))")
+                    )
+                    guard from.key != to else { return Self.sum(accounts) }
+                    let (balance, amount) = (Self.sum([from]), 1 + worker.draw(below: 40))
+                    if amount >= balance { scope.delete(from.key) } else { scope.put(from.key, "\(balance - amount)") }
+                    scope.put(to, "\(Self.sum(accounts.filter { $0.key == to }) + min(amount, balance))")
+                    return Self.sum(accounts)
+                }
+                check(sum)
+                host.log("read the accounts")
+            } catch let error as HoldfastError where error.code == .conflict {
+                host.log("failed: \(error)")
+            }
+        }
+    }
+
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        check(Self.sum(try await client.list(Self.accounts).content))
+        return nil
+    }
+
+    private func check(_ sum: Int) {
+        if sum != Self.total { host.violate(.linearizable, "the accounts have \(sum) together, not \(Self.total)") }
+    }
+
+    private static func sum(_ accounts: [KeyValue]) -> Int {
+        accounts.reduce(0) { $0 + (Int($1.value.description) ?? 0) }
+    }
+}

@@ -1,0 +1,83 @@
+internal import Holdfast
+
+/// Checks the holders of resources that have one holder at a time.
+final class Holders: Sendable {
+    private struct Resource {
+        /// The holder with the highest token so far.
+        var latest: (name: String, token: Int64)?
+        /// The tokens of the bodies that run.
+        var running: [Int64] = []
+        /// The highest token with which a write was acknowledged, and its revision.
+        var written: (token: Int64, revision: Revision)?
+    }
+
+    private let host: any WorkloadHost
+    private let resources = Guarded<[String: Resource]>([:])
+
+    init(_ host: any WorkloadHost) { self.host = host }
+
+    /// Whether the holder with this token, or any, works on the resource.
+    func isRunning(_ resource: String, token: Int64? = nil) -> Bool {
+        resources.value[resource]?.running.contains { token == nil || $0 == token } ?? false
+    }
+
+    /// The body of a holder. It writes with its token, and takes some time to stop when it is cancelled.
+    ///
+    /// - Parameters:
+    ///   - steps: how many writes it makes.
+    ///   - session: as long as it has time left, the holder is sure of its resource.
+    func hold(_ resource: String, _ token: FencingToken, in session: Session, steps: Int = .max, _ worker: Worker)
+        async throws
+    {
+        let token = token.number
+        let isSure = { session.remaining > .zero && !self.host.isCallerDead }
+        let earlier = resources.change { resources in
+            var entry = resources[resource] ?? Resource()
+            let earlier = entry.latest
+            if token > earlier?.token ?? 0 { entry.latest = (worker.name, token) }
+            entry.running.append(token)
+            resources[resource] = entry
+            return earlier
+        }
+        defer { resources.change { $0[resource]?.running.removeAll { $0 == token } } }
+        host.log("holds \(resource) with token \(token)")
+        if let earlier, isSure(), earlier.token > token || (earlier.token == token && earlier.name != worker.name) {
+            host.violate(
+                .risingTokens,
+                "\(worker.name) got \(resource) with token \(token), after \(earlier.name) with \(earlier.token)")
+        }
+        func checkAlone() {
+            guard isSure(), let latest = resources.value[resource]?.latest, latest.token > token else { return }
+            host.violate(
+                .oneHolder,
+                "\(worker.name) still works on \(resource) with token \(token), and \(latest.name) has begun with \(latest.token)"
+            )
+        }
+        do {
+            for _ in 0..<steps {
+                checkAlone()
+                await write(resource, token, worker)
+                try await worker.pause(upTo: .seconds(2))
+                checkAlone()
+            }
+        } catch {
+            if worker.draw(below: 2) == 0 { await worker.finishWork(within: .seconds(2)) }
+            checkAlone()
+            throw error
+        }
+    }
+
+    private func write(_ resource: String, _ token: Int64, _ worker: Worker) async {
+        guard let revision = try? await worker.client.put(Key("held/\(resource)"), Value("\(token)")) else { return }
+        let other = resources.change { resources in
+            let other = resources[resource]?.written
+            if token >= other?.token ?? 0 { resources[resource]?.written = (token, revision) }
+            return other
+        }
+        guard let other, other.token != token, (other.token < token) != (other.revision < revision) else { return }
+        host.violate(
+            .fencing,
+            "\(resource) was written with token \(token) in revision \(revision), and with \(other.token) in \(other.revision)"
+        )
+    }
+}

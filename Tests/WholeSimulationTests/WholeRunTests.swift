@@ -1,0 +1,40 @@
+import LinuxSystem
+import Simulation
+import Testing
+import WholeRuns
+import Workloads
+
+@Suite struct WholeRunTests {
+    @Test("a short run passes, and its seed decides every byte that is sent")
+    func repeatable() async throws {
+        var options = RunOptions(seed: 1, profile: .whole)
+        options.planWholeRun(lasting: 2_000_000_000)
+        let first = try await execute(options, isTraced: false)
+        #expect(first.violations == [] && first.counters[.answered] > 10)
+        #expect(try await execute(options, isTraced: true) == first)
+    }
+
+    /// A run needs a thread that runs no task.
+    private func execute(_ options: RunOptions, isTraced: Bool) async throws -> RunReport {
+        try await withCheckedThrowingContinuation { continuation in
+            do {
+                try DetachedThread.start(name: "simulation") {
+                    continuation.resume(returning: WholeRun.execute(options, listener: isTraced ? { _ in } : nil))
+                }
+            } catch {
+                continuation.resume(throwing: error)
+            }
+        }
+    }
+
+    @Test("a longer plan begins like a shorter one")
+    func plans() {
+        var (short, long) = (RunOptions(seed: 3, profile: .whole), RunOptions(seed: 3, profile: .whole))
+        short.planWholeRun(lasting: 50_000_000_000)
+        long.planWholeRun(lasting: 500_000_000_000)
+        #expect(!short.schedule.isEmpty && long.schedule.starts(with: short.schedule))
+    }
+
+    @Test("each promise of a workload is an invariant", arguments: Promise.allCases)
+    func promises(_ promise: Promise) { #expect(Invariant(rawValue: promise.rawValue) != nil) }
+}
