@@ -115,14 +115,15 @@ import Testing
     // MARK: Clocks and random numbers
 
     @Test(
-        "a core that uses a system clock or randomness is found",
+        "a system clock or randomness is found in a core and in the client library",
         arguments: [
             "let now = ContinuousClock.now", "var g = SystemRandomNumberGenerator()", "Task { await go() }",
             "let x = Int.random(in: 0..<5)", "order.shuffled()",
         ])
     func ambient(_ line: String) {
         #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Raft/A.swift": line])).count == 1)
-        #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Server/A.swift": line])) == [])
+        #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Holdfast/A.swift": line])).count == 1)
+        #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/LocalCluster/A.swift": line])) == [])
         #expect(AmbientCheck.violations(in: Repository(sample: ["Sources/Raft/A.swift": "/// \(line)"])) == [])
     }
 

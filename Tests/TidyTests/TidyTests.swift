@@ -18,7 +18,7 @@ import Testing
     @Test("cores import no system modules, and all imports follow the module layers")
     func imports() { #expect(ImportCheck.violations(in: repository) == []) }
 
-    @Test("cores use only injected clocks and randomness")
+    @Test("simulated code uses only the clocks and randomness that a seed decides")
     func ambient() { #expect(AmbientCheck.violations(in: repository) == []) }
 
     @Test("code that handles a request cannot abort")
