@@ -265,7 +265,7 @@ final class ClientRuntime: Sendable {
             guard publish(engine, of: loop) else {
                 return .failure(HoldfastError(.notRunning, .notApplied, "run() was called before: create a new client"))
             }
-            // Also if the loop fails: no call may wait for ever.
+            // This also runs if the event loop fails, so that pending calls end with an error.
             defer {
                 end()
                 // Run the work that was posted before the end, so that ``Engine/close()`` ends its calls too.

@@ -73,7 +73,7 @@ struct RequestIDAllocator {
 
     mutating func giveUp(_ number: UInt64) { change { $0.giveUp(number) } }
 
-    /// Gives up the client ID, and returns it. Nil while a write has an unknown outcome, for which somebody may still ask.
+    /// Releases the client ID and returns it. Nil while a write has an unknown outcome, because `outcome(of:)` still needs the ID.
     mutating func close() -> UInt64? {
         guard case .open(let numbers) = state, numbers.isSettled else { return nil }
         state = .unopened
