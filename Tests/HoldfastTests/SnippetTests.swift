@@ -9,7 +9,7 @@ import TimeTestKit
         try await TestServer.run { server in
             try await Snippets.first([server.endpoint])
             try await Snippets.running([server.endpoint])
-            try await Snippets.serving([server.endpoint]) { try await Task.sleep(for: .milliseconds(200)) }
+            try await Snippets.serving([server.endpoint])
             try await server.withClient { client in
                 try await client.put("balance/ann", "100")
                 let outcome = try await Snippets.transaction(client)

@@ -33,14 +33,15 @@ enum Snippets {
         try await client.put("a", "b")
     }
 
-    /// - Parameter gracefulShutdown: has the type of the function in swift-service-lifecycle.
-    static func serving(_ endpoints: [String], gracefulShutdown: @escaping @Sendable () async throws -> Void)
-        async throws
-    {
+    static func serving(_ endpoints: [String]) async throws {
+        let signal = Gate()
+        // Has the type of the function in swift-service-lifecycle.
+        let gracefulShutdown: @Sendable () async throws -> Void = { try await signal.wait() }
         let client = HoldfastClient(try .init(endpoints: endpoints), until: gracefulShutdown)
         let service: any ServiceStandIn = client
         async let running: Void = service.run()
         try await client.put("a", "b")
+        signal.open()
         try await running
     }
 
