@@ -80,7 +80,7 @@ import TimeTestKit
     }
 
     @Test func `many writes at once are each applied once`() async throws {
-        try await withTestServer { client in
+        try await withPatientClient { client in
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for number in 0..<2_000 {
                     group.addTask { try await client.put(Key("k\(number % 100)"), Value("\(number)")) }

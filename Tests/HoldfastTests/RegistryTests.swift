@@ -130,7 +130,7 @@ import TimeTestKit
     }
 
     @Test func `long lists come whole`() async throws {
-        try await withTestServer { client in
+        try await withPatientClient { client in
             for number in 0..<110 { try await client.uniqueNames(in: "n\(number)").define() }
             let namespaces = try await client.namespaces()
             #expect(Set(namespaces.map(\.name)).count == 110)

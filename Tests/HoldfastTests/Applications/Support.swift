@@ -1,4 +1,5 @@
 import Holdfast
+import HoldfastTestKit
 import Synchronization
 import Testing
 import TimeTestKit
@@ -51,5 +52,14 @@ extension HoldfastClient {
     /// The keys of a range with their values, as `key=value`.
     func pairs(_ range: KeyRange) async throws -> [String] {
         try await list(range).content.map { "\($0.key)=\($0.value)" }
+    }
+}
+
+/// For thousands of requests at once, of which the last waits for all others. The time limit of the test is their deadline.
+func withPatientClient(_ body: (HoldfastClient) async throws -> Void) async throws {
+    try await TestServer.run { server in
+        var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
+        configuration.requestTimeout = .forever
+        try await HoldfastClient.connected(with: configuration, body)
     }
 }
