@@ -1,6 +1,7 @@
 import Coordination
 import EtcdAPI
 import GRPC
+import Glibc
 import MVCC
 import Raft
 import Reactor
@@ -11,6 +12,9 @@ import Testing
 
 /// Every method under every condition that can reject it.
 @Suite struct RejectionTableTests {
+    /// All conditions take a tenth of the time of all tests.
+    private static let isLongRun = getenv("HOLDFAST_RUNS") != nil
+
     enum Condition: CaseIterable {
         case none, storeQuota, memoryLimit, tenantQuota, rate, noPermission, expiredToken, noSpace, corruptMember
         case corruptCluster, migrationTarget, mirrorTarget, learner, lowFeatureLevel, staleFencingToken
@@ -172,7 +176,7 @@ import Testing
 
     @Test(
         "each call gets a response, or an error that is true about whether it was applied",
-        arguments: Condition.allCases)
+        arguments: isLongRun ? Condition.allCases : [.none, .storeQuota, .noSpace, .tenantQuota, .noPermission])
     func table(_ condition: Condition) throws {
         let (base, token) = try member(in: condition)
         var (responded, rejected, byCondition) = (0, 0, 0)

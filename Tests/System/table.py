@@ -33,7 +33,8 @@ PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glo
 
 PARTS = [
     # `simulate` and `chaos` would take a third of its time, so the gate has no part that needs them.
-    Part("release-build", script("harness/build"), ON_DEMAND, ALONE, minutes=60, short=["holdfast", "cluster"]),
+    # It often has work for one processor only, and the debug build gets the other.
+    Part("release-build", script("harness/build"), ON_DEMAND, minutes=60, short=["holdfast", "cluster"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=90),
     mutations_build("simulate"),
     mutations_build("holdfast"),

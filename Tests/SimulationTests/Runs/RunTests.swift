@@ -1,8 +1,12 @@
+import Foundation
 import Simulation
 import Testing
 
 @Suite struct RunTests {
-    @Test("a handful of seeds pass, with everything that goes wrong in them", arguments: 0..<2 as Range<UInt64>)
+    @Test(
+        "a handful of seeds pass, with everything that goes wrong in them",
+        .enabled(if: ProcessInfo.processInfo.environment["HOLDFAST_RUNS"] != nil, "only in the long run"),
+        arguments: 0..<2 as Range<UInt64>)
     func full(_ seed: UInt64) {
         let report = Run.execute(RunOptions(seed: seed, profile: .full))
         #expect(report.violations == [], "swift run -c release simulate --seed \(seed) --trace")
