@@ -123,8 +123,11 @@ let shells: [Target] = [
             "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
             "EtcdFiles", "Storage", mutations,
         ]),
-    module("BackupArchive", ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica"])
-        .optimisedForSize,
+    module(
+        "BackupArchive",
+        ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica", mutations]
+    )
+    .optimisedForSize,
     module(
         "Server",
         [

@@ -132,6 +132,29 @@ extension Mutation {
         case .keepsPartitionAfterRecall: "a partition whose recall is withdrawn stays owned, without work"
         case .waitEndsAtCompaction: "a candidate gives up when a compaction overtakes its watch"
         case .fullDiskEndsCampaign: "campaigns, workers and consumers end when a disk is full"
+        case .handsOutSpentSession: "a session whose grant waited for the quorum is handed out with little time left"
+        case .fullQueueCannotDrain: "a quota keeps workers from taking items"
+        case .queueReadsNestedQueues: "a worker of `mail` takes the keys of `mail/urgent`"
+        case .storesRejectionOfNamedRequest: "a write that was fenced off blocks its request ID for the rightful holder"
+        case .outcomeChecksNoPermission:
+            "a user without roles reads results that were stored before authentication was enabled"
+        case .reservationUndoesConfirmation: "a reservation that is sent again makes a confirmed name expire"
+        case .holderIgnoresDeletedEntry: "a leader whose key was deleted goes on leading"
+        case .outageCountsForLeases: "leases end at once after an outage if the member that stayed up wins the election"
+        case .restoresToFixedRevision: "a backup that is restored twice gives the same fencing tokens twice"
+        case .mirrorIgnoresHistory: "a mirror continues its copy with the changes of a first site that was rebuilt"
+        case .mirrorLagIgnoresOutages: "the lag of a mirror does not count the time in which the second site was down"
+        case .recoverySkipsLockDelays: "a restore or a takeover ends leases without their lock delays and quarantines"
+        case .datesEntriesByTheirChunk: "a restore to a time dates entries by when they were archived"
+        case .mirrorCompletesHalfRevision: "a mirror counts a revision as complete of which it has sent a part"
+        case .rangeStreamChecksNoPermission: "a streaming read checks no permission"
+        case .attachedTransactionIsNotAudited:
+            "a transaction that is attached to the command of a registry is not audited"
+        case .newWaiterHidesRelease: "a new waiter for a lock hides a release of the same turn"
+        case .comparesFirstKeyOfRangeOnly: "a short transaction compares only the first key of a range"
+        case .releasesPartitionWithOldEpoch: "a release with an old epoch frees the partition"
+        case .consumerTakesOverWithoutItsToken: "a consumer that takes over at the same offset does not store its token"
+        case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }
 }

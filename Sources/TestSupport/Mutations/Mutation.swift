@@ -158,6 +158,27 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case keepsPartitionAfterRecall = 309
     case waitEndsAtCompaction = 310
     case fullDiskEndsCampaign = 311
+    case handsOutSpentSession = 312
+    case fullQueueCannotDrain = 313
+    case queueReadsNestedQueues = 314
+    case storesRejectionOfNamedRequest = 315
+    case outcomeChecksNoPermission = 316
+    case reservationUndoesConfirmation = 317
+    case holderIgnoresDeletedEntry = 318
+    case outageCountsForLeases = 319
+    case restoresToFixedRevision = 320
+    case mirrorIgnoresHistory = 321
+    case mirrorLagIgnoresOutages = 322
+    case recoverySkipsLockDelays = 323
+    case datesEntriesByTheirChunk = 324
+    case mirrorCompletesHalfRevision = 325
+    case rangeStreamChecksNoPermission = 326
+    case attachedTransactionIsNotAudited = 327
+    case newWaiterHidesRelease = 328
+    case comparesFirstKeyOfRangeOnly = 329
+    case releasesPartitionWithOldEpoch = 330
+    case consumerTakesOverWithoutItsToken = 331
+    case lockAtQuotaStopsMember = 332
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 
