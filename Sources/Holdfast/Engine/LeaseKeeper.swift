@@ -19,7 +19,13 @@ final class LeaseKeeper {
     init(_ session: Session, on engine: Engine) {
         self.engine = engine
         self.session = session
-        wait(session.timeToLive / 3)
+        waitForNextRenewal()
+    }
+
+    /// Renews earlier after a slow response, because the TTL counts from when the request was sent.
+    private func waitForNextRenewal() {
+        let early = max(session.remaining - session.timeToLive * 3 / 5, session.timeToLive / 20)
+        wait(min(early, session.timeToLive / 3))
     }
 
     private func wait(_ time: Duration) {
@@ -57,9 +63,7 @@ final class LeaseKeeper {
                     session.clock.renewed(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
                 }
             #endif
-            // Renew earlier after a slow response, because the TTL counts from when the renewal was sent.
-            let early = max(session.remaining - session.timeToLive * 3 / 5, session.timeToLive / 20)
-            wait(min(early, session.timeToLive / 3))
+            waitForNextRenewal()
         case .failure(let error):
             trouble = error.message
             // Wait before the retry, because the error may have come immediately.

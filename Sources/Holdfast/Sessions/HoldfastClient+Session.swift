@@ -1,9 +1,14 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import LinuxSystem
 internal import Protobuf
+internal import Synchronization
 
 extension HoldfastClient {
-    /// Creates a session, keeps it alive while `body` runs, and ends it.
+    /// Creates a session, keeps it alive while `body` runs, and ends it. `body` begins with most of the TTL ahead, also after an outage.
     ///
     /// `body` runs in the caller's isolation, so an actor can use its state there. It runs in a task of its own, which is cancelled when the session may have expired. Cancellation is cooperative:
     /// if `body` ignores it, `body` continues, and this function returns only after it. Its writes through this client fail nevertheless.
@@ -20,22 +25,11 @@ extension HoldfastClient {
     ) async throws -> Success {
         let lease = SessionLease(client: self, timeToLive: timeToLive)
         let session = try await lease.begin()
-        let work = CallerWork { try await body(session) }
-        let actor = isolation
-        let loss = await withTaskGroup(of: HoldfastError?.self) { group in
-            group.addTask {
-                await FencingContext.$current.withValue(FencingContext.current.adding(session.clock)) {
-                    await work.run(on: actor)
-                }
-                return nil
-            }
-            group.addTask { await session.clock.waitForLoss() }
-            defer { group.cancelAll() }
-            return await group.next() ?? nil
+        let result = await FencingContext.$current.withValue(FencingContext.current.adding(session.clock)) {
+            await run({ try await body(session) }, until: { await session.clock.waitForLoss() })
         }
         await lease.end(session)
-        if let loss { throw loss }
-        return try work.result.get()
+        return try result.get()
     }
 
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
@@ -77,30 +71,21 @@ extension Session {
     }
 }
 
-/// A closure of the caller that runs in a child task, and its result.
-///
-/// Unchecked: the closure runs once, on the caller's actor, while the caller waits for the task. The result is read after that.
-private final class CallerWork<Success>: @unchecked Sendable {
-    private let body: () async throws -> Success
-    private(set) var result: Result<Success, any Error> = .failure(CancellationError())
-
-    init(_ body: @escaping () async throws -> Success) { self.body = body }
-
-    func run(on actor: isolated (any Actor)?) async {
-        do {
-            result = .success(try await body())
-        } catch {
-            result = .failure(error)
-        }
-    }
-}
-
 /// Grants and revokes the lease of a session.
 struct SessionLease: Sendable {
     let client: HoldfastClient
     let timeToLive: Duration
 
+    /// The session has more than half of its TTL ahead.
     func begin() async throws(HoldfastError) -> Session {
+        for _ in 0..<Self.grantsMax { if let session = try await grant() { return session } }
+        throw HoldfastError(.sessionExpired, .notApplied, "each lease had expired before its grant arrived")
+    }
+
+    private static let grantsMax = 3
+
+    /// Nil if the lease has expired before it could be used.
+    private func grant() async throws(HoldfastError) -> Session? {
         let (seconds, attoseconds) = timeToLive.components
         guard timeToLive >= .milliseconds(100) else {
             throw HoldfastError(.invalidArgument, .notApplied, "the TTL of a session must be at least 100 ms")
@@ -117,13 +102,41 @@ struct SessionLease: Sendable {
         let session = Session(
             lease: LeaseID(id), timeToLive: timeToLive, client: client,
             clock: SessionClock(client.configuration.time))
+        let (clock, isKept) = (HoldfastClock(), Switch())
         // Start the renewals before this task resumes, because it may wait for a thread for longer than the TTL.
-        _ = try await client.runtime.perform(request) { [timeToLive] response, engine in
-            let granted = (try? LeaseGrantResponse(decoding: response.message))?.ttl ?? 0
-            session.clock.renewed(sentAt: response.sentAt, timeToLive: min(timeToLive, .seconds(granted)))
+        @Sendable func keep(_ response: CallResponse, granted: Int64?, _ engine: Engine) {
+            session.clock.renewed(sentAt: response.sentAt, timeToLive: min(timeToLive, .seconds(granted ?? 0)))
+            var isFresh = session.remaining > timeToLive / 2
+            #if Mutations
+                if !isFresh, hasMutation(.handsOutSpentSession) { isFresh = true }
+            #endif
+            guard isFresh else { return }
+            isKept.isOn.store(true, ordering: .releasing)
             engine.keep(session)
         }
+        _ = try await client.runtime.perform(request) {
+            keep($0, granted: (try? LeaseGrantResponse(decoding: $0.message))?.ttl, $1)
+        }
+        // The TTL counts from when a request was sent, and the grant may have waited for the end of an outage.
+        let end = clock.now + client.configuration.requestTimeout
+        while !isKept.isOn.load(ordering: .acquiring) {
+            guard clock.now < end else {
+                throw HoldfastError(
+                    .sessionExpired, .notApplied, "the cluster responds too slowly for a TTL of \(timeToLive)")
+            }
+            let renewal = CallRequest(
+                method: .leaseKeepAlive, message: LeaseKeepAliveRequest(id: id).encoded(),
+                timeout: client.configuration.requestTimeout)
+            let response = try await client.runtime.perform(renewal) {
+                keep($0, granted: (try? LeaseKeepAliveResponse(decoding: $0.message))?.ttl, $1)
+            }
+            guard (try? LeaseKeepAliveResponse(decoding: response.message))?.ttl ?? 0 > 0 else { return nil }
+        }
         return session
+    }
+
+    private final class Switch: Sendable {
+        let isOn = Atomic(false)
     }
 
     /// Revokes the lease, so that other clients do not have to wait until it expires.

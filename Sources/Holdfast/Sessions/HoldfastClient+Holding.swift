@@ -1,0 +1,79 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+extension HoldfastClient {
+    /// Runs `body` in the caller's isolation, and cancels it when `loss` returns an error. That error is then the result.
+    ///
+    /// - Parameter loss: is cancelled when `body` has ended.
+    func run<Success>(
+        _ body: () async throws -> Success, until loss: @escaping @Sendable () async -> HoldfastError?,
+        isolation: isolated (any Actor)? = #isolation
+    ) async -> Result<Success, any Error> {
+        await withoutActuallyEscaping(body) { body in
+            let (work, actor) = (CallerWork(body), isolation)
+            let lost = await withTaskGroup(of: (isBody: Bool, loss: HoldfastError?).self) { group in
+                group.addTask {
+                    await work.run(on: actor)
+                    return (true, nil)
+                }
+                group.addTask { (false, await loss()) }
+                defer { group.cancelAll() }
+                for await ended in group where ended.isBody || ended.loss != nil { return ended.loss }
+                return nil as HoldfastError?
+            }
+            return lost.map { .failure($0) } ?? work.result
+        }
+    }
+
+    /// Most locks are released before this time, and need no watch.
+    private static let unwatchedTime = Duration.milliseconds(100)
+
+    /// Returns an error once the key with which this client holds something is gone; nil if the task is cancelled.
+    ///
+    /// - Parameters:
+    ///   - what: for the error, such as `lock jobs`.
+    ///   - isOwn: whether the key is still the one that this client wrote.
+    func lossOfEntry(_ key: Key, of what: String, isOwn: (KeyValue) -> Bool = { _ in true }) async -> HoldfastError? {
+        #if Mutations
+            if hasMutation(.holderIgnoresDeletedEntry) { return nil }
+        #endif
+        var pause = Self.unwatchedTime
+        while (try? await clock.sleep(for: pause)) != nil {
+            do {
+                let read = try await get(key)
+                guard read.content.map(isOwn) == true else {
+                    return HoldfastError(
+                        .sessionExpired, .notApplied,
+                        "this client's entry of \(what) was deleted: another client may have it")
+                }
+                try await waitForChange(of: .key(key), after: read.revision)
+                pause = .zero
+            } catch {
+                // Without a watch, as beyond a quota of watchers, it reads the key again and again.
+                pause = .seconds(1)
+            }
+        }
+        return nil
+    }
+}
+
+/// A closure of the caller that runs in a child task, and its result.
+///
+/// Unchecked: the closure runs once, on the caller's actor, while the caller waits for the task. The result is read after that.
+private final class CallerWork<Success>: @unchecked Sendable {
+    /// Released when it has run, because the task may outlive the scope of the closure by a moment.
+    private var body: (() async throws -> Success)?
+    private(set) var result: Result<Success, any Error> = .failure(CancellationError())
+
+    init(_ body: @escaping () async throws -> Success) { self.body = body }
+
+    func run(on actor: isolated (any Actor)?) async {
+        guard let body = body.take() else { return }
+        do {
+            result = .success(try await body())
+        } catch {
+            result = .failure(error)
+        }
+    }
+}
