@@ -70,6 +70,11 @@ struct ElectionCandidate {
         }
     }
 
+    /// Returns an error once this candidate's key is gone.
+    func loss(since entered: Revision, of name: String) async -> HoldfastError? {
+        await session.client.lossOfEntry(key, of: name) { $0.created == entered }
+    }
+
     /// Leaves the election, and resigns if this candidate leads.
     func leave() async { await session.giveUp(key) }
 

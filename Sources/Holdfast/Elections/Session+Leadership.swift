@@ -4,6 +4,7 @@ extension Session {
     /// Enters an election, waits until it is won, leads while `body` runs, and then resigns.
     ///
     /// Writes in `body` carry a fencing token, as in ``withLock(_:_:waitAtMost:label:isolation:_:)``.
+    /// If the leader's key is deleted, `body` is cancelled and this throws ``HoldfastError/Code/sessionExpired``.
     ///
     /// - Parameters:
     ///   - election: the name of the election. Candidates are keys below it; store nothing else there.
@@ -27,7 +28,10 @@ extension Session {
             // Servers that do not know fencing tokens check instead that the candidate's key exists.
             let condition = try await client.knowsTokens() ? nil : candidate.condition(since: entered)
             let grants = FencingContext.current.adding(token, while: condition, isExclusive: true)
-            let result = try await FencingContext.$current.withValue(grants) { try await body(leadership) }
+            let result = try await client.run(
+                { try await FencingContext.$current.withValue(grants) { try await body(leadership) } },
+                until: { await candidate.loss(since: entered, of: name) }
+            ).get()
             await candidate.leave()
             return result
         } catch {

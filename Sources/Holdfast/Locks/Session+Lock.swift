@@ -7,7 +7,8 @@ extension Session {
     ///
     /// Clients get the lock in the order of their requests. Every write that `body` makes through this client carries the lock's fencing token,
     /// also in tasks that `body` starts. The cluster rejects these writes with ``HoldfastError/Code/staleToken`` once another client may have the
-    /// lock. So a holder that was paused and has lost its lock changes nothing.
+    /// lock. So a holder that was paused and has lost its lock changes nothing. If another client removes this one's entry,
+    /// `body` is cancelled and this throws ``HoldfastError/Code/sessionExpired``.
     ///
     /// An etcd cluster has no such service. There, exclusive locks are keys, as etcd's own clients create
     /// them; other modes fail with ``HoldfastError/Code/unsupported``.
@@ -92,7 +93,10 @@ extension Session {
             try await place.wait(within: time)
             let grants = FencingContext.current.adding(
                 place.lock.token, while: place.condition, isExclusive: mode == .exclusive)
-            let result = try await FencingContext.$current.withValue(grants) { try await body(place.lock) }
+            let result = try await client.run(
+                { try await FencingContext.$current.withValue(grants) { try await body(place.lock) } },
+                until: { await place.loss() }
+            ).get()
             await place.leave()
             return result
         } catch {
@@ -130,6 +134,8 @@ struct EtcdLockEntry: LockEntry {
     }
 
     func wait(within time: Duration?) async throws { try await candidate.win(since: since, within: time) }
+
+    func loss() async -> HoldfastError? { await candidate.loss(since: since, of: "lock \(lock.name)") }
 
     func leave() async { await candidate.leave() }
 }
@@ -172,6 +178,12 @@ struct FencedLockEntry: LockEntry {
             .locksWait, message, attemptFor: .seconds(5), within: time ?? .seconds(1 << 30))
     }
 
+    func loss() async -> HoldfastError? {
+        let token = withUnsafeBytes(of: lock.token.number.bigEndian, Array.init)
+        let key = Key(Array("\0holdfast/lock/\(message.name)\0".utf8) + token)
+        return await session.client.withoutPrefix.lossOfEntry(key, of: "lock \(lock.name)")
+    }
+
     func leave() async { await session.giveUp(.locksRelease, message, respondedBy: PlaceResponse.self) }
 
     private var message: PlaceRequest {
@@ -192,6 +204,9 @@ protocol LockEntry: Sendable {
     ///
     /// - Parameter time: the timeout, after which this throws ``HoldfastError/Code/timedOut``; nil for no limit.
     func wait(within time: Duration?) async throws
+
+    /// Returns an error once the entry is gone; nil if the task is cancelled.
+    func loss() async -> HoldfastError?
 
     /// Leaves the queue, or releases the lock.
     func leave() async
