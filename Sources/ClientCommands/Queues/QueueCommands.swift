@@ -134,14 +134,11 @@ private struct QueueWorkCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { client in
             var left = limit
-            try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
-                while left > 0 {
-                    try await client.queue(queue).workOnce(in: session, retries) { item in
-                        left -= 1
-                        let variables = ["HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)"]
-                        try await program.run(in: session, context, variables: variables, input: item.value.bytes)
-                    }
-                }
+            try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
+                item, session in
+                left -= 1
+                let variables = ["HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)"]
+                try await program.run(in: session, context, variables: variables, input: item.value.bytes)
             }
         }
     }

@@ -46,8 +46,8 @@ extension HoldfastError {
 }
 
 extension HoldfastError {
-    /// Whether calls that go on until they are cancelled wait for its end: an outage, an overload or a lack of space.
-    var isPassing: Bool {
+    /// Whether calls that go on until they are cancelled wait for its end: an outage, an overload, a quota or a lack of space.
+    package var isPassing: Bool {
         let shortages = [
             EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
             "holdfast: no space left on this member's disk",
@@ -55,6 +55,7 @@ extension HoldfastError {
         #if Mutations
             if code == .resourceExhausted, hasMutation(.fullDiskEndsCampaign) { return false }
         #endif
-        return kind == .unavailable || (code == .resourceExhausted && shortages.contains(message))
+        return kind == .unavailable
+            || (kind == .limit && (shortages.contains(message) || message.contains("the quota of ")))
     }
 }

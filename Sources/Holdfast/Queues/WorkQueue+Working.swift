@@ -25,14 +25,37 @@ extension WorkQueue {
     /// The cluster rejects the puts, deletions and transactions of `process` once another worker may have the item,
     /// except those with a ``RequestID`` of the application.
     ///
+    /// `process` is cancelled when the item is lost. A worker that has lost its session waits before it takes the next item: a second at
+    /// first, and up to 32 after further losses.
+    ///
     /// - Parameter timeToLive: the time until the item of a worker that has failed comes back.
     public func work(
         _ retries: Retries = Retries(), timeToLive: Duration = .seconds(10),
         isolation: isolated (any Actor)? = #isolation,
         _ process: @escaping (QueueItem) async throws -> Void
     ) async throws {
+        try await work(retries, timeToLive: timeToLive, while: { true }) { item, _ in try await process(item) }
+    }
+
+    /// The same until `goesOn` returns false after an attempt.
+    package func work(
+        _ retries: Retries, timeToLive: Duration, while goesOn: @escaping () -> Bool,
+        isolation: isolated (any Actor)? = #isolation, _ process: @escaping (QueueItem, Session) async throws -> Void
+    ) async throws {
+        // Attempts in a row that ended with their session. Each costs an item one of its attempts.
+        var (losses, hasItem) = (0, false)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
-            while true { try await workOnce(in: session, retries, process) }
+            if hasItem { (losses, hasItem) = (losses + 1, false) }
+            if losses > 0, goesOn() {
+                try await client.clock.sleep(for: min(timeToLive / 2, .seconds(1)) * (1 << min(losses - 1, 5)))
+            }
+            while goesOn() {
+                try await workOnce(in: session, retries) { item in
+                    hasItem = true
+                    try await process(item, session)
+                }
+                (losses, hasItem) = (0, false)
+            }
         }
     }
 
@@ -44,9 +67,11 @@ extension WorkQueue {
     ) async throws -> Bool {
         let item = try await next(in: session, retries)
         do {
-            try await FencingContext.$current.withValue(FencingContext.current.adding(item.condition)) {
-                try await process(item)
-            }
+            let grants = FencingContext.current.adding(item.condition)
+            try await client.run(
+                { try await FencingContext.$current.withValue(grants) { try await process(item) } },
+                until: { await item.loss() }
+            ).get()
         } catch {
             guard !item.isComplete else { return true }
             // An attempt that was only interrupted is no reason to give up on the item, or to wait.
@@ -74,17 +99,17 @@ extension WorkQueue {
 
     private func next(in session: Session, _ retries: Retries) async throws -> QueueItem {
         while true {
-            let busy = try await client.list(.prefix(taken), withValues: false)
-            let busyIDs = Set(busy.content.map { $0.key.bytes.dropFirst(taken.bytes.count) })
-            let oldest = try await client.list(
-                .prefix(items), limit: busyIDs.count + Self.candidatesMax, withValues: false)
-            let free = oldest.content.map { $0.key.bytes.dropFirst(items.bytes.count) }.filter { !busyIDs.contains($0) }
+            var (busy, free) = (Set<[UInt8]>(), [[UInt8]]())
+            let revision = try await scan(taken) { busy.formUnion($0.map(\.id)) }
+            try await scan(items, atMost: busy.count + Self.candidatesMax) {
+                free += $0.map(\.id).filter { !busy.contains($0) }
+            }
             for id in free {
-                guard let item = try await QueueItem.take(Array(id), from: self, session) else { continue }
+                guard let item = try await QueueItem.take(id, from: self, session) else { continue }
                 guard item.attempt > max(1, retries.attempts) else { return item }
                 try await item.fail("its worker was stopped or lost in attempt \(item.attempt - 1)", retries)
             }
-            if free.isEmpty { try await waitForChange(after: busy.revision) }
+            if free.isEmpty { try await waitForChange(after: revision) }
         }
     }
 
@@ -92,7 +117,11 @@ extension WorkQueue {
     private func waitForChange(after revision: Revision) async throws {
         try await withThrowingTaskGroup(of: Void.self) { race in
             for keys in [items, taken] {
-                race.addTask { try await client.waitForChange(of: .prefix(keys), after: revision) }
+                race.addTask {
+                    try await client.waitForChange(of: .prefix(keys), after: revision) {
+                        Self.id(in: $0.key, below: keys) != nil
+                    }
+                }
             }
             defer { race.cancelAll() }
             try await race.next()
@@ -113,6 +142,8 @@ public final class QueueItem: Sendable {
     private let mark: Value
     private let client: HoldfastClient
     private let completed = Atomic(false)
+    /// Calls of ``complete(with:)`` that have not ended.
+    private let completing = Atomic(0)
 
     private init(_ id: [UInt8], _ value: Value, attempt: Int, _ keys: ItemKeys, mark: Value, _ client: HoldfastClient) {
         self.id = String(decoding: id, as: UTF8.self)
@@ -152,6 +183,16 @@ public final class QueueItem: Sendable {
 
     fileprivate var isComplete: Bool { completed.load(ordering: .acquiring) }
 
+    /// Returns an error once another worker may have the item.
+    fileprivate func loss() async -> HoldfastError? {
+        let loss = await client.lossOfEntry(keys.taken, of: "item \(id)") { $0.value == mark }
+        // The completion deletes the key too.
+        while completing.load(ordering: .acquiring) > 0 {
+            guard (try? await client.clock.sleep(for: .milliseconds(20))) != nil else { return nil }
+        }
+        return isComplete ? nil : loss
+    }
+
     /// Removes the item from the queue, and makes the operations in the same transaction: they take effect exactly once.
     ///
     /// - Throws: ``HoldfastError/Code/staleToken`` if the item is complete already, or another worker may have it.
@@ -162,6 +203,8 @@ public final class QueueItem: Sendable {
     fileprivate func complete(isFinal: Bool, _ build: (inout Transaction.Operations) -> Void)
         async throws(HoldfastError)
     {
+        completing.add(1, ordering: .releasing)
+        defer { completing.subtract(1, ordering: .releasing) }
         let isDone = try await Self.change(keys, mark, client, isFinal: isFinal) {
             build(&$0)
             for key in [keys.item, keys.taken, keys.attempts] { $0.delete(.key(key)) }
@@ -173,14 +216,17 @@ public final class QueueItem: Sendable {
     }
 
     private static let reasonBytesMax = 1_024
+    /// A full store or quota still takes this much.
+    private static let reasonBytesBeyondLimits = 40
 
     /// Ends this attempt. The item comes back after the delay, or moves to the failed items.
     fileprivate func fail(_ reason: String, _ retries: WorkQueue.Retries) async throws(HoldfastError) {
         if attempt >= retries.attempts {
-            _ = try await Self.change(keys, mark, client) {
-                $0.put(keys.failed, value)
-                $0.put(keys.attempts, Value(Array(reason.utf8.prefix(Self.reasonBytesMax))))
-                for key in [keys.item, keys.taken] { $0.delete(.key(key)) }
+            do throws(HoldfastError) {
+                try await moveToFailed(reason.utf8.prefix(Self.reasonBytesMax))
+            } catch {
+                guard error.kind == .limit else { throw error }
+                try await moveToFailed(reason.utf8.prefix(Self.reasonBytesBeyondLimits))
             }
         } else if retries.delay > .zero {
             // No client renews this lease, so the item comes back when it expires.
@@ -188,6 +234,14 @@ public final class QueueItem: Sendable {
             _ = try await Self.change(keys, mark, client) { $0.put(keys.taken, "retry", lease: lease) }
         } else {
             _ = try await Self.change(keys, mark, client) { $0.delete(.key(keys.taken)) }
+        }
+    }
+
+    private func moveToFailed(_ reason: some Sequence<UInt8>) async throws(HoldfastError) {
+        _ = try await Self.change(keys, mark, client) {
+            $0.put(keys.failed, value)
+            $0.put(keys.attempts, Value(Array(reason)))
+            for key in [keys.item, keys.taken] { $0.delete(.key(key)) }
         }
     }
 

@@ -9,6 +9,8 @@ internal import LinuxSystem
 ///     NAME.taken/ID      exists while a worker has it, or until it may be retried
 ///     NAME.attempts/ID   its version counts the attempts
 ///     NAME.failed/ID     the item after its last attempt
+///
+/// An ID has no slash, so `mail` and `mail/urgent` are separate queues. A name cannot end with `.taken`, `.attempts` or `.failed`.
 public struct WorkQueue: Sendable {
     let name: Key
     let client: HoldfastClient
@@ -19,6 +21,7 @@ public struct WorkQueue: Sendable {
     var failed: Key { Key(name.bytes + ".failed/".utf8) }
 
     public func put(_ value: Value) async throws(HoldfastError) {
+        try checkName()
         try await client.put(newKey(), value)
     }
 
@@ -33,22 +36,23 @@ public struct WorkQueue: Sendable {
         return Array("t\(digits(Clocks.realtime()))\(digits(SystemRandom.seed()))".utf8)
     }
 
-    /// Counts the items.
+    /// Counts the items. It reads all their keys.
     public func status() async throws(HoldfastError) -> QueueStatus {
-        let all = try await client.count(.prefix(items))
-        let busy = try await client.count(.prefix(taken), at: all.revision).content
-        return QueueStatus(
-            waiting: max(0, all.content - busy), taken: busy,
-            failed: try await client.count(.prefix(failed), at: all.revision).content)
+        var (all, busy, ended) = (0, 0, 0)
+        let revision = try await scan(items) { all += $0.count }
+        try await scan(taken, at: revision) { busy += $0.count }
+        try await scan(failed, at: revision) { ended += $0.count }
+        return QueueStatus(waiting: max(0, all - busy), taken: busy, failed: ended)
     }
 
     /// Returns the oldest of the items that have used all their attempts.
     public func failedItems(limit: Int = 100) async throws(HoldfastError) -> [FailedItem] {
-        let found = try await client.list(.prefix(failed), limit: max(1, limit))
+        var found: [(id: [UInt8], value: Value)] = []
+        let revision = try await scan(failed, atMost: max(1, limit), withValues: true) { found += $0 }
         var result: [FailedItem] = []
-        for item in found.content {
-            let id = item.key.bytes.dropFirst(failed.bytes.count)
-            let reason = try await client.get(Key(attempts.bytes + id), at: found.revision).content?.value
+        for item in found {
+            let id = item.id
+            let reason = try await client.get(Key(attempts.bytes + id), at: revision).content?.value
             result.append(
                 FailedItem(
                     id: String(decoding: id, as: UTF8.self), value: item.value, reason: reason?.description ?? ""))
@@ -102,8 +106,15 @@ public struct WorkQueue: Sendable {
         let range = KeyRange.prefix(items)
         var request = RangeRequest(key: range.start, rangeEnd: range.end)
         (request.sortTarget, request.sortOrder, request.limit) = (.create, .ascend, 1)
+        try checkName()
         let response: RangeResponse = try await client.read(.kvRange, request)
-        return Read(response.kvs.first.map(KeyValue.init), at: client.revision(response.header))
+        let first = Read(response.kvs.first.map(KeyValue.init), at: client.revision(response.header))
+        guard let key = first.content?.key, Self.id(in: key, below: items) == nil else { return first }
+        // That was a key of another queue. IDs begin with the time.
+        var own: Key?
+        let revision = try await scan(items, atMost: 1) { own = own ?? $0.first.map { Key(items.bytes + $0.id) } }
+        guard let own else { return Read(nil, at: revision) }
+        return try await client.get(own, at: revision)
     }
 }
 

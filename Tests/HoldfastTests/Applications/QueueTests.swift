@@ -30,6 +30,29 @@ import TimeTestKit
         }
     }
 
+    @Test func `a queue does not reach the keys of another whose name continues its own`() async throws {
+        try await withTestServer { client in
+            let queue = client.queue("mail")
+            // Before, between and behind the keys of its items, and more than a worker reads at once.
+            for name in ["mail/a", "mail/t1", "mail/urgent", "mail/", "mail.taken/x", "mail.failed/x"] {
+                _ = try await client.transaction {
+                    $0.then { for _ in 0..<20 { $0.put("other", into: client.queue(Key(name))) } }
+                }
+            }
+            for item in ["1", "2"] { try await queue.put(item) }
+            let status = try await queue.status()
+            #expect([status.waiting, status.taken, status.failed] == [2, 0, 0])
+            #expect(try await queue.failedItems().isEmpty)
+            #expect(try await queue.take() == "1")
+            try await client.withSession { try await queue.workOnce(in: $0) { #expect($0.value == "2") } }
+            #expect(try await client.count(.all).content == 120)
+            for name in ["mail.taken", "mail.attempts", "mail.failed"] {
+                #expect(try await failure { try await client.queue(Key(name)).put("") }?.code == .invalidArgument)
+                #expect(try await failure { _ = try await client.queue(Key(name)).take() }?.code == .invalidArgument)
+            }
+        }
+    }
+
     @Test func `the item of a lost worker comes back, and that worker can no longer write`() async throws {
         try await TestServer.run { server in
             try await server.withClient { client in
@@ -42,8 +65,9 @@ import TimeTestKit
                                 #expect(item.attempt == attempt)
                                 try await client.put("once", "", id: RequestID(item.id))
                                 await server.expireSession(session.lease)
-                                let late = try await failure { try await client.put("late", "") }
-                                #expect(late?.code == .staleToken)
+                                // In a task that the loss does not cancel.
+                                let late = Task { try await failure { try await client.put("late", "") } }
+                                #expect(try await late.value?.code == .staleToken)
                             }
                         }
                     }
