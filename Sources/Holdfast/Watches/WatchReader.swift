@@ -82,7 +82,10 @@ final class WatchReader: Sendable {
             try await stream.logInAgain()
             return .nothing
         case .ended(let reason, let isPassing):
-            guard isPassing else { throw HoldfastError(.failedPrecondition, .notApplied, reason) }
+            let isDenied = reason.hasSuffix(EtcdError.permissionDenied.message)
+            guard isPassing else {
+                throw HoldfastError(isDenied ? .permissionDenied : .failedPrecondition, .notApplied, reason)
+            }
             try await stream.beginAgain()
             return .nothing
         }
