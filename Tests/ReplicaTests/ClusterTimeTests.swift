@@ -29,6 +29,14 @@ import Testing
         #expect(clock.reading(at: moment(6_000)) == stamp(9_100 + 990))
     }
 
+    @Test("the time of an election counts, and that of an outage does not")
+    func outage() {
+        var clock = ClusterClock(startingAt: moment(0), from: stamp(50), of: Term(1), step: 0, silenceMax: 2_000)
+        #expect(clock.reading(at: moment(2_000)) == stamp(50 + 1_980))
+        clock.lead(Term(2), lastStamp: stamp(40), at: moment(9_000))
+        #expect(clock.reading(at: moment(19_000)) == stamp(10_050))
+    }
+
     @Test("a higher term overwrites, even downwards; a lower one is ignored")
     func terms() {
         var clock = ClusterClock(startingAt: moment(0), from: stamp(9_000), of: Term(2), step: 0)

@@ -13,6 +13,9 @@ internal import Raft
 /// A member with such a renewal in its log has received a message from that leader since. A new leader starts from its last log stamp or its
 /// estimate, whichever is later. So cluster time neither restarts nor runs ahead of the previous leader.
 ///
+/// An election takes less than `silenceMax`. A longer time without a leader is an outage, and does not count at all, as for a member that was
+/// restarted. Otherwise the member that has stayed up would end all leases before their holders can renew them.
+///
 /// Clocks have a limited resolution, so the real time between two readings can be shorter than their difference by almost one step.
 /// Therefore one step is subtracted from each interval. Otherwise leases would expire earlier with each change of leader.
 struct ClusterClock: Sendable {
@@ -25,10 +28,13 @@ struct ClusterClock: Sendable {
     private var leads = false
     /// The clock's resolution in nanoseconds.
     private let step: UInt64
+    private let silenceMax: UInt64
 
     /// Starts from the last entry of the member's log. `step` is the resolution of the member's clock in nanoseconds.
-    init(startingAt now: Instant, from lastStamp: ClusterTime, of lastTerm: Term, step: UInt64) {
-        self.step = step
+    init(
+        startingAt now: Instant, from lastStamp: ClusterTime, of lastTerm: Term, step: UInt64, silenceMax: UInt64 = .max
+    ) {
+        (self.step, self.silenceMax) = (step, silenceMax)
         received = now
         value = lastStamp
         term = lastTerm
@@ -38,9 +44,16 @@ struct ClusterClock: Sendable {
     func reading(at now: Instant) -> ClusterTime {
         let read = now.nanosecondsSince(received)
         let elapsed = read - min(read, step)
-        let counted = leads ? elapsed : elapsed - elapsed / Self.driftDivisor
+        let counted = leads ? elapsed : isOutage(elapsed) ? 0 : elapsed - elapsed / Self.driftDivisor
         let (sum, overflow) = value.nanoseconds.addingReportingOverflow(counted)
         return ClusterTime(nanoseconds: overflow ? .max : sum)
+    }
+
+    private func isOutage(_ silence: UInt64) -> Bool {
+        #if Mutations
+            if silence > silenceMax, hasMutation(.outageCountsForLeases) { return false }
+        #endif
+        return silence > silenceMax
     }
 
     /// Stores the stamp of a leader of `term`. Ignores stamps that arrive late or twice.

@@ -155,7 +155,8 @@ public struct ReplicaNode: Sendable {
         raft = RaftNode(id: member, options: options.raft, recovered: base, seed: seed)
         configurationReported = raft.configuration
         clock = ClusterClock(
-            startingAt: now, from: raft.lastStamp, of: raft.lastTerm, step: options.clockStepNanoseconds)
+            startingAt: now, from: raft.lastStamp, of: raft.lastTerm, step: options.clockStepNanoseconds,
+            silenceMax: 2 * UInt64(options.electionTicks) * options.tickNanoseconds)
         leaseWatch = LeaseWatch(since: raft.lastStamp.nanoseconds)
         pledges = VotePledges(settled: LogIndex(state.appliedIndex))
         retained = RetainedLog(entriesMax: options.retainedEntriesMax, bytesMax: options.retainedBytesMax)
