@@ -96,7 +96,9 @@ extension CoordinationState {
         case .executed(let record):
             guard record.result != .abandoned else { return .notApplied }
             let outcome = record.outcome
-            return .applied(outcome.result, revision: outcome.revision, isWhole: outcome.replay == .whole)
+            let visible = outcome.result.map { auth.part(of: $0, readableBy: user) }
+            return .applied(
+                visible, revision: outcome.revision, isWhole: outcome.replay == .whole && visible == outcome.result)
         case .unknown:
             if let rejection = operations.storedTokenError(id) { return .forgotten(rejection) }
             operations.remember(id, of: user, ClientRequestRecord(digest: 0, revision: revision, result: .abandoned))
