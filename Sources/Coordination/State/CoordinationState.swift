@@ -338,6 +338,8 @@ public struct CoordinationState: Sendable {
     /// Whether every member knows ``Reclaim``, and the rules of its feature level apply.
     public var mayReclaim: Bool { featureLevel >= Reclaim.featureLevel }
 
+    public var hasCorrectedRules: Bool { featureLevel >= Command.correctedRulesLevel }
+
     /// Deletes the keys of leases that end, at one revision, and makes the registries' changes that follow from it.
     mutating func delete(_ keys: [[UInt8]], at place: Place, _ budget: inout Int) -> ApplyProgress {
         let puts = aftermath(of: keys, at: place)

@@ -82,7 +82,7 @@ extension ClaimChanges {
             var record = current
             record.original = original
             record.metadata = metadata
-            try set(terms, in: &record, namespace)
+            if !staysConfirmed(current) { try set(terms, in: &record, namespace) }
             return keep(step.name, record)
         }
         if let block = block(step.name), block.formerOwner != step.owner || block.formerOwner.isEmpty {
@@ -101,6 +101,17 @@ extension ClaimChanges {
         try set(terms, in: &record, namespace)
         set(step.name, nil as ClaimBlock?)
         return keep(step.name, record)
+    }
+
+    /// A reservation that is sent again must not undo its confirmation. Only `confirm` gives a permanent claim an end.
+    private func staysConfirmed(_ record: ClaimRecord) -> Bool {
+        guard record.expires == 0, record.lease == .none, registry.featureLevel >= Command.correctedRulesLevel else {
+            return false
+        }
+        #if Mutations
+            if hasMutation(.reservationUndoesConfirmation) { return false }
+        #endif
+        return true
     }
 
     /// Claims that have ended do not count towards the limit, even if they are still stored.

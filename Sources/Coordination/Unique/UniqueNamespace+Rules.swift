@@ -29,6 +29,33 @@ extension RegistryView {
         return UniqueNamespace(kept.value)
     }
 
+    /// The changes that give later ends to the reservations and blocks that have not ended.
+    func claimEnds(postponedBy nanoseconds: UInt64) -> [MVCC.Operation] {
+        func later(_ end: UInt64) -> UInt64 { end + min(nanoseconds, .max - end) }
+        var (draft, namespaces) = (ClaimChanges(self), [[UInt8]]())
+        let prefix = ClaimName.namespaceKey([])
+        store.scan(.prefix(prefix)) { key, _ in
+            namespaces.append(Array(key.dropFirst(prefix.count)))
+            return true
+        }
+        for namespace in namespaces {
+            for ending in ClaimName.Ending.allCases {
+                store.scan(ClaimName.due(ending, in: namespace, by: .max - 1)) { key, _ in
+                    let name = ClaimName(ofDue: Array(key), in: namespace)
+                    if ending == .claim, var record = draft.claim(name), record.expires != 0 {
+                        record.expires = later(record.expires)
+                        draft.set(name, record)
+                    } else if ending == .block, var block = draft.block(name), block.until != 0 {
+                        block.until = later(block.until)
+                        draft.set(name, block)
+                    }
+                    return true
+                }
+            }
+        }
+        return draft.operations
+    }
+
     /// Reserves values for their former owners if the claims ended with their leases, as after a release.
     func quarantines(after keys: [[UInt8]]) -> [PutOperation] {
         var draft = ClaimChanges(self)

@@ -17,7 +17,7 @@ public struct UniqueNames: Sendable {
         try await define(NamePolicy(comparing: steps, allowed: allowed))
     }
 
-    /// Claims a value for an owner. An owner that already has the value keeps it, with the new lease and duration.
+    /// Claims a value for an owner. An owner that already has the value keeps it, with the new lease and duration; a permanent claim stays permanent.
     ///
     /// - Parameters:
     ///   - owner: any name that your program gives its owners, such as an account ID.

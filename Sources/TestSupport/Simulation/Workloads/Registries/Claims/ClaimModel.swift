@@ -33,6 +33,8 @@ struct ClaimModel {
     private var titles: Titles = [:]
     /// How often a value got a new owner.
     private(set) var grants = 0
+    /// Whether another claim of its owner leaves a permanent claim as it is.
+    var keepsPermanent = false
 
     // MARK: The log
 
@@ -45,7 +47,7 @@ struct ClaimModel {
         var next = titles
         var obstacle: Obstacle?
         for step in steps {
-            obstacle = obstacle ?? Self.take(step, leases, at: view.revision.number, time, &next)
+            obstacle = obstacle ?? take(step, leases, at: view.revision.number, time, &next)
         }
         let isDone = if case .success(.registry) = outcome.result { true } else { false }
         if isDone, let obstacle {
@@ -66,7 +68,7 @@ struct ClaimModel {
         titles[name].map { $0.token == token && ($0.expires == 0 || $0.expires > time) } ?? false
     }
 
-    private static func take(
+    private func take(
         _ step: ClaimStep, _ leases: Set<LeaseID>, at revision: Int64, _ time: UInt64, _ titles: inout Titles
     ) -> Obstacle? {
         let current = titles[step.name]
@@ -74,6 +76,7 @@ struct ClaimModel {
         switch step.action {
         case .claim(_, let terms, _):
             guard current == nil || isOwner else { return .taken }
+            if keepsPermanent, current?.lease == LeaseID.none, current?.expires == 0 { return nil }
             guard terms.lease == .none || leases.contains(terms.lease) else { return .leaseOver }
             titles[step.name] = Title(
                 owner: step.owner, token: current?.token ?? revision, lease: terms.lease,
