@@ -46,18 +46,23 @@ import Testing
 
     @Test("a user at its share of request IDs keeps its retries, others write, and root empties the table")
     func requestIDs() throws {
+        #expect(try send(.roleAdd, #"{"name":"x"}"#, as: root).status == .ok)
+        #expect(
+            try send(.roleGrantPermission, #"{"name":"x","perm":{"permType":"WRITE","key":"eA=="}}"#, as: root).status
+                == .ok)
+        #expect(try send(.userGrantRole, #"{"user":"ann","role":"x"}"#, as: root).status == .ok)
         member.host.memory = MemoryBudget(limit: 1 << 19)
         let expiry = try #require(member.host.node?.state.time) / 1_000_000 + 30_000
         func delete(_ number: Int, as token: [UInt8]) throws -> RecordedCall {
-            try send(.leaseRevoke, #"{"ID":77}"#, as: token, id: "u/\(number);expires=\(expiry)")
+            try send(.kvDeleteRange, #"{"key":"eA=="}"#, as: token, id: "u/\(number);expires=\(expiry)")
         }
         let refused = try #require(try (0..<200).first { try delete($0, as: ann).status == .resourceExhausted })
         #expect(refused > 10 && entries("request-ids") == refused)
-        #expect(try delete(0, as: ann).status == .notFound && delete(refused, as: root).status == .notFound)
+        #expect(try delete(0, as: ann).status == .ok && delete(refused, as: root).status == .ok)
         #expect(try send(.quotasClear, #"{"table":"request-ids"}"#, as: ann).status == .permissionDenied)
         #expect(try send(.quotasClear, #"{"table":"request-ids","user":"ann"}"#, as: root).status == .ok)
         #expect(entries("request-ids") == 1)
-        #expect(try delete(0, as: ann).error?.outcome == .unknown && delete(refused, as: ann).status == .notFound)
+        #expect(try delete(0, as: ann).error?.outcome == .unknown && delete(refused, as: ann).status == .ok)
         // Expired ones go without a further request.
         try member.pass(.seconds(45))
         #expect(entries("request-ids") == 0)

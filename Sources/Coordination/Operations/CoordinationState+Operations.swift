@@ -56,8 +56,27 @@ extension CoordinationState {
         let operation = PendingClientRequest(id: id, user: user, digest: conditions.digest)
         guard let rejection = rejection(of: conditions.fences, at: time) else { return .open(operation) }
         let outcome = rejected(rejection)
-        operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
+        if stores(outcome, under: id) {
+            operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
+        }
         return .decided(outcome)
+    }
+
+    /// Whether every later request with the ID gets this outcome. An ID of the application is sent again on purpose, also by another process.
+    /// So a rejection must not use it up. That a name is taken is the result of a claim, like a comparison that fails.
+    func stores(_ outcome: Outcome, under id: ClientRequestID) -> Bool {
+        switch outcome.result {
+        case .success(.rejected(let rejection)):
+            if rejection.code.isPassing { return false }
+            if rejection.code == .taken { return true }
+        case .failure(.leaseNotFound): break
+        case .success, .failure: return true
+        }
+        guard case .named = id, hasCorrectedRules else { return true }
+        #if Mutations
+            if hasMutation(.storesRejectionOfNamedRequest) { return true }
+        #endif
+        return false
     }
 
     mutating func remember(_ operation: PendingClientRequest, _ outcome: Outcome, _ hash: inout StableHash) {

@@ -84,15 +84,18 @@ public struct QuotaTable: Hashable, Sendable {
 
     /// The error if a command would take a prefix beyond its quota. One that adds nothing is allowed also above the quota.
     ///
-    /// The store cannot undo a write, so this is decided before it: the larger branch of a transaction counts, and its deletions do not.
-    func rejection(of command: Command, in view: StoreView) -> RegistryError? {
+    /// The store cannot undo a write, so this is decided before it: the larger branch of a transaction counts.
+    ///
+    /// - Parameter letsQueuesDrain: whether the marks of a ``QueueKey`` pass, and deletions of single keys free room for their own branch.
+    func rejection(of command: Command, in view: StoreView, letsQueuesDrain: Bool) -> RegistryError? {
         let operations: [MVCC.Operation] =
             switch command {
             case .put(let put): [.put(put)]
             case .transaction(let transaction), .registry(_, let transaction?): [.transaction(transaction)]
             default: []
             }
-        for (position, growth) in growth(of: operations, in: view).sorted(by: { $0.key < $1.key }) {
+        var freed: Set<[UInt8]>? = letsQueuesDrain ? [] : nil
+        for (position, growth) in growth(of: operations, in: view, &freed).sorted(by: { $0.key < $1.key }) {
             let quota = quotas[position]
             if quota.keys > 0, growth.keys > 0, view.count(.prefix(quota.name)) + growth.keys > quota.keys {
                 return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))
@@ -105,7 +108,8 @@ public struct QuotaTable: Hashable, Sendable {
         return nil
     }
 
-    private func growth(of operations: [MVCC.Operation], in view: StoreView) -> Growth {
+    /// - Parameter freed: the keys whose deletion has been counted; nil if none counts.
+    private func growth(of operations: [MVCC.Operation], in view: StoreView, _ freed: inout Set<[UInt8]>?) -> Growth {
         var total = Growth()
         func add(_ position: Int, _ keys: Int, _ bytes: Int) {
             let sum = total[position] ?? (0, 0)
@@ -113,8 +117,14 @@ public struct QuotaTable: Hashable, Sendable {
         }
         for operation in operations {
             switch operation {
-            case .range, .deleteRange: break
+            case .range: break
+            case .deleteRange(let deletion):
+                let key = deletion.range.key
+                guard deletion.range == KeyRange(key: key), freed?.insert(key).inserted == true, let old = view.get(key)
+                else { continue }
+                index.forEach(of: key) { add($0, -1, -key.count - old.value.count) }
             case .put(let put):
+                if freed != nil, !put.ignoresValue, QueueKey(put.key, in: view)?.isMark(put.value) == true { continue }
                 index.forEach(of: put.key) { position in
                     guard quotas[position].limitsStorage, !put.ignoresValue else { return }
                     // A smaller value frees nothing here: its put may be in a branch that is not taken.
@@ -122,9 +132,12 @@ public struct QuotaTable: Hashable, Sendable {
                     add(position, old == nil ? 1 : 0, max(put.value.count - (old ?? -put.key.count), 0))
                 }
             case .transaction(let nested):
-                let branches = growth(of: nested.success, in: view)
-                    .merging(growth(of: nested.failure, in: view)) { (max($0.keys, $1.keys), max($0.bytes, $1.bytes)) }
-                for (position, larger) in branches { add(position, larger.keys, larger.bytes) }
+                let branches = growth(of: nested.success, in: view, &freed)
+                    .merging(growth(of: nested.failure, in: view, &freed)) {
+                        (max($0.keys, $1.keys), max($0.bytes, $1.bytes))
+                    }
+                // The other branch may free nothing.
+                for (position, larger) in branches { add(position, max(larger.keys, 0), max(larger.bytes, 0)) }
             }
         }
         return total

@@ -143,16 +143,15 @@ public struct CoordinationState: Sendable {
             if audit.isRecording, let id = conditions.operation { audit.author.requestID = Array(id.description.utf8) }
             decoded = .success(command)
         }
-        if case .success(let command) = decoded, let rejection = alarms.prohibition(of: command) {
-            // The request can be sent again with the same ID once there is space.
-            underWay = nil
-            return finish(.failure(rejection), at: place, about: payload)
+        if case .success(let command) = decoded, let rejection = alarms.prohibition(of: command),
+            rejection != .noSpace || !passesNoSpace(command, hasID: underWay != nil)
+        {
+            return forget(finish(.failure(rejection), at: place, about: payload))
         }
         if !quotas.isEmpty, case .success(let command) = decoded,
-            let rejection = quotas.rejection(of: command, in: view)
+            let rejection = quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain)
         {
-            underWay = nil
-            return finish(.rejected(rejection), at: place, about: payload)
+            return forget(finish(.rejected(rejection), at: place, about: payload))
         }
         return remember(execute(decoded, by: user, at: place, about: payload, &budget))
     }
@@ -224,12 +223,19 @@ public struct CoordinationState: Sendable {
     /// Stores the result of a client's request, if the entry is complete.
     private mutating func remember(_ progress: ApplyProgress) -> ApplyProgress {
         guard case .done(let outcome) = progress, let operation = underWay else { return progress }
+        guard stores(outcome, under: operation.id) else { return forget(progress) }
         underWay = nil
-        if case .success(.rejected(let rejection)) = outcome.result, rejection.code.isPassing { return progress }
         var extended = StableHash(continuing: hash)
         remember(operation, outcome, &extended)
         hash = extended.value
         return progress
+    }
+
+    /// Stores no result, so that the request can be sent again with the same ID.
+    private mutating func forget(_ progress: ApplyProgress) -> ApplyProgress {
+        guard case .done(var outcome) = progress, underWay.take() != nil else { return progress }
+        outcome.isProvisional = true
+        return .done(outcome)
     }
 
     /// Counts an entry without a command: the no-op with which a term begins.

@@ -10,6 +10,8 @@ public struct Outcome: Hashable, Sendable {
     public var changes: [Change]
     /// Whether the result is the stored one of an earlier entry with the same request ID.
     public var replay = Replay.none
+    /// Whether the request has an ID, and this rejection was not stored under it: another attempt may still be applied.
+    public var isProvisional = false
 
     public enum Replay: Hashable, Sendable {
         case none

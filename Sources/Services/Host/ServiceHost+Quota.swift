@@ -12,14 +12,22 @@ internal import ServerConfiguration
 /// The size of the store: its quota, and what the member does before the quota is reached.
 extension ServiceHost {
     /// Rejects a write for which the store has no room, and raises the alarm.
-    func checkRoom(for bytes: Int) throws(RequestError) {
+    func checkRoom(for bytes: Int, usesReserve: Bool = false) throws(RequestError) {
         guard let view = node?.state.view, !quota.hasRoom(for: bytes, in: view) else { return }
+        if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
         if raiseNoSpace() {
             log.error(
                 "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
                 ["quota": .count(quota.bytesMax ?? 0)])
         }
         throw RequestError(EtcdError.noSpace)
+    }
+
+    func hasRoom(for bytes: Int) -> Bool { (node?.state.view).map { quota.hasRoom(for: bytes, in: $0) } ?? true }
+
+    /// Whether a worker needs the command to empty its queue.
+    func emptiesQueue(_ command: Command, hasID: Bool = false) -> Bool {
+        node?.state.passesNoSpace(command, hasID: hasID) == true
     }
 
     /// Returns false if the alarm is active or was just requested.

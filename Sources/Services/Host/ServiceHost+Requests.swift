@@ -120,8 +120,12 @@ extension ServiceHost {
             do throws(RequestError) {
                 try complete(call, completion, completed.result)
             } catch {
-                // An error that was applied is the result of the entry, and certain.
-                if case .applied = completed.result { call.fail(error) } else { rejectUndecided(call, error) }
+                // An error that was applied is the result of the entry, and certain unless another attempt may follow it.
+                if case .applied(let outcome) = completed.result, !outcome.isProvisional {
+                    call.fail(error)
+                } else {
+                    rejectUndecided(call, error)
+                }
             }
         }
     }

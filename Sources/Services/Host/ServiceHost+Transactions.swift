@@ -1,3 +1,4 @@
+internal import Coordination
 internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
@@ -19,7 +20,9 @@ extension ServiceHost {
             try checked { () throws(StoreError) in try validateReadSet(of: transaction) }
         }
         let bytes = StoreQuota.cost(of: transaction)
-        if bytes > 0 { try checkRoom(for: bytes) }
+        if bytes > 0, !hasRoom(for: bytes) {
+            try checkRoom(for: bytes, usesReserve: emptiesQueue(.transaction(transaction)))
+        }
         return transaction
     }
 

@@ -35,6 +35,9 @@ public struct StoreQuota: Hashable {
 
     func level(_ view: StoreView) -> Level { bytesMax.map { Level(bytes(of: view), of: $0) } ?? .comfortable }
 
+    /// By how much the workers of queues may exceed the quota.
+    var reserveBytes: Int { (bytesMax ?? 0) / 16 }
+
     /// Whether there is room for this many more bytes.
     func hasRoom(for bytes: Int, in view: StoreView) -> Bool {
         guard let bytesMax else { return true }

@@ -40,10 +40,13 @@ final class LeaseService: Service {
         let seconds = UInt64(clamping: request.ttl)
         guard seconds <= TimeToLive.millisecondsMax / 1_000 else { throw RequestError(EtcdError.leaseTTLTooLarge) }
         let requested = call.number(of: Self.timeToLiveField).map { TimeToLive(milliseconds: $0) }
-        try member.checkRoom(for: StoreQuota.leaseBytes)
         let timeToLive = max(requested ?? TimeToLive(seconds: seconds), timeToLiveMin)
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
-        try member.write(.grantLease(lease, timeToLive), requested: request, call)
+        let grant = Command.grantLease(lease, timeToLive)
+        try member.checkRoom(
+            for: StoreQuota.leaseBytes, usesReserve: member.emptiesQueue(grant, hasID: call.conditions.operation != nil)
+        )
+        try member.write(grant, requested: request, call)
     }
 
     /// Metadata of a grant: the TTL in milliseconds, instead of the seconds in the request. For leases shorter than a second.

@@ -132,6 +132,11 @@ public struct MemoryBudget: Sendable {
         return lasting + growth <= storeBytesMax ? .later : .noSpace
     }
 
+    /// Whether the workers of queues may still add this to a full store.
+    func hasReserve(for growth: Int) -> Bool {
+        used < percent(95) && storeBytes + writesInFlight + growth <= storeBytesMax + storeBytesMax / 16
+    }
+
     private func isWorthCompacting(_ history: Int) -> Bool { history > storeBytesMax / 64 }
 
     /// Whether a history of this size is worth a compaction now.

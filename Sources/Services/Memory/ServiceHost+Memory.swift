@@ -48,7 +48,8 @@ extension ServiceHost {
             throw RequestError(EtcdError.tooManyRequests)
         case .noSpace:
             raiseNoSpaceForMemory()
-            throw RequestError(EtcdError.noSpace)
+            guard memory.hasReserve(for: growth), emptiesQueue(command) else { throw RequestError(EtcdError.noSpace) }
+            return growth
         }
     }
 

@@ -24,6 +24,8 @@ struct RegistryCall {
     var underway: Outcome?
     /// The first result of the state machine, whether or not the client received it.
     var first: Outcome?
+    /// A rejection after an attempt that may still be applied. The client then asks for the outcome, which ends that attempt.
+    var rejection: Outcome?
     var status = Status.pending
 
     var isPending: Bool { if case .pending = status { true } else { false } }
@@ -63,6 +65,15 @@ extension Outcome {
         switch result {
         case .failure(.noSpace), .failure(.corrupt), .success(.denied): false
         case .success, .failure: true
+        }
+    }
+
+    /// Whether it is a rejection that leaves the request ID free, so that another attempt may be applied.
+    var leavesIDFree: Bool {
+        switch result {
+        case .success(.rejected(let rejection)): rejection.code != .taken
+        case .failure(let error): error == .leaseNotFound
+        case .success: false
         }
     }
 }

@@ -40,7 +40,10 @@ struct RegistryModel {
         case .conditional(let conditions, let command):
             // A retry, which returned the recorded result.
             guard outcome.replay == .none else { return nil }
-            if let call = RegistryCall.number(of: conditions.operation), outcome.isFinal {
+            if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .operationAbandoned {
+                return nil
+            }
+            if let call = RegistryCall.number(of: conditions.operation), outcome.isFinal, !outcome.leavesIDFree {
                 guard outcomes.updateValue(outcome, forKey: call) == nil else {
                     return (.k6, "carries out registry request \(call) again")
                 }

@@ -45,6 +45,10 @@ extension RegistryWorkload {
     private func checkResults() {
         for (number, call) in calls.enumerated() where !call.isAboutLease {
             guard case .responded(let outcome) = call.status else { continue }
+            if outcome.leavesIDFree {
+                guard model.outcomes[number] != nil else { continue }
+                return violate(.k5, "registry request \(number) was rejected, and is in the log with another result")
+            }
             guard let done = model.outcomes[number] else {
                 return violate(.k4, "registry request \(number) completed and is not in the log")
             }

@@ -224,9 +224,10 @@ final class RegistryWorkload: Workload {
         guard call.attempt == attempt, !world.faults.isCutFromClients(member.index) else { return }
         guard member.isUp else { return respond(to: number, attempt, nil) }
         guard isDue(event, at: member.index, member.incarnation) else { return }
+        let command = call.rejection == nil ? call.command : .operation(.settle(RegistryCall.operation(of: number)))
         let request = Request(
             id: RequestID(Self.firstRequestID + UInt64(number) << Self.callShift + UInt64(attempt)),
-            operation: .write(command: call.command.encode()),
+            operation: .write(command: command.encode()),
             deadline: Instant(
                 nanoseconds: member.reading(at: now).nanoseconds + options.timeoutNanoseconds))
         world.step(member, .requests([request]))
@@ -243,8 +244,10 @@ final class RegistryWorkload: Workload {
         respond(to: number, Int(id & (1 << Self.callShift - 1)), outcome)
     }
 
-    /// K6: all results of a call equal the first one.
+    /// K6: all stored results of a call equal the first one.
     private func checkRetry(of number: Int, _ outcome: Outcome) {
+        if case .success(.operation) = outcome.result { return }
+        guard !outcome.leavesIDFree else { return }
         guard let first = calls[number].first else {
             calls[number].first = outcome
             return
@@ -269,7 +272,17 @@ final class RegistryWorkload: Workload {
         let call = calls[number]
         guard call.isPending, call.attempt == attempt else { return }
         guard let outcome = call.underway, outcome.isFinal else { return retry(number) }
-        settle(number, .responded(outcome))
+        switch outcome.result {
+        case .success(.operation(.settled(.applied(let result, let revision, _)))):
+            settle(number, .responded(Outcome(result: result, revision: revision)))
+        case .success(.operation(.settled(.notApplied))):
+            settle(number, call.rejection.map { .responded($0) } ?? .unknown)
+        case .success(.operation): settle(number, .unknown)
+        case _ where outcome.leavesIDFree && attempt > 0 && !call.isAboutLease:
+            calls[number].rejection = outcome
+            retry(number)
+        default: settle(number, .responded(outcome))
+        }
     }
 
     private func giveUp(_ number: Int, _ attempt: Int) {

@@ -1,0 +1,77 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import MVCC
+
+/// A key with which a worker keeps track of an item `QUEUE/ID`. A worker must write some before it can delete the item, so they pass the limits of space.
+struct QueueKey {
+    enum Part: String, CaseIterable {
+        case taken = ".taken"
+        case attempts = ".attempts"
+        case failed = ".failed"
+    }
+
+    let part: Part
+    /// The size of the item's value.
+    private let itemBytes: Int
+
+    /// With these bounds the marks of an item take at most eight times its size.
+    private static let idBytesMin = 16
+    private static let markBytesMax = 40
+
+    /// Nil unless the key belongs to an item that exists.
+    init?(_ key: [UInt8], in view: StoreView) {
+        func part(of name: ArraySlice<UInt8>) -> Part? {
+            Part.allCases.first { name.reversed().starts(with: $0.rawValue.utf8.reversed()) }
+        }
+        guard let slash = key.lastIndex(of: UInt8(ascii: "/")), key.count - slash > Self.idBytesMin,
+            let found = part(of: key[..<slash])
+        else { return nil }
+        let queue = key[..<slash].dropLast(found.rawValue.utf8.count)
+        guard part(of: queue) == nil, let item = view.get(Array(queue + key[slash...])) else { return nil }
+        (self.part, itemBytes) = (found, item.value.count)
+    }
+
+    /// Whether the value only says that the item is taken, or counts an attempt.
+    func isMark(_ value: [UInt8]) -> Bool { part != .failed && value.count <= Self.markBytesMax }
+
+    /// Whether all puts are marks, or move an item to the failed ones.
+    fileprivate static func areAll(_ operations: [MVCC.Operation], in view: StoreView) -> Bool {
+        operations.allSatisfy { operation in
+            switch operation {
+            case .range, .deleteRange: return true
+            case .transaction(let nested): return areAll(nested.success, in: view) && areAll(nested.failure, in: view)
+            case .put(let put):
+                guard !put.ignoresValue, let key = QueueKey(put.key, in: view) else { return false }
+                return key.isMark(put.value) || (key.part == .failed && put.value.count <= key.itemBytes)
+            }
+        }
+    }
+}
+
+extension CoordinationState {
+    /// Leases beyond this number do not pass a NOSPACE alarm.
+    private static let leasesBeyondNoSpaceMax = 65_536
+
+    var letsQueuesDrain: Bool {
+        #if Mutations
+            if hasCorrectedRules, hasMutation(.fullQueueCannotDrain) { return false }
+        #endif
+        return hasCorrectedRules
+    }
+
+    /// Whether the worker of a queue needs the command, so that it is executed although the store is full. An operator's alarm stops it nevertheless.
+    ///
+    /// - Parameter hasID: whether it has a request ID. Without one a grant fails, as etcd's clients expect.
+    public func passesNoSpace(_ command: Command, hasID: Bool) -> Bool {
+        guard alarms.raised.allSatisfy({ $0.isOwn || $0.alarm.kind != .noSpace }), letsQueuesDrain else { return false }
+        return switch command {
+        case .grantLease: hasID && leases.count < Self.leasesBeyondNoSpaceMax
+        case .transaction(let transaction): QueueKey.areAll([.transaction(transaction)], in: view)
+        case .conditional(let conditions, let inner): passesNoSpace(inner, hasID: conditions.operation != nil)
+        case .authorised(_, let inner), .attributed(_, let inner): passesNoSpace(inner, hasID: hasID)
+        default: false
+        }
+    }
+}
