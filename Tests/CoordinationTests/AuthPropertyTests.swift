@@ -34,7 +34,7 @@ import Testing
             case .grantLease: true
             case .pledgeVote: false
             case .compact, .publish, .raiseFeatureLevel, .auth, .authorised, .revokeLease, .renewLeases, .expireLeases,
-                .deferLeases, .stamp, .alarm, .checkpoint, .compareStates, .compactByItself,
+                .deferLeases, .stamp, .timeOfDay, .alarm, .checkpoint, .compareStates, .compactByItself,
                 .operation, .registry, .conditional, .migration, .policy, .attributed:
                 false
             }

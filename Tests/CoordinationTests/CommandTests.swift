@@ -42,7 +42,7 @@ import Testing
             .deferLeases(
                 LeaseGracePeriod(
                     term: 0, leases: [.init(grant: LeaseGrant(LeaseID(1), generation: 0), deadline: .max)])),
-            .stamp,
+            .stamp, .timeOfDay(TimeOfDay(epoch: .max, random: 7)),
             .operation(.open),
             .operation(.close(client: .max)),
             .operation(.settle(.named([], expires: .max))),

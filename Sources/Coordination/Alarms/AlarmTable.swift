@@ -63,7 +63,8 @@ extension AlarmTable {
             if isCorrupt(Alarm.everyone) { return .corrupt }
             return isRaised(.noSpace) && command.needsRoom ? .noSpace : nil
         case .conditional(_, let command): return prohibition(of: command)
-        case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .publish, .raiseFeatureLevel, .alarm,
+        case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .publish, .raiseFeatureLevel,
+            .alarm,
             .checkpoint, .compareStates, .compactByItself, .auth, .authorised, .migration, .policy, .attributed:
             return nil
         }

@@ -3,7 +3,7 @@ internal import MVCC
 
 /// Computes the first state of a cluster that is restored from a backup. It depends only on the backup and on the options.
 extension CoordinationState {
-    /// The minimum by which revisions and the generations of leases are raised: more than a cluster can have advanced after its backup.
+    /// By how much revisions and the generations of leases are raised where the time of day cannot be used: more than a cluster can have advanced after its backup.
     public static let restoreRaiseMin: Int64 = 1 << 40
 
     /// Why a state cannot be restored as another cluster.
@@ -14,20 +14,21 @@ extension CoordinationState {
 
     /// This state as the start of another cluster, with higher revisions.
     ///
-    /// - The revision is higher by `raise`, but at least by ``restoreRaiseMin``. Nothing before it can be read or watched.
-    /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, all at the new revision.
+    /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the state has this
+    ///   release's feature level. Nothing before that revision can be read or watched.
+    /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, and their lock delays and quarantines begin.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
     public func restored(
         from digest: SHA256Digest, raisedBy raise: Int64, keepingLeases: Bool = false
     ) throws(RestoreError) -> CoordinationState {
-        let raise = max(raise, Self.restoreRaiseMin)
+        let raise = max(raise, Self.firstRaise(of: revision))
         let (number, overflow) = revision.number.addingReportingOverflow(raise)
         guard !overflow, number <= VersionedStore.revisionMax else { throw .numbersExhausted }
         var keys: [[UInt8]] = []
         for lease in leases.attached.leases where !keepingLeases { keys += leases.attached.keys(of: lease) }
         keys.sort { KeyRange.precedes($0, $1) }
-        let store = VersionedStore(goingOnFrom: view, at: Revision(number), deleting: keys)
+        let store = store(goingOnFrom: view, at: Revision(number), ending: keys, time: time)
         return try restored(from: digest, store: store, keepingLeases: keepingLeases)
     }
 
@@ -52,7 +53,13 @@ extension CoordinationState {
         hash.add(digest.bytes)
         hash.add(UInt64(bitPattern: store.revision.number))
         var restored = self
-        restored.leases = LeaseTable(grants: leases.grants + UInt64(Self.restoreRaiseMin))
+        // The first leader raises a counter that follows the time of day, unless the revisions stay.
+        func raised(_ counter: UInt64) -> UInt64 {
+            counter
+                + UInt64(
+                    store.revision == revision ? Self.restoreRaiseMin : Self.firstRaise(of: Revision(Int64(counter))))
+        }
+        restored.leases = LeaseTable(grants: raised(leases.grants))
         if keepingLeases, leases.count > 0 {
             hash.add(UInt64(leases.count))
             for (id, lease) in leases.byDeadline {
@@ -62,9 +69,9 @@ extension CoordinationState {
             }
             restored.leases.attach(leases.attached)
         }
-        restored.startOver(at: 1, hash: hash.value, store: store)
+        restored.startOver(at: 1, hash: hash.value, store: store, awaitsRevision: store.revision != revision)
         restored.alarms = AlarmTable()
-        if !operations.isPristine { restored.operations.issued += UInt64(Self.restoreRaiseMin) }
+        if !operations.isPristine { restored.operations.issued = raised(operations.issued) }
         return restored
     }
 

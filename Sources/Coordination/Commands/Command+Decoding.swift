@@ -126,6 +126,7 @@ extension Command {
         case .expireLeases: return .expireLeases(try reader.expiry())
         case .deferLeases: return .deferLeases(try reader.deferral())
         case .stamp: return .stamp
+        case .timeOfDay: return .timeOfDay(try TimeOfDay(&reader))
         case .compactByItself: return .compactByItself(Compaction(revision: Revision(try reader.signed())))
         case .checkpoint:
             return .checkpoint(

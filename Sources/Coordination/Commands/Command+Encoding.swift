@@ -59,6 +59,9 @@ extension Command {
             }
         case .stamp:
             bytes.begin(.stamp)
+        case .timeOfDay(let timeOfDay):
+            bytes.begin(.timeOfDay)
+            timeOfDay.encode(to: &bytes)
         case .compactByItself(let compaction):
             bytes.begin(.compactByItself)
             bytes.append(signed: compaction.revision.number)

@@ -9,7 +9,8 @@ extension Command {
         case .registry(let command, let transaction): command.needsRoom || transaction?.hasPuts == true
         case .conditional(_, let command), .authorised(_, let command), .attributed(_, let command): command.needsRoom
         case .deleteRange, .compact, .revokeLease, .operation, .pledgeVote, .renewLeases, .expireLeases, .deferLeases,
-            .stamp, .publish, .raiseFeatureLevel, .alarm, .checkpoint, .compareStates, .compactByItself, .auth,
+            .stamp, .timeOfDay, .publish, .raiseFeatureLevel, .alarm, .checkpoint, .compareStates, .compactByItself,
+            .auth,
             .migration, .policy:
             false
         }

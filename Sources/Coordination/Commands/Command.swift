@@ -21,6 +21,8 @@ public enum Command: Hashable, Sendable {
     case deferLeases(LeaseGracePeriod)
     /// Contains only the time stamp of its entry, so that cluster time advances without writes.
     case stamp
+    /// Dates the entries that follow, and completes the beginning of a history.
+    case timeOfDay(TimeOfDay)
     case alarm(AlarmChange)
     /// Automatic compaction by a member. No client can send this command.
     case compactByItself(Compaction)

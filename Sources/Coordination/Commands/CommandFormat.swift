@@ -30,6 +30,7 @@ enum CommandFormat {
         /// An origin, followed by a complete command of a client.
         case attributed = 24
         case reclaim = 25
+        case timeOfDay = 26
         /// A principal, followed by a complete command of a client.
         case authorised = 32
         case authEnable = 33
@@ -76,7 +77,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim:
+            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay:
             1
         }
     }
@@ -95,6 +96,7 @@ enum CommandFormat {
             2
         case .migration, .policy, .attributed: 4
         case .reclaim: Reclaim.featureLevel
+        case .timeOfDay: Command.correctedRulesLevel
         }
     }
 

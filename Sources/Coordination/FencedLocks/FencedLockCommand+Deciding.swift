@@ -91,4 +91,20 @@ extension RegistryView {
             return PutOperation(key: queue.delayKey, value: value)
         }
     }
+
+    /// The delays that have not ended, each with a later end.
+    func delays(postponedBy nanoseconds: UInt64) -> [PutOperation] {
+        var queues: [FencedLockQueue] = []
+        store.scan(.prefix(FencedLockQueue.delays)) { key, _ in
+            if let queue = FencedLockQueue(Array(key.dropFirst(FencedLockQueue.delays.count))) { queues.append(queue) }
+            return true
+        }
+        return queues.compactMap { queue in
+            let end = queue.delayedUntil(in: store)
+            guard end > time else { return nil }
+            var value: [UInt8] = []
+            value.appendBigEndian(end + min(nanoseconds, .max - end))
+            return PutOperation(key: queue.delayKey, value: value)
+        }
+    }
 }

@@ -21,7 +21,7 @@ public struct FencedLockQueue: Hashable, Sendable {
 
     /// The prefix of the entries of all locks.
     public static let places = SystemKeyspace.prefix + Array("lock/".utf8)
-    private static let delays = SystemKeyspace.prefix + Array("lock-delay/".utf8)
+    static let delays = SystemKeyspace.prefix + Array("lock-delay/".utf8)
 
     /// The keys of all entries.
     public var range: KeyRange { .prefix(prefix) }

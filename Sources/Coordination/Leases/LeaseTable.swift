@@ -74,6 +74,9 @@ public struct LeaseTable: Sendable {
         return lease
     }
 
+    /// Later grants get higher generations than this.
+    mutating func raiseGrants(to number: UInt64) { grants = max(grants, number) }
+
     /// Adds a lease whose ID is not in use.
     mutating func insert(_ id: LeaseID, _ lease: Lease) {
         if shards.isEmpty { shards = Array(repeating: [:], count: Self.shardCount) }

@@ -18,7 +18,7 @@ extension CoordinationState {
         do throws(RegistryError) {
             switch command {
             case .claim(let source): try claim(source, at: place)
-            case .takeOver(let source): try takeOver(from: source)
+            case .takeOver(let source): try takeOver(from: source, at: place)
             case .step(let attempt, let number, let step):
                 if case .add(let versions, _) = step { budget -= versions.count }
                 if case .mirror(let versions, _) = step { budget -= versions.count }
@@ -150,7 +150,8 @@ extension Command {
         case .put, .deleteRange, .transaction, .compact, .compactByItself, .grantLease, .revokeLease, .registry,
             .operation, .conditional:
             true
-        case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .publish, .raiseFeatureLevel, .alarm,
+        case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .publish, .raiseFeatureLevel,
+            .alarm,
             .checkpoint, .compareStates, .auth, .authorised, .migration, .policy, .attributed:
             false
         }

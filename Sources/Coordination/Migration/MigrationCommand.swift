@@ -66,6 +66,7 @@ extension MigrationCommand {
             case .report(let report):
                 begin(.report)
                 report.encode(to: &bytes)
+                report.details?.encode(to: &bytes)
             case .mirror(let versions, let complete):
                 begin(.mirror, complete.number, Int64(versions.count))
                 for version in versions { version.encode(to: &bytes) }
@@ -85,7 +86,10 @@ extension MigrationCommand {
         case .takeOver:
             self = .takeOver(source: first)
             return
-        case .report: step = .report(try MirrorReport(&reader))
+        case .report:
+            var report = try MirrorReport(&reader)
+            report.details = try MirrorReport.Details(&reader)
+            step = .report(report)
         case .mirror:
             let complete = try reader.revision(atLeast: .zero)
             step = .mirror(try reader.versions(ofRegistriesToo: true), completing: complete)

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 public import MVCC
 
@@ -9,6 +13,35 @@ public struct MirrorReport: Hashable, Sendable {
     public var sourceRevision: Revision
     /// The copy has every write that the source had acknowledged this long ago.
     public var lagMilliseconds: UInt32
+    /// The member that proposes the report adds these, from feature level 5 on.
+    public var details: Details?
+
+    public struct Details: Hashable, Sendable {
+        /// The ``ClusterHistory/id`` of the source; 0 if it has none.
+        public var sourceHistory: UInt64
+        /// The cluster time of the source in milliseconds; 0 if it has none.
+        public var sourceMilliseconds: UInt64
+        /// The copy has every write that was acknowledged before this time of day. Cluster time stands still in an outage, and this does not.
+        public var completeUnixMilliseconds: UInt64
+
+        public init(sourceHistory: UInt64, sourceMilliseconds: UInt64, completeUnixMilliseconds: UInt64) {
+            self.sourceHistory = sourceHistory
+            self.sourceMilliseconds = sourceMilliseconds
+            self.completeUnixMilliseconds = completeUnixMilliseconds
+        }
+
+        /// They end their command or section.
+        func encode(to bytes: inout [UInt8]) {
+            for field in [sourceHistory, sourceMilliseconds, completeUnixMilliseconds] { bytes.appendVarint(field) }
+        }
+
+        init?(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+            guard !reader.cursor.isAtEnd else { return nil }
+            self.init(
+                sourceHistory: try reader.varint(), sourceMilliseconds: try reader.varint(),
+                completeUnixMilliseconds: try reader.varint())
+        }
+    }
 
     public init(prefix: [UInt8], sourceRevision: Revision, lagMilliseconds: UInt32) {
         self.prefix = prefix
@@ -31,48 +64,66 @@ public struct MirrorReport: Hashable, Sendable {
 
 /// The last report of a mirror, and the cluster time of its entry.
 public struct MirrorState: Hashable, Sendable {
-    public let report: MirrorReport
+    public private(set) var report: MirrorReport
     let reportedAt: UInt64
 
     init(_ report: MirrorReport, at time: UInt64) { (self.report, reportedAt) = (report, time) }
 
-    /// How far behind the copy is at this cluster time. It grows while no report arrives.
-    public func lagMilliseconds(at time: UInt64) -> UInt64 {
-        UInt64(report.lagMilliseconds) + (time - min(time, reportedAt)) / 1_000_000
+    /// How far behind the copy is at this cluster time and time of day. It grows while no report arrives.
+    public func lagMilliseconds(at time: UInt64, unixNanoseconds: UInt64) -> UInt64 {
+        let counted = UInt64(report.lagMilliseconds) + (time - min(time, reportedAt)) / 1_000_000
+        #if Mutations
+            if hasMutation(.mirrorLagIgnoresOutages) { return counted }
+        #endif
+        let now = unixNanoseconds / 1_000_000
+        return max(counted, now - min(now, report.details?.completeUnixMilliseconds ?? now))
     }
 
     func encode(to bytes: inout [UInt8]) {
         report.encode(to: &bytes)
         bytes.appendVarint(reportedAt)
+        report.details?.encode(to: &bytes)
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         self.init(try MirrorReport(&reader), at: try reader.varint())
+        report.details = try MirrorReport.Details(&reader)
     }
 }
 
 extension CoordinationState {
     /// Opens a mirror to clients. Repeating it changes nothing.
-    mutating func takeOver(from source: UInt64) throws(RegistryError) {
+    mutating func takeOver(from source: UInt64, at place: Place) throws(RegistryError) {
         if case .finished(source, _) = migration { return }
-        guard case .copying(let copy) = migration, copy.mirror != nil, copy.source == source else {
+        guard case .copying(let copy) = migration, let mirror = copy.mirror, copy.source == source else {
             throw RegistryError(.notFound, "this cluster is not a mirror of cluster \(String(source, radix: 16))")
         }
         let (complete, view) = (copy.complete, copy.view)
         guard complete > .zero, view.revision <= complete.next,
             complete.number <= VersionedStore.revisionMax - Self.restoreRaiseMin
         else { throw RegistryError(.stalePlan, "the mirror has no complete copy yet") }
-        let raised = Revision(complete.number + Self.restoreRaiseMin)
-        let whole = Self.withoutChanges(after: complete, view)
+        var whole = Self.withoutChanges(after: complete, view)
         let leased = whole.leasedKeys()
         let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
+        migration = .finished(source: source, revision: complete)
+        guard hasCorrectedRules else { return takeOverAtLevel4(whole, complete, ended) }
+        if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {
+            whole = postponing(whole, endsAfter: theirs * 1_000_000, by: mirror.reportedAt - theirs * 1_000_000)
+        }
+        // The two steps above may have taken a revision each.
+        let raised = Revision(complete.number + max(Self.firstRaise(of: complete), 4))
+        replaceStore(with: store(goingOnFrom: whole, at: raised, ending: ended, time: time(at: place)).view)
+        chooseFirstRevision(at: place)
+    }
+
+    private mutating func takeOverAtLevel4(_ whole: StoreView, _ complete: Revision, _ ended: [[UInt8]]) {
+        let raised = Revision(complete.number + Self.restoreRaiseMin)
         replaceStore(with: VersionedStore(goingOnFrom: whole, at: raised, deleting: ended).view)
         // The source's counters are not mirrored. They rise more slowly than by 2⁴⁰, and each restore has raised them with the revision.
         let floor =
             UInt64(raised.number + Self.restoreRaiseMin) / UInt64(Self.restoreRaiseMin) * UInt64(Self.restoreRaiseMin)
         leases = LeaseTable(grants: max(leases.grants, floor))
         operations.issued = max(operations.issued, floor)
-        migration = .finished(source: source, revision: complete)
     }
 
     /// Undoes the first part of a revision that was too large for one step, and whose rest has not arrived.

@@ -29,6 +29,7 @@ public struct StateSnapshotDecoder: Sendable {
     private var registryHistory: RegistryHistory?
     private var operations: ClientRequestTable?
     @Indirect private var migration: Migration?
+    private var history: ClusterHistory?
     private var quotas: QuotaTable?
     private var audit: AuditLog?
     @Indirect private var store = SnapshotDecoder()
@@ -91,6 +92,7 @@ public struct StateSnapshotDecoder: Sendable {
                 featureLevel: place.featureLevel, members: members, store: VersionedStore(view), leases: leases,
                 alarms: alarms ?? AlarmTable())
             decoded.migration = migration
+            if let history { decoded.history = history }
             quotas?.recount(in: view)
             if let quotas { decoded.quotas = quotas }
             if let audit { decoded.audit = audit }
@@ -196,6 +198,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .registryHistory where registryHistory == nil: registryHistory = try RegistryHistory(&reader)
         case .auth where auth == nil: auth = try AuthStore(&reader)
         case .migration where migration == nil: migration = try Migration(&reader)
+        case .history where history == nil: history = try ClusterHistory(&reader)
         case .quotas where quotas == nil: quotas = try QuotaTable(&reader)
         case .audit where audit == nil: audit = try AuditLog(settings: &reader)
         case .auditRecords where audit != nil: try audit?.readRecords(&reader)
@@ -207,7 +210,7 @@ public struct StateSnapshotDecoder: Sendable {
             operations?.issued = try reader.varint()
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
-            .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .end:
+            .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

@@ -39,6 +39,7 @@ public struct StateSnapshotEncoder: Sendable {
         if !state.members.pledges.isEmpty { head.append(section: .pledges, Self.pledges(of: state)) }
         if !state.auth.isPristine { head.append(section: .auth, state.auth.encode()) }
         if let migration = state.migration { head.append(section: .migration, migration.encode()) }
+        if !state.history.isPristine { head.append(section: .history, state.history.encode()) }
         if !state.quotas.isEmpty { head.append(section: .quotas, state.quotas.encode()) }
         audit = state.audit
         if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }

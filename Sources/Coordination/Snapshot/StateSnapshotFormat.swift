@@ -21,6 +21,7 @@
 ///     audit records: position of a range (1 byte) · ``WriteRecord``s, each with its length; about a megabyte in each section
 ///     removed names: last expiry · hash of each (8 bytes each, ascending)     absent if there is none; from feature level 5
 ///     audit losses: for each range, the time of the newest record that was deleted early, or 0 (varints)     the same
+///     history: see ``ClusterHistory``     absent before the first ``TimeOfDay`` or restore; from feature level 5
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
 /// without that part, its state would differ from that of other members.
@@ -45,6 +46,7 @@ enum StateSnapshotFormat {
         case auditRecords = 21
         case removedNames = 22
         case auditLosses = 23
+        case history = 24
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

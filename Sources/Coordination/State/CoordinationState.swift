@@ -25,6 +25,7 @@ public struct CoordinationState: Sendable {
     var registryHistory = RegistryHistory()
     /// The migration from etcd into this cluster; nil if there was none.
     public internal(set) var migration: Migration?
+    public internal(set) var history = ClusterHistory()
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
     /// The entry that is being applied in slices.
@@ -193,6 +194,7 @@ public struct CoordinationState: Sendable {
         case .success(.migration(let command)): return apply(command, at: place, about: payload, &budget)
         case .success(.policy(let command)): return apply(command, at: place, about: payload)
         case .success(.stamp): return finish(.stamp, at: place, about: payload)
+        case .success(.timeOfDay(let timeOfDay)): return apply(timeOfDay, at: place, about: payload)
         case .success(.auth(let command)): return change(command, at: place)
         case .success(.authorised), .success(.conditional), .success(.attributed):
             unreachable("a command is applied without its origin, its principal and its conditions")
@@ -256,7 +258,7 @@ public struct CoordinationState: Sendable {
     }
 
     /// Makes the state the start of another log, for a cluster that has no members yet.
-    mutating func startOver(at index: UInt64, hash: UInt64, store: VersionedStore) {
+    mutating func startOver(at index: UInt64, hash: UInt64, store: VersionedStore, awaitsRevision: Bool) {
         invariant(unfinished == nil, "a whole state begins anew")
         appliedIndex = index
         appliedTerm = 0
@@ -265,6 +267,8 @@ public struct CoordinationState: Sendable {
         quotas.recount(in: view)
         members = MemberTable()
         migration = nil
+        history = ClusterHistory(awaitsRevision: awaitsRevision)
+        if awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 
     /// For a state that is being put together from a backup.

@@ -8,7 +8,7 @@ extension RegistryView {
     ) -> Int64 {
         var end = tail.end
         end.milliseconds = time / 1_000_000
-        let first = max(end.next, TopicEnd.floor(at: revision))
+        let first = max(end.next, TopicEnd.floor(at: revision, in: store))
         var leftOut = UInt64(first - end.next)
         end.next = first
         changes.reserveCapacity(changes.count + payloads.count + 1)

@@ -29,7 +29,7 @@ extension TopicCommand {
         if let known = TopicRecord(of: topic, in: registry.store) {
             record.first = known.first
         } else {
-            record.first = max(registry.deletedEnd, TopicEnd.floor(at: registry.revision))
+            record.first = max(registry.deletedEnd, TopicEnd.floor(at: registry.revision, in: registry.store))
         }
         return .done([.put(PutOperation(key: topic.recordKey, value: record.value))], .topic(.configured(isNew: isNew)))
     }

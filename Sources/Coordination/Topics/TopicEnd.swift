@@ -28,13 +28,36 @@ struct TopicEnd: Hashable, Sendable {
             || milliseconds >> 13 != end.milliseconds >> 13
     }
 
-    /// The lowest offset that can be assigned at this revision.
+    /// The key with the lowest offset of this history.
+    private static let floorKey = SystemKeyspace.prefix + Array("topic-floor".utf8)
+
+    /// The lowest offset that can be assigned at this revision. It is higher than all that earlier histories have assigned.
+    static func floor(at revision: Revision, in store: StoreView) -> Int64 {
+        guard revision.number >= CoordinationState.restoreRaiseMin else { return 1 }
+        return store.get(floorKey).map { Topic.offset(inKey: $0.value) } ?? floor(afterRestores: restores(revision))
+    }
+
+    /// The floor of a history that begins at this revision. Offsets start at the same time of day, beyond any floor of restores by 2⁴⁰.
     ///
-    /// A restore raises revisions by at least 2⁴⁰, and each revision adds at most 2¹⁰ messages.
-    /// So with 2⁵⁰ offsets for each restore, new offsets are higher than all that were assigned after the backup.
-    /// There is room for 8,191 restores; after those, offsets only continue.
-    static func floor(at revision: Revision) -> Int64 {
-        let restores = min(revision.number / CoordinationState.restoreRaiseMin, Int64(8_191))
-        return max(restores * CoordinationState.restoreRaiseMin * Int64(TopicLimits.messagesPerPublishMax), 1)
+    /// - Parameter store: its revision is raised already, see `CoordinationState.firstRaise(of:)`.
+    static func floor(from first: Revision, after store: StoreView) -> PutOperation {
+        var base: Int64 = 0
+        if let known = store.get(floorKey) {
+            base = max(Topic.offset(inKey: known.value), known.modified.number) - known.modified.number
+        } else if store.revision.number < CoordinationState.timedRevisionsMin {
+            base = floor(afterRestores: restores(store.revision) - 1)
+        }
+        var value: [UInt8] = []
+        value.appendBigEndian(min(base, 1 << 61) + min(first.number, 1 << 61))
+        return PutOperation(key: floorKey, value: value)
+    }
+
+    private static func restores(_ revision: Revision) -> Int64 {
+        min(revision.number / CoordinationState.restoreRaiseMin, 8_191)
+    }
+
+    /// Below feature level 5 a restore raises revisions by 2⁴⁰, and each revision adds at most 2¹⁰ messages.
+    private static func floor(afterRestores restores: Int64) -> Int64 {
+        max(restores * CoordinationState.restoreRaiseMin * Int64(TopicLimits.messagesPerPublishMax), 1)
     }
 }

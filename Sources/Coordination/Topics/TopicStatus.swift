@@ -18,7 +18,7 @@ public struct TopicStatus: Hashable, Sendable {
         let oldest = try? store.range(RangeQuery(topic.messages, limit: 1))
         let first = (oldest?.keyValues.first).map { TopicMessage($0, of: topic) }
         retention = tail.record.retention
-        next = max(end.next, TopicEnd.floor(at: store.revision))
+        next = max(end.next, TopicEnd.floor(at: store.revision, in: store))
         messages = oldest?.count ?? 0
         self.first = first?.offset ?? next
         bytes = end.bytes - (first?.bytesBefore ?? end.bytes)

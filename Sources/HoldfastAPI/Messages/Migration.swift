@@ -16,12 +16,18 @@ public struct MigrationApplyRequest: DescribedMessage {
     public var command: [UInt8] = []
     /// For a mirror: the cluster time of the source. The leader advances its own to it, so that reservations end on time after a takeover.
     public var sourceMilliseconds: UInt64 = 0
+    /// For a mirror's report: the history of the source, as in ``TimeResponse``.
+    public var sourceHistory: UInt64 = 0
+    /// For a mirror's report: the copy has every write that was acknowledged before this time of day.
+    public var completeUnixMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.MigrationApplyRequest"
     public static let fields: MessageFields<Self> = [
         .bytes(1, "command", \.command), .uint64(2, "source_milliseconds", \.sourceMilliseconds),
+        .uint64(3, "source_history", \.sourceHistory),
+        .uint64(4, "complete_unix_milliseconds", \.completeUnixMilliseconds),
     ]
 }
 
@@ -52,6 +58,8 @@ public struct MigrationResponse: DescribedMessage {
     public var sourceRevision: Int64 = 0
     /// The copy has every write that the source had acknowledged this long ago.
     public var lagMilliseconds: UInt64 = 0
+    /// The history from which the copy is; 0 if that is not known.
+    public var sourceHistory: UInt64 = 0
 
     public init() {}
 
@@ -60,7 +68,7 @@ public struct MigrationResponse: DescribedMessage {
         .header(\.header), .enumeration(2, "state", "holdfast.v1.MigrationResponse.State", \.state),
         .uint64(3, "source", \.source), .uint64(4, "attempt", \.attempt), .int64(5, "revision", \.revision),
         .bool(6, "mirror", \.mirror), .bytes(7, "prefix", \.prefix), .int64(8, "source_revision", \.sourceRevision),
-        .uint64(9, "lag_milliseconds", \.lagMilliseconds),
+        .uint64(9, "lag_milliseconds", \.lagMilliseconds), .uint64(10, "source_history", \.sourceHistory),
     ]
 }
 

@@ -112,9 +112,13 @@ public struct TimeResponse: DescribedMessage {
     public var header: ResponseHeader?
     /// Advances only while the cluster has a leader, and never goes back.
     public var milliseconds: UInt64 = 0
+    /// A random number that a new cluster gets, also by a restore. 0 until then, and below feature level 5.
+    public var history: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.TimeResponse"
-    public static let fields: MessageFields<Self> = [.header(\.header), .uint64(2, "milliseconds", \.milliseconds)]
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
+    ]
 }

@@ -74,6 +74,6 @@ public struct SurvivingState: Sendable {
         bytes.appendBigEndian(clusterID)
         bytes.appendBigEndian(last.position)
         bytes.appendBigEndian(term.number)
-        return try state.restored(from: SHA256.of(bytes), raisedBy: CoordinationState.restoreRaiseMin)
+        return try state.restored(from: SHA256.of(bytes), raisedBy: 0)
     }
 }

@@ -25,6 +25,8 @@ public enum Input: Sendable {
     case proceed
     /// Advances cluster time by this duration at once, as if all members had been paused. For tests of leases and other expiring data.
     case stoodStill(for: Duration)
+    /// The time of day in nanoseconds since 1970, less the monotonic clock, has changed. `random` may become the ID of the history.
+    case timeOfDay(offset: UInt64, random: UInt64)
     /// Give up leadership, and do not campaign for this duration.
     case stepDown(for: Duration)
     /// The member will stop soon: transfer leadership and accept no more requests.

@@ -152,10 +152,15 @@ extension ReplicaNode {
 
     /// On a leader: appends a command of its own. Returns the sequence number that identifies the entry, or nil if it could not be appended.
     mutating func proposeOwn(_ command: Command, _ effects: inout Effects) -> UInt64? {
-        let header = ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence)
         let bytes = command.encode()
+        return mayLog(bytes[...]) ? appendOwn(bytes, &effects) : nil
+    }
+
+    /// The same for an encoded command that all members are known to support.
+    mutating func appendOwn(_ bytes: [UInt8], _ effects: inout Effects) -> UInt64? {
+        let header = ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence)
         let payload = header.payload(with: bytes)
-        guard mayLog(bytes[...]), isExecutable(payload) else { return nil }
+        guard isExecutable(payload) else { return nil }
         nextSequence += 1
         let wanted = stepCore(.propose([Proposal(id: ProposalID(header.sequence), payload: payload)]), &effects)
         carryOut(wanted, &effects)

@@ -80,6 +80,7 @@ extension ReplicaNode {
             checkOwnRecord(&effects)
             keepRecorded(&effects)
             keepFeatureLevel(&effects)
+            keepTimeOfDay(&effects)
             keepPledge(&effects)
             keepLeases(&effects)
             if !state.alarms.raised.isEmpty || !raft.mayLead { applyAlarms(&effects) }
@@ -159,6 +160,8 @@ extension ReplicaNode {
         failLostWaiters(&effects)
         settleTransfers(after: change, &effects)
         effects.events.append(.leadershipChanged(change))
+        wallClock?.loggedEpoch = nil
+        keepTimeOfDay(&effects)
         if change.leader != nil {
             ledSince = ticks
             handOverHeld(&effects)

@@ -25,6 +25,7 @@ public struct ReplicaNode: Sendable {
     /// The machine's clock that includes suspensions, if the caller provides it.
     var boottime: Instant?
     var clock: ClusterClock
+    var wallClock: WallClock?
     var gate = PersistGate()
     var applying = ApplyQueue()
     /// Whether the state machine has applied only a part of the first entry in `applying`.
@@ -207,7 +208,12 @@ public struct ReplicaNode: Sendable {
             awaitedKnownStates.remove(member)
             consensus(.leaderConnectionRefused(member), &effects)
         case .proceed: break
-        case .stoodStill(let duration): clock.skip(duration)
+        case .stoodStill(let duration):
+            clock.skip(duration)
+            keepTimeOfDay(&effects)
+        case .timeOfDay(let offset, let random):
+            wallClock = WallClock(offset: offset, random: random, loggedEpoch: wallClock?.loggedEpoch)
+            keepTimeOfDay(&effects)
         case .stepDown(let duration): stepDown(for: duration, &effects)
         case .handOver: handOver(&effects)
         case .close: close(&effects)
@@ -224,7 +230,7 @@ public struct ReplicaNode: Sendable {
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
         case .received, .rejectedByPeer, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill,
-            .stepDown,
+            .timeOfDay, .stepDown,
             .handOver, .close:
             break
         }

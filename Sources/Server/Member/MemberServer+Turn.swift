@@ -15,6 +15,7 @@ extension MemberServer {
         if host.node == nil { advanceRecovery() }
         guard host.node != nil else { return }
         connectionThreads?.receive()
+        followTimeOfDay()
         host.drainInputs { step($0) }
         host.endTurn()
         backups?.collect()
@@ -24,6 +25,20 @@ extension MemberServer {
         sendCommitIndexes()
         backlog.endTurn()
         if host.memory.wantsMeasurement { measureMemory() }
+    }
+
+    /// In each turn, so that no entry gets a wrong date after the machine was suspended.
+    private func followTimeOfDay() {
+        func differs(_ offset: UInt64) -> Bool {
+            guard let timeOfDayOffset else { return true }
+            return Int64(bitPattern: offset &- timeOfDayOffset).magnitude > ReplicaNode.timeOfDayToleranceNanoseconds
+        }
+        guard differs(Clocks.realtime() &- loop.now.nanoseconds) else { return }
+        // The turn may only have been long.
+        let offset = Clocks.realtime() &- Clocks.monotonic()
+        guard differs(offset) else { return }
+        timeOfDayOffset = offset
+        step(.timeOfDay(offset: offset, random: SystemRandom.seed()))
     }
 
     /// Connections are written in the order of their first output. So responses leave before messages that only report the commit index.

@@ -63,6 +63,8 @@ final class MemberServer {
 
     /// Messages that are sent after this turn's responses.
     var commitIndexes: [PeerEnvelope] = []
+    /// The time of day less the monotonic clock, as the replica knows it.
+    var timeOfDayOffset: UInt64?
 
     var clientConnections = ClientConnections()
     var abuse = AbuseTracker()

@@ -128,7 +128,7 @@ extension MemberServer {
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
             text.single(
                 "holdfast_mirror_lag_seconds", .gauge, "Age of the writes that this mirror may lack.",
-                mirror.lagMilliseconds(at: node.clusterTime(at: loop.now)) / 1_000)
+                mirror.lagMilliseconds(at: node.clusterTime(at: loop.now), unixNanoseconds: Clocks.realtime()) / 1_000)
         }
         text.begin("holdfast_alarms", .gauge, "Active alarms, by member and type. Always 1.")
         for raised in node.state.alarms.raised {

@@ -149,7 +149,8 @@ extension MemberServer {
                 Finding(.warning, "a damaged file is being replaced. Keep the member running, and check its disk."))
         }
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
-            let seconds = mirror.lagMilliseconds(at: node.clusterTime(at: loop.now)) / 1_000
+            let seconds =
+                mirror.lagMilliseconds(at: node.clusterTime(at: loop.now), unixNanoseconds: Clocks.realtime()) / 1_000
             if seconds >= 60 {
                 report.problems.append(
                     Finding(.warning, "this mirror is \(seconds) s behind. Check that `holdfast mirror start` runs."))

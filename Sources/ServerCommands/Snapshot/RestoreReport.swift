@@ -16,7 +16,7 @@ struct RestoreReport {
         let revisions =
             options.keepsRevisions
             ? "revision \(revision) and its history are kept"
-            : "revision \(revision) was raised to \(restored.revision.number)"
+            : "revision \(revision) was raised to \(restored.revision.number), and goes on from the time of day"
         let leases =
             options.keepsLeases(of: stored.contents.source)
             ? "leases start with their full TTL (\(restored.leases.count) of them)" : "leases have expired"

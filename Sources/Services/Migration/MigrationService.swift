@@ -2,6 +2,7 @@ internal import Coordination
 internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
+internal import LinuxSystem
 internal import MVCC
 internal import Protobuf
 internal import Raft
@@ -56,13 +57,30 @@ final class MigrationService: Service {
                 "holdfast: the keys and their history exceed the member's memory limit; raise it, or compact the source"
             )
         }
-        let encoded = try member.authorised(.migration(command), call).encode()
+        let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
         member.submit(
             .write(command: encoded), call,
             .write { [unowned self] outcome throws(RequestError) in
-                if case .migration(let status) = try outcome.success() { respond(status, call) }
+                guard case .migration(let status) = try outcome.success() else { return }
+                respond(status, at: outcome.revision, call)
             })
+    }
+
+    private func addingDetails(of request: MigrationApplyRequest, to command: MigrationCommand) -> MigrationCommand {
+        guard case .step(let attempt, let number, .report(var report)) = command else { return command }
+        report.details = nil
+        if member.node?.state.hasCorrectedRules == true {
+            // The request may have waited, and the sender's clock may be ahead. The earlier time is true in both cases.
+            let now = Clocks.realtime() / 1_000_000
+            let own = now - min(now, UInt64(report.lagMilliseconds))
+            report.details = MirrorReport.Details(
+                sourceHistory: request.sourceHistory,
+                sourceMilliseconds: request.sourceMilliseconds <= Self.millisecondsMax ? request.sourceMilliseconds : 0,
+                completeUnixMilliseconds: request.completeUnixMilliseconds == 0
+                    ? own : min(own, request.completeUnixMilliseconds))
+        }
+        return .step(attempt: attempt, number: number, .report(report))
     }
 
     /// Reservations and quarantines of a mirrored cluster end at moments of its cluster time. A mirror has no leases that a jump could end.
@@ -81,9 +99,9 @@ final class MigrationService: Service {
         if case .copying(let copy) = member.node?.state.migration { copy.mirror } else { nil }
     }
 
-    private func respond(_ status: MigrationStatus, _ call: Call) {
+    private func respond(_ status: MigrationStatus, at revision: Revision? = nil, _ call: Call) {
         var response = MigrationResponse()
-        response.header = member.header()
+        response.header = member.header(revision)
         switch status {
         case .none: break
         case .copying(let source, let attempt, let complete):
@@ -92,7 +110,8 @@ final class MigrationService: Service {
             guard let mirror, let time = member.node?.clusterTime(at: member.loop.now) else { break }
             (response.mirror, response.prefix) = (true, mirror.report.prefix)
             response.sourceRevision = mirror.report.sourceRevision.number
-            response.lagMilliseconds = mirror.lagMilliseconds(at: time)
+            response.lagMilliseconds = mirror.lagMilliseconds(at: time, unixNanoseconds: Clocks.realtime())
+            response.sourceHistory = mirror.report.details?.sourceHistory ?? 0
         case .finished(let source, let revision):
             (response.state, response.source, response.revision) = (.finished, source, revision.number)
         }

@@ -31,6 +31,7 @@ final class OperationsService: Service {
             var response = TimeResponse()
             response.header = member.header()
             response.milliseconds = (member.node?.clusterTime(at: member.loop.now) ?? 0) / 1_000_000
+            response.history = member.node?.state.history.id ?? 0
             call.respond(response.encoded())
         }
     }

@@ -3,13 +3,16 @@
 import contextlib
 import json
 import re
+import time
 from pathlib import Path
 
 from harness import Cluster, Lab, Member, attempt, expect, run
 from harness.writer import Writer
 
-# A restore and --force-new-cluster raise the revision by at least this.
-REVISION_STEP = 1 << 40
+
+def microseconds() -> int:
+    """The time of day, from which the revisions of a new history go on."""
+    return time.time_ns() // 1000
 
 
 def etcdctl(member: Member) -> list[str]:
@@ -58,12 +61,14 @@ def check_rejections(lab: Lab, existing: Member, new: Member) -> None:
 
 
 def check_restored(new: Cluster, old_revision: int) -> None:
+    before = microseconds()
+    new.start()
     for member in new:
         expect(f"{member.name} has the keys, but not that of the lease",
                (member.get("key7"), count_keys(member), member.get("leased")), ("value7", 50, None))
     expect("the leases are gone", run(*etcdctl(new[0]), "lease", "list"), "found 0 leases\n")
     revision = new[0].revision()
-    expect("the revision is above all old ones", revision >= old_revision + REVISION_STEP)
+    expect("the revision is above all old ones", old_revision < before < revision < microseconds())
     for earlier in [old_revision, revision - 1]:
         for command in ["get", "watch"]:
             done = attempt(*etcdctl(new[0]), command, "key7", f"--rev={earlier}")
@@ -82,9 +87,10 @@ def check_survivor(cluster: Cluster) -> None:
     expect("the last write is read at the survivor", survivor.get("last"), "acknowledged")
     revision = survivor.revision()
     cluster.kill()
+    before = microseconds()
     survivor.start("--force-new-cluster")
     expect("the survivor has all keys", (survivor.get("last"), count_keys(survivor)), ("acknowledged", 50))
-    expect("its revision is above all old ones", survivor.revision() >= revision + REVISION_STEP)
+    expect("its revision is above all old ones", revision < before < survivor.revision() < microseconds())
     lost.launch().process.wait_for_output("peer rejected the connection.*a different cluster")
     added = cluster.add()
     run(*etcdctl(survivor), "member", "add", added.name, "--peer-urls", added.peer_url)
@@ -97,7 +103,7 @@ def test_restore_and_force_new_cluster(lab: Lab) -> None:
     old, new = lab.cluster(name="old").start(), lab.cluster(name="new")
     old_revision = save_under_load(lab, old)
     check_rejections(lab, old[0], new[0])
-    check_restored(new.restore("backup").start(), old_revision)
+    check_restored(new.restore("backup"), old_revision)
     expect("the old cluster is undisturbed", old[0].get("key7"), "value7")
     old.kill()
     expect("restored members stop cleanly", [member.stop() for member in new], [0, 0, 0])

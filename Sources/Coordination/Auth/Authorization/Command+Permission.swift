@@ -10,7 +10,8 @@ extension Command {
         case .policy(.reclaim(.registryHistory)), .policy(.reclaim(.clientIDs)), .policy(.reclaim(.expiredRequestIDs)):
             .membership
         case .compact, .migration, .policy: .administration
-        case .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .compactByItself:
+        case .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .checkpoint, .compareStates,
+            .compactByItself:
             .membership
         case .alarm(let change): change.isOwn ? .membership : .administration
         case .publish, .raiseFeatureLevel: .membership
@@ -39,7 +40,7 @@ extension Command {
         case .revokeLease(let lease): permitted(.attaches(lease))
         case .pledgeVote: true
         case .compact, .publish, .raiseFeatureLevel, .auth, .grantLease, .renewLeases, .expireLeases, .deferLeases,
-            .stamp,
+            .stamp, .timeOfDay,
             .checkpoint, .compareStates, .compactByItself, .alarm, .operation, .migration, .policy:
             true
         }
@@ -49,7 +50,8 @@ extension Command {
     public var mayHaveConditions: Bool {
         switch self {
         case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .registry: true
-        case .renewLeases, .expireLeases, .deferLeases, .stamp, .alarm, .compactByItself, .checkpoint, .compareStates,
+        case .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .alarm, .compactByItself, .checkpoint,
+            .compareStates,
             .publish, .raiseFeatureLevel, .pledgeVote, .operation, .conditional, .auth, .authorised, .migration,
             .policy, .attributed:
             false

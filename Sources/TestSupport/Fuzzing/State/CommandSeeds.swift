@@ -26,7 +26,7 @@ enum CommandSeeds {
         .deleteRange(DeleteRangeOperation(KeyRange(key: key, end: text("kf")), returnsPrevious: true)),
         .compact(Compaction(revision: Revision(3), physical: true)),
         .put(PutOperation(key: key, value: text("3"))),
-        .compactByItself(Compaction(revision: Revision(4))), .stamp,
+        .compactByItself(Compaction(revision: Revision(4))), .stamp, .timeOfDay(TimeOfDay(epoch: 1 << 60, random: 7)),
     ]
 
     private static let leases: [Command] = [

@@ -7,6 +7,7 @@ import os
 import pathlib
 import random
 import shutil
+import time
 
 from harness import attempt, encode, expect, rejection, run, skip
 
@@ -124,9 +125,10 @@ def from_etcd(lab, etcd):
     compare_status(lab, etcd, "etcd.db")
 
     os.symlink("etcd.db", "latest.db")
+    began = time.time() - 1
     member = restored(lab, "latest.db", "raised")
     compare("etcd's snapshot with raised revisions", member, expected)
-    expect("the revision is raised", member.revision(), expected["revision"] + 2**40)
+    expect("the revision is the time of day", began * 1e6 <= member.revision() <= time.time() * 1e6)
     expect("older revisions are compacted", "compacted" in rejection(member.keys, expected["revision"]))
     member.stop()
 

@@ -1,0 +1,38 @@
+internal import Coordination
+internal import Determinism
+internal import Raft
+
+/// Logs how cluster time relates to the time of day. That dates every entry, the same on all members.
+extension ReplicaNode {
+    /// What the owner has reported with ``Input/timeOfDay(offset:random:)``, and what this member has logged as the leader of this term.
+    struct WallClock: Sendable {
+        var offset: UInt64
+        var random: UInt64
+        var loggedEpoch: UInt64?
+    }
+
+    /// Smaller differences, in nanoseconds, are not logged.
+    public static let timeOfDayToleranceNanoseconds: UInt64 = 50_000_000
+
+    /// A new leader calls this before it appends any request: after a restore, the entry raises the revision.
+    mutating func keepTimeOfDay(_ effects: inout Effects) {
+        guard raft.facts.isLeader, mode == .serving, let wall = wallClock, knowsTimeOfDay else { return }
+        let epoch = now.nanoseconds &+ wall.offset &- clock.reading(at: now).nanoseconds
+        if let logged = wall.loggedEpoch {
+            let difference = Int64(bitPattern: epoch &- logged).magnitude
+            guard difference > Self.timeOfDayToleranceNanoseconds, !isDiskFull else { return }
+        }
+        let command = Command.timeOfDay(TimeOfDay(epoch: epoch, random: wall.random))
+        if appendOwn(command.encode(), &effects) != nil { wallClock?.loggedEpoch = epoch }
+    }
+
+    /// Whether every member knows the entry. A member that has just started may lead before it has applied the entry that shows it.
+    private var knowsTimeOfDay: Bool {
+        state.hasCorrectedRules
+            || raft.unappliedEntries.contains { entry in
+                let command = entry.payload.dropFirst(ProposalHeader.byteCount)
+                return entry.kind == .command
+                    && Command.featureLevelRaised(by: command) ?? 0 >= Command.correctedRulesLevel
+            }
+    }
+}

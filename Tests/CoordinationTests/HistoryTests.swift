@@ -1,0 +1,144 @@
+import Bytes
+import MVCC
+import Testing
+
+@testable import Coordination
+
+/// Restores and takeovers begin a history.
+@Suite struct HistoryTests {
+    typealias Log = LeaseTests.Log
+
+    /// 2027-01-15.
+    private static let day: UInt64 = 1_800_000_000
+    private let topic: Topic
+    private let queue: FencedLockQueue
+
+    init() throws { (topic, queue) = (try #require(Topic([1])), try #require(FencedLockQueue([1]))) }
+
+    private func begin(_ log: inout Log, atUnixSecond second: UInt64) throws {
+        let epoch = second * 1_000_000_000 &- max(log.state.time, log.seconds * 1_000_000_000)
+        try log.add(.timeOfDay(TimeOfDay(epoch: epoch, random: second)))
+    }
+
+    /// Goes through a snapshot, as the members do.
+    private func restore(_ backup: CoordinationState, atUnixSecond second: UInt64) throws -> Log {
+        var (encoder, decoder) = (
+            StateSnapshotEncoder(try backup.restored(from: SHA256.of([]), raisedBy: 0)), StateSnapshotDecoder()
+        )
+        while let piece = encoder.next(bytesMax: 1 << 20) { _ = decoder.add(piece) }
+        var log = Log(state: try #require(decoder.state))
+        try begin(&log, atUnixSecond: second)
+        return log
+    }
+
+    /// Uses each kind of number that must not repeat, and returns them.
+    private func numbers(_ log: inout Log) throws -> [Int64] {
+        let lease = log.state.leases.count + 1
+        _ = try log.grant(Int64(lease))
+        try log.add(.operation(.open))
+        try log.add(.registry(.topic(.configure(topic, TopicRetention())), nil))
+        try log.add(.registry(.topic(.publish(topic, [[1]])), nil))
+        let offset = try #require(TopicStatus(of: topic, in: log.state.view)).next
+        return [log.state.revision.number, Int64(log.state.leases.grants), Int64(log.state.operations.issued), offset]
+    }
+
+    @Test("each restore has higher numbers than all before, whichever of their backups it begins with")
+    func numbersRise() throws {
+        var log = Log()
+        var (last, backups, ids) = (try numbers(&log), [log.state], Set<UInt64>())
+        for (second, backup) in [0, 0, 1, 0, 3, 2].enumerated() {
+            log = try restore(backups[backup], atUnixSecond: Self.day + UInt64(second))
+            let next = try numbers(&log)
+            #expect(zip(last, next).allSatisfy { $0 < $1 && $1 < 1 << 53 }, "\(last), then \(next)")
+            #expect(ids.insert(log.state.history.id).inserted)
+            last = next
+            backups.append(log.state)
+        }
+    }
+
+    @Test("with a clock that is behind the backup, numbers still rise", arguments: [0, Self.day - 1, 9 * Self.day])
+    func wrongClock(second: UInt64) throws {
+        var log = try restore(CoordinationState(), atUnixSecond: Self.day)
+        let before = try numbers(&log)
+        log = try restore(log.state, atUnixSecond: second)
+        #expect(zip(before, try numbers(&log)).allSatisfy { $0 + 1 << 39 < $1 && $1 < 1 << 53 })
+    }
+
+    @Test("later leaders change neither the revision nor the ID")
+    func once() throws {
+        var log = try restore(CoordinationState(), atUnixSecond: Self.day)
+        let (revision, id) = (log.state.revision, log.state.history.id)
+        try begin(&log, atUnixSecond: Self.day + 9)
+        #expect(log.state.revision == revision && log.state.history.id == id)
+        #expect(log.state.history.unixNanoseconds(at: log.state.time) == (Self.day + 9) * 1_000_000_000)
+    }
+
+    /// At second 100 a lease holds a lock with a delay of 50 seconds, and a name with a quarantine as long. Another name is reserved for that time.
+    private func holding() throws -> ClaimLog {
+        var (claims, namespace) = (ClaimLog(), UniqueNamespace())
+        namespace.quarantineMilliseconds = 50_000
+        claims.log.seconds = 100
+        try claims.define("n", namespace)
+        _ = try claims.log.grant(1)
+        let request = FencedLockRequest(queue, .exclusive, lease: LeaseID(1), mayWait: true, delayMilliseconds: 50_000)
+        try claims.log.add(.registry(.hold(.acquire(request)), nil))
+        try claims.change(
+            claims.step("n/a", "ann", .claim(original: [97], .init(lease: LeaseID(1)), metadata: [])),
+            claims.step("n/b", "ann", .claim(original: [98], .init(milliseconds: 50_000), metadata: [])))
+        return claims
+    }
+
+    private func expectFree(from second: UInt64, _ claims: ClaimLog) throws {
+        var claims = claims
+        #expect(queue.delayedUntil(in: claims.log.state.view) == second * 1_000_000_000)
+        claims.log.seconds = second - 1
+        #expect(try claims.rejections(claims.step("n/a", "bob")).values.first == .quarantined)
+        #expect(try claims.rejections(claims.step("n/b", "bob")).values.first == .taken)
+        claims.log.seconds = second
+        #expect(try claims.rejections(claims.step("n/a", "bob"), claims.step("n/b", "bob")).isEmpty)
+    }
+
+    @Test("a restore ends leases with their delays and quarantines")
+    func restoreDelays() throws {
+        var claims = try holding()
+        claims.log = try restore(claims.log.state, atUnixSecond: Self.day)
+        try expectFree(from: 150, claims)
+    }
+
+    @Test(
+        "after a takeover delays have the time that they had left, although the second site's clock is ahead",
+        arguments: [false, true])
+    func takeoverDelays(leaseHasEnded: Bool) throws {
+        var claims = try holding()
+        if leaseHasEnded { try claims.log.add(.revokeLease(LeaseID(1))) }
+        let source = claims.log.state
+        let keys = try source.range(RangeQuery(.prefix(SystemKeyspace.prefix))).keyValues.sorted {
+            $0.modified < $1.modified
+        }
+        var report = MirrorReport(prefix: [], sourceRevision: source.revision, lagMilliseconds: 20)
+        report.details = .init(
+            sourceHistory: 1, sourceMilliseconds: 100_000, completeUnixMilliseconds: Self.day * 1_000)
+        var log = Log(seconds: 7_000)
+        try log.add(.raiseFeatureLevel(Command.correctedRulesLevel))
+        try begin(&log, atUnixSecond: Self.day)
+        try log.add(.migration(.claim(source: 1)))
+        let (attempt, versions) = (
+            log.state.appliedIndex, keys.enumerated().map { StoredVersion($1, order: UInt32($0)) }
+        )
+        let steps: [MigrationStep] = [
+            .report(report), .restart(compacted: source.revision), .mirror(versions, completing: source.revision),
+        ]
+        for (number, step) in steps.enumerated() {
+            try log.add(.migration(.step(attempt: attempt, number: UInt64(number + 1), step)))
+        }
+        guard case .copying(let copy) = log.state.migration else { throw Log.NotUnderstood() }
+        // Cluster time has stood still for this minute.
+        #expect(
+            copy.mirror?.lagMilliseconds(at: log.state.time, unixNanoseconds: (Self.day + 60) * 1_000_000_000) == 60_000
+        )
+        try log.add(.migration(.takeOver(source: 1)))
+        #expect(log.state.revision.number == Int64(Self.day) * 1_000_000)
+        claims.log = log
+        try expectFree(from: 7_050, claims)
+    }
+}
