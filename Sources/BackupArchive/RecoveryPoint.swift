@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 public import Bytes
 public import Coordination
 internal import LinuxSystem
@@ -51,6 +55,10 @@ public struct RecoveryPoint: Sendable {
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {
         let start = try ArchiveError.translating { try ArchiveFolder.read(File.open(range.path, .read)) }
         var replay = Replay(state: start.state, target: target)
+        // The name of the backup is by the member's clock, and its entries are dated by the leader's.
+        guard !replay.isPast(start.state.history.unixNanoseconds(at: start.state.time) ?? 0) else {
+            throw ArchiveError("\(range.path): it has writes from after this moment")
+        }
         if !replay.isAtRevision {
             try range.folder.chunks(after: start.state.appliedIndex) { chunk throws(ArchiveError) in
                 do throws(ArchiveError) { return try replay.apply(chunk) } catch {
@@ -78,19 +86,28 @@ private struct Replay {
     /// Returns whether further chunks are needed.
     mutating func apply(_ chunk: LogChunk) throws(ArchiveError) -> Bool {
         for entry in chunk.entries where entry.index.position > state.appliedIndex {
-            if found == nil, isPast(chunk.unixNanoseconds(of: entry)) { found = state }
+            if found == nil, isPast(date(of: entry, in: chunk)) { found = state }
             try apply(entry)
             if found == nil, isAtRevision { found = state }
         }
         guard state.hash == chunk.hash else {
             throw ArchiveError("the log up to index \(chunk.lastIndex) does not give the state that the member had")
         }
-        if found == nil, isPast(chunk.unixNanoseconds) { found = state }
+        // A member that catches up writes chunks long after the time of their entries.
+        if found == nil, chunk.entries.isEmpty, isPast(chunk.unixNanoseconds) { found = state }
         while !state.sweep(budget: 1 << 16) {}
         return found == nil
     }
 
-    private func isPast(_ unixNanoseconds: UInt64) -> Bool {
+    /// When the leader appended the entry. Below feature level 5 the log does not say it.
+    private func date(of entry: Entry, in chunk: LogChunk) -> UInt64 {
+        #if Mutations
+            if hasMutation(.datesEntriesByTheirChunk) { return chunk.unixNanoseconds(of: entry) }
+        #endif
+        return state.history.unixNanoseconds(at: entry.stamp.nanoseconds) ?? chunk.unixNanoseconds(of: entry)
+    }
+
+    func isPast(_ unixNanoseconds: UInt64) -> Bool {
         guard case .time(let milliseconds) = target else { return false }
         return Int64(unixNanoseconds / 1_000_000) > milliseconds
     }

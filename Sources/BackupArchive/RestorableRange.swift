@@ -1,6 +1,7 @@
 internal import Coordination
 internal import LinuxSystem
 internal import MVCC
+internal import Raft
 
 /// A backup, and how far the log continues it towards the next one.
 public struct RestorableRange: Hashable, Sendable {
@@ -42,7 +43,8 @@ public struct RestorableRange: Hashable, Sendable {
         (clusterID, revision) = (reader.header?.clusterID, reader.header?.revision.number)
         var (lastRevision, lastTime, reachesNext) = (revision, lastUnixMilliseconds, false)
         try folder.chunks(after: backup.index) { chunk in
-            (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(chunk.unixNanoseconds / 1_000_000)))
+            let time = chunk.entries.last.map(chunk.unixNanoseconds(of:)) ?? chunk.unixNanoseconds
+            (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(time / 1_000_000)))
             reachesNext = next.map { chunk.lastIndex >= $0.index && lastTime >= $0.unixSeconds * 1_000 } ?? false
             return !reachesNext
         }

@@ -93,6 +93,13 @@ private final class Archiver {
         _ = try fill()
         #expect(member.folder.path == member.path + "/___m_1-ab")
         #expect(member.restorable == Array(2...20) && member.rebuild(.revision(22)) == nil)
+        // Entries that are not in the log yet may be from before this moment, until a chunk without any shows that there are none.
+        #expect(member.rebuild(.time((Archiver.start + 20) * 1_000 + 250)) == nil)
+        let last = member.states[20]
+        try member.put(0) { chunk in
+            (chunk.lastIndex, chunk.revision, chunk.hash) = (20, last.revision.number, last.hash)
+            chunk.unixNanoseconds = UInt64(Archiver.start + 20) * 1_000_000_000 + 900_000_000
+        }
         for second in 0...21 {
             let found = member.rebuild(.time((Archiver.start + Int64(second)) * 1_000 + 250))
             #expect(found == ((2...20).contains(second) ? second : nil))

@@ -48,6 +48,7 @@ final class ScheduledBackups {
     private var chunkBytes = 0
     private var backlogBytes = 0
     private var idleSeconds = 0
+    private var isConfirming = false
     private var beginsFile = false
 
     @_optimize(none)
@@ -74,7 +75,7 @@ final class ScheduledBackups {
         let members = node.raft.configuration.members.sorted()
         schedule.place = (members.firstIndex(of: member.id) ?? 0, max(members.count, 1))
         idleSeconds += 1
-        if chunk?.entries.isEmpty == false || idleSeconds >= Self.idleSeconds { writeChunk() }
+        if chunk?.entries.isEmpty == false { writeChunk() } else if idleSeconds >= Self.idleSeconds { confirmIdle() }
         guard phase == .idle, node.raft.leader != nil, node.state.appliedIndex > 0, !node.state.isApplying,
             !node.state.isMigrating,
             !node.state.alarms.isCorrupt(member.id.rawValue), schedule.isDue(at: Self.unixSeconds)
@@ -105,6 +106,7 @@ final class ScheduledBackups {
     @_optimize(none)
     func stop() {
         writeChunk()
+        if member.host.node?.raft.configuration.members == [member.id] { writeChunk(idleAt: Clocks.realtime()) }
         shared.isStopping.store(true, ordering: .relaxed)
         for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
         guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
@@ -123,18 +125,28 @@ final class ScheduledBackups {
         chunk?.lastIndex = index
     }
 
-    private func writeChunk() {
-        guard var full = chunk, let node = member.host.node else { return }
+    /// A member that is cut off, was paused or is catching up does not know that nothing has happened. A linearizable read shows it.
+    private func confirmIdle() {
+        guard !isConfirming, chunk != nil else { return }
+        isConfirming = true
+        member.host.submit(.read) { [weak self, time = Clocks.realtime()] reply in
+            self?.isConfirming = false
+            guard case .readable = reply else { return }
+            self?.collect()
+            self?.writeChunk(idleAt: time)
+        }
+    }
+
+    /// - Parameter idleAt: a time before which every write is collected. Without it, only a chunk with entries is written.
+    private func writeChunk(idleAt: UInt64? = nil) {
+        guard var full = chunk, let node = member.host.node, !shared.isStopping.load(ordering: .relaxed) else { return }
+        var time = Clocks.realtime()
         if full.entries.isEmpty {
-            // A member that is cut off or catching up does not know that nothing has happened.
-            guard node.raft.leader != nil, node.appliedIndex >= node.raft.commitIndex,
-                node.state.appliedIndex == full.lastIndex
-            else {
-                return
-            }
+            guard let idleAt, node.state.appliedIndex == full.lastIndex else { return }
+            time = idleAt
             (full.hash, full.revision) = (node.state.hash, node.state.revision.number)
         }
-        (full.unixNanoseconds, full.clusterTime) = (Clocks.realtime(), node.clusterTime(at: member.loop.readClock()))
+        (full.unixNanoseconds, full.clusterTime) = (time, node.clusterTime(at: member.loop.readClock()))
         let bytes = chunkBytes + 4_096
         guard backlogBytes < min(Self.backlogBytesMax, member.host.memory.limit / 16), bytes < LogChunk.bodyBytesMax
         else {
@@ -143,7 +155,8 @@ final class ScheduledBackups {
         let beginsFile = self.beginsFile
         if !full.entries.isEmpty { self.beginsFile = false }
         beginCollecting(after: full.lastIndex)
-        (backlogBytes, idleSeconds) = (backlogBytes + bytes, 0)
+        // Only a later chunk shows that these entries are the last ones up to now.
+        (backlogBytes, idleSeconds) = (backlogBytes + bytes, full.entries.isEmpty ? 0 : Self.idleSeconds)
         submit(to: logThread) { [shared, full, space = space(for: node.state)] in
             Result { () throws(ArchiveError) in
                 try shared.appender.withLock { appender throws(ArchiveError) in
