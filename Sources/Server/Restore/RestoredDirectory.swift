@@ -25,7 +25,8 @@ package enum RestoredDirectory {
 
     @_optimize(none)
     package static func make(
-        at path: String, with state: CoordinationState, member: MemberID, settings: ServerSettings
+        at path: String, with state: CoordinationState, member: MemberID, settings: ServerSettings,
+        limits: MemberLimits = MemberLimits()
     ) throws(SnapshotError) {
         let (parentPath, name) = split(path)
         guard !name.isEmpty, name != ".", name != ".." else {
@@ -43,7 +44,7 @@ package enum RestoredDirectory {
                 let origin = MemberIdentity(
                     clusterID: cluster.clusterID, member: member, way: .bootstrapping,
                     configuration: cluster.configuration)
-                try fill(directory, with: state, as: origin, settings)
+                try fill(directory, with: state, as: origin, settings, limits: limits)
                 try SnapshotError.translating { () throws(SystemError) in
                     // With this file the directory defines the member, whatever the flags of its first start are.
                     try origin.write(in: try parent.createDirectory(temporary))
@@ -76,9 +77,10 @@ package enum RestoredDirectory {
     /// Creates a log in an empty directory that starts with this state.
     static func fill(
         _ directory: consuming Directory, with state: CoordinationState, as origin: MemberIdentity,
-        _ settings: ServerSettings
+        _ settings: ServerSettings, limits: MemberLimits = MemberLimits()
     ) throws(SnapshotError) {
-        let options = MemberServer.storageOptions(settings, freeBytes: (try? directory.freeBytes()) ?? .max)
+        var options = MemberServer.storageOptions(settings, freeBytes: (try? directory.freeBytes()) ?? .max)
+        limits.storage(&options)
         let identity = Identity(clusterID: origin.clusterID, memberID: origin.member, storeID: SystemRandom.seed())
         let executor = DiskExecutor(directory)
         var bootstrapping = InitialLogBuilder(

@@ -1,9 +1,13 @@
 package import BackupArchive
+package import Coordination
 package import EtcdFiles
 internal import LinuxSystem
+package import Raft
+package import ServerConfiguration
 
 /// What a path of `snapshot status` or `snapshot restore` holds: a backup, a snapshot of etcd, or the data of a stopped etcd member.
 package struct StoredBackup {
+    private let path: String
     package let contents: BackupFile
     /// The end of the member's log, if the path is in a data directory of etcd.
     package private(set) var log: WALTail?
@@ -14,6 +18,7 @@ package struct StoredBackup {
 
     /// Rebuilds a moment from a directory of scheduled backups.
     package init(_ directory: String, at target: RecoveryPoint.Target) throws(SnapshotError) {
+        path = directory
         do throws(ArchiveError) {
             let point = try RecoveryPoint.rebuild(target, from: directory)
             (contents, self.point) = (BackupFile(point.state, clusterID: point.clusterID, digest: point.digest), point)
@@ -27,6 +32,7 @@ package struct StoredBackup {
     /// - Parameter path: a file, a data directory of etcd, or the file `member/snap/db` in one.
     @_optimize(none)
     package init(_ path: String, _ options: BackupFile.Options = BackupFile.Options()) throws(SnapshotError) {
+        self.path = path
         let isDirectory = (try? Directory.open(path)) != nil
         let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path
         if isDirectory, (try? Directory.open("\(path)/member/snap")) == nil {
@@ -69,6 +75,47 @@ package struct StoredBackup {
                 "\(filePath): it has the entries up to \(contents.consistentIndex), but the member's log has them up to "
                     + "\(log.lastIndexWithData), so it may lack acknowledged writes. \(Self.remedy)")
         }
+    }
+
+    /// How revisions and leases go on.
+    package enum Continuation: Equatable {
+        case sameRevision
+        case newHistory(raisedBy: Int64, keepsLeases: Bool)
+    }
+
+    /// Creates the data directory of one member of a new cluster, and returns its state.
+    @_optimize(none)
+    @discardableResult
+    package func restore(
+        _ continuation: Continuation, as member: MemberID, _ settings: ServerSettings,
+        limits: MemberLimits = MemberLimits()
+    )
+        throws(SnapshotError) -> CoordinationState
+    {
+        // Members of the old and the new cluster recognize each other only by the cluster ID.
+        guard contents.clusterID != settings.initialCluster.clusterID else {
+            throw SnapshotError(
+                "--initial-cluster and --initial-cluster-token are the same as in the cluster that was backed up; use another --initial-cluster-token"
+            )
+        }
+        let state: CoordinationState
+        do throws(CoordinationState.RestoreError) {
+            switch continuation {
+            case .sameRevision: state = try contents.state.restoredAtSameRevision(from: contents.stateDigest)
+            case .newHistory(let raise, let keepsLeases):
+                state = try contents.state.restored(
+                    from: contents.stateDigest, raisedBy: raise, keepingLeases: keepsLeases)
+            }
+        } catch {
+            throw SnapshotError("\(path): its revision cannot be raised by that much")
+        }
+        do throws(SnapshotError) {
+            try RestoredDirectory.make(
+                at: settings.dataDirectory, with: state, member: member, settings: settings, limits: limits)
+        } catch {
+            throw SnapshotError("\(path) cannot be restored: \(error.message)")
+        }
+        return state
     }
 
     /// etcd writes its database up to 100 ms after it has acknowledged a write.

@@ -63,7 +63,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 Run it for each member with the same FILE, flags and --initial-cluster, and start each member with
                 `holdfast serve` and the same --name, --data-dir and --initial-… flags.
 
-                Revisions rise by 2^40, so that clients never see a lower revision than before, and older ones are compacted.
+                Revisions go on from the microseconds since 1970, so that none is used twice, and older ones are compacted.
                 Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
                 Request IDs that were used after the backup may be used again.
                 """,
@@ -145,34 +145,15 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let reading = BackupFile.Options(
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
         let stored = if let target { try StoredBackup(file, at: target) } else { try StoredBackup(file, reading) }
-        // Members of the old and the new cluster recognize each other only by the cluster ID.
-        guard stored.contents.clusterID != settings.initialCluster.clusterID else {
-            throw SnapshotError(
-                "--initial-cluster and --initial-cluster-token are the same as in the cluster that was backed up; use another --initial-cluster-token"
-            )
-        }
-        let state = try restoredState(of: stored.contents)
-        do throws(SnapshotError) {
-            try RestoredDirectory.make(at: settings.dataDirectory, with: state, member: member, settings: settings)
-        } catch {
-            throw SnapshotError("\(file) cannot be restored: \(error.message)")
-        }
+        let continuation: StoredBackup.Continuation =
+            keepsRevisions
+            ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
+        let state = try stored.restore(continuation, as: member, settings)
         let report = RestoreReport(stored: stored, restored: state, options: self)
         return """
             restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \
             \(String(settings.initialCluster.clusterID, radix: 16)) into \(settings.dataDirectory): \(report.summary)
 
             """ + report.notes.map { "note: \($0)\n" }.joined()
-    }
-
-    private func restoredState(of backup: BackupFile) throws(SnapshotError) -> CoordinationState {
-        do throws(CoordinationState.RestoreError) {
-            return keepsRevisions
-                ? try backup.state.restoredAtSameRevision(from: backup.stateDigest)
-                : try backup.state.restored(
-                    from: backup.stateDigest, raisedBy: raise, keepingLeases: keepsLeases(of: backup.source))
-        } catch {
-            throw SnapshotError("\(file): its revision cannot be raised by that much")
-        }
     }
 }
