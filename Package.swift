@@ -146,10 +146,17 @@ let shells: [Target] = [
         ]),
     module("HoldfastFoundation", ["Holdfast"]),
     module(
+        "Mirroring",
+        [
+            "Coordination", "EtcdAPI", "Holdfast", "HoldfastAPI", "LinuxSystem", "LiveMigration", "MVCC", "Protobuf",
+            mutations,
+        ]
+    ).optimisedForSize,
+    module(
         "ClientCommands",
         [
             "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-            "EtcdFiles", "LiveMigration", "MVCC", "Observability", "Arguments",
+            "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments",
         ]
     )
     .optimisedForSize,

@@ -8,15 +8,16 @@ package struct VersionBatch {
 
     package private(set) var versions: [StoredVersion] = []
     private var bytes = 0
+    private let bytesMax: Int
 
-    package init() {}
+    package init(bytesMax: Int? = nil) { self.bytesMax = bytesMax ?? Attempt.stepBytes }
 
     /// Returns the earlier versions if this one does not fit into the same step.
     package mutating func add(_ version: StoredVersion) -> [StoredVersion]? {
         let size = Self.overheadBytes + version.keyValue.key.count + version.keyValue.value.count
-        let isFull = versions.count == MigrationStep.versionsMax || bytes + size > Attempt.stepBytes
+        let isFull = versions.count == MigrationStep.versionsMax || bytes + size > bytesMax
         let full = isFull && !versions.isEmpty ? versions : nil
-        if full != nil { self = VersionBatch() }
+        if full != nil { self = VersionBatch(bytesMax: bytesMax) }
         versions.append(version)
         bytes += size
         return full

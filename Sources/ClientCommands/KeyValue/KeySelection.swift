@@ -29,14 +29,3 @@ struct KeySelection: Hashable, Sendable {
     /// The key and range end for etcd's requests.
     var bounds: (key: [UInt8], end: [UInt8]) { range.bounds }
 }
-
-extension KeyRange {
-    /// The key and range end for etcd's requests.
-    var bounds: (key: [UInt8], end: [UInt8]) {
-        switch form {
-        case .key(let key): (key.bytes, [])
-        case .range(let keys): (keys.lowerBound.bytes, keys.upperBound.bytes)
-        case .from(let key): (key.bytes, [0])
-        }
-    }
-}

@@ -5,6 +5,7 @@ internal import Holdfast
 internal import HoldfastAPI
 internal import LiveMigration
 internal import MVCC
+internal import Mirroring
 internal import Protobuf
 
 /// The etcd of a migration, through its v3 API.
@@ -207,14 +208,5 @@ struct EtcdSource: MigrationSource {
             }
             return changes
         }
-    }
-}
-
-extension MVCC.KeyValue {
-    init(_ event: WatchEvent) {
-        self.init(key: event.key.bytes, modified: MVCC.Revision(event.revision.number))
-        guard case .put(let pair, _) = event else { return }
-        (value, created, version) = (pair.value.bytes, MVCC.Revision(pair.created.number), pair.version)
-        lease = MVCC.LeaseID(pair.lease?.number ?? 0)
     }
 }

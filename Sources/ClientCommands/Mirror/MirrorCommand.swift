@@ -1,8 +1,7 @@
-internal import Coordination
-internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 internal import JSON
+internal import Mirroring
 
 /// `mirror`: keeps a second site up to date, and makes it take over.
 struct MirrorCommand: ClientCommand {
@@ -86,52 +85,28 @@ struct MirrorCommand: ClientCommand {
         var other = context
         other.options = try await destination.options(context)
         try await other.withClient { target in
+            let site = SecondSite(target)
             switch goal {
             case .start(let prefix):
+                let observer = MirrorObserver(note: { context.note($0) }, showProgress: { context.showProgress($0) })
                 try await context.withClient(of: sourceEndpoints) { source in
-                    try await context.interruption.cancelling { try await follow(source, target, prefix, context) }
+                    try await context.interruption.cancelling {
+                        try await site.follow(source, prefix: prefix, observer)
+                    }
                 }
-            case .status: try show(try await mirror(at: target), context)
-            case .takeOver(let isForced): try await takeOver(target, isForced: isForced, context)
+            case .status: try show(try await site.status(), context)
+            case .takeOver(let isForced) where sourceEndpoints == nil:
+                try show(try await site.takeOver(from: nil, isForced: isForced), context)
+            case .takeOver(let isForced):
+                try await context.withClient(of: sourceEndpoints) { source in
+                    try show(try await site.takeOver(from: source, isForced: isForced), context)
+                }
             case .drop:
-                let attempt = try await target.apply(.claim(source: try await mirror(at: target).source)).attempt
-                _ = try await target.apply(.step(attempt: attempt, number: 1, .abort))
+                try await site.drop()
                 try context.write(Lines("The copy is deleted, and the second site serves clients."))
             }
         }
         return .done
-    }
-
-    private func follow(
-        _ source: HoldfastClient, _ target: HoldfastClient, _ prefix: [UInt8], _ context: CommandContext
-    ) async throws {
-        var lastProblem = ""
-        while true {
-            do {
-                try await MirrorCopy(from: source, to: target, prefix: prefix, context).run()
-            } catch let error as HoldfastError {
-                if error.code == .staleToken {
-                    throw CommandError("the second site has taken over, or another `holdfast mirror` has claimed it")
-                }
-                if error.code == .unsupported { throw CommandError("--to is etcd, or an older release of Holdfast") }
-                guard error.kind == .unavailable || error.code == .compacted else { throw error }
-                if error.message != lastProblem { context.note("trying again: \(error.message)") }
-                lastProblem = error.message
-            }
-            try await Task.sleep(for: .milliseconds(500))
-        }
-    }
-
-    private func mirror(at target: HoldfastClient) async throws -> MigrationResponse {
-        let status: MigrationResponse = try await target.ask(.migrationStatus, MigrationStatusRequest())
-        guard status.state != .finished else {
-            throw CommandError(
-                "the cluster at --to serves clients: it took over after revision \(status.revision) of the first site")
-        }
-        guard status.mirror else {
-            throw CommandError("the cluster at --to is not a mirror: begin with `holdfast mirror start`")
-        }
-        return status
     }
 
     private func show(_ status: MigrationResponse, _ context: CommandContext) throws(OutputClosed) {
@@ -152,51 +127,22 @@ struct MirrorCommand: ClientCommand {
             ]), table: TextTable(["revision", "behind", "lag"], [["\(status.revision)", "\(behind)", lag]]))
     }
 
-    private func takeOver(_ target: HoldfastClient, isForced: Bool, _ context: CommandContext) async throws {
-        let source = try await mirror(at: target).source
-        let first = try await askFirstSite(context)
-        if let first, !isForced {
-            let text =
-                first.clusterID == source || first.clusterID == 0
-                ? "the first site responds" : "another cluster responds at --from"
-            throw CommandError(
-                "\(text), and two sites that accept writes would give one lock to two clients. Stop it first, or use --force.\nNothing was changed."
-            )
-        }
-        // Read last, so that the lag counts the time that the first site was asked for.
-        let before = try await mirror(at: target)
-        let done = try await target.apply(.takeOver(source: source))
-        let known = max(before.sourceRevision, first?.clusterID == source ? first?.revision ?? 0 : 0)
-        let (lost, lag) = (max(0, known - done.revision), DurationText.go(.milliseconds(before.lagMilliseconds)))
-        let raised = done.revision + CoordinationState.restoreRaiseMin
+    private func show(_ done: SecondSite.Takeover, _ context: CommandContext) throws(OutputClosed) {
+        let (lost, lag) = (done.knownLostRevisions, DurationText.go(.milliseconds(done.lagMilliseconds)))
         var lines = Lines(
-            "The second site serves clients, from revision \(raised) on. All leases have ended.",
-            "Kept: every write up to revision \(done.revision) of the first site, which includes all that are older than \(lag).",
+            "The second site serves clients, from revision \(done.revision) on. All leases have ended.",
+            "Kept: every write up to revision \(done.keptThrough) of the first site, which includes all that are older than \(lag).",
             "Lost: every write after that revision. The first site was last seen \(lost) revisions ahead, and may have gone on."
         )
-        if first != nil { lines.add("The first site still responds: stop it now.") }
+        if done.doesFirstSiteRespond { lines.add("The first site still responds: stop it now.") }
         try context.show(
             lines,
             json: .members([
-                "revision": .number(raised), "kept_through": .number(done.revision),
-                "known_lost_revisions": .number(lost),
-                "lag_milliseconds": .unsigned(before.lagMilliseconds),
+                "revision": .number(done.revision), "kept_through": .number(done.keptThrough),
+                "known_lost_revisions": .number(lost), "lag_milliseconds": .unsigned(done.lagMilliseconds),
             ]),
             table: TextTable(
-                ["revision", "kept through", "known lost", "lag"], [["\(raised)", "\(done.revision)", "\(lost)", lag]]))
-    }
-
-    /// The header of the first site's status; an empty one if it rejects this client; nil if no member responds.
-    private func askFirstSite(_ context: CommandContext) async throws -> ResponseHeader? {
-        guard let sourceEndpoints else { return nil }
-        return try await context.withClient(of: sourceEndpoints) { source in
-            do throws(HoldfastError) {
-                let status: StatusResponse = try await source.ask(.status, StatusRequest())
-                return status.header ?? ResponseHeader()
-            } catch {
-                guard error.kind != .cancelled else { throw error }
-                return error.code == .unavailable && !error.message.contains("TLS") ? nil : ResponseHeader()
-            }
-        }
+                ["revision", "kept through", "known lost", "lag"],
+                [["\(done.revision)", "\(done.keptThrough)", "\(lost)", lag]]))
     }
 }

@@ -29,6 +29,9 @@ public struct KeyRange: Hashable, Sendable {
     public static func from(_ key: Key) -> Self { Self(start: key.bytes.isEmpty ? [0] : key.bytes, end: [0]) }
 
     public static let all = Self(start: [0], end: [0])
+
+    /// The key and range end for etcd's requests.
+    package var bounds: (key: [UInt8], end: [UInt8]) { (start, end) }
 }
 
 extension KeyRange {

@@ -6,7 +6,8 @@ enum AmbientCheck {
         ".randomElement()", ".random()", "Task.sleep", "DispatchQueue",
     ]
     private static let simulated: Set = [
-        "Holdfast", "ClientCore", "Services", "Server", "Reactor", "Transport", "BackupArchive", "Workloads",
+        "Holdfast", "ClientCore", "Services", "Server", "Reactor", "Transport", "BackupArchive", "Mirroring",
+        "Workloads",
     ]
     /// The one place that waits in real time.
     private static let clock = "Sources/Holdfast/Client/HoldfastClock.swift"

@@ -1,7 +1,12 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
+internal import LinuxSystem
 internal import LiveMigration
 internal import MVCC
 internal import Protobuf
@@ -15,25 +20,36 @@ final class MirrorCopy {
 
     private let source: HoldfastClient
     private let target: HoldfastClient
+    private let clock = HoldfastClock()
     private let prefix: [UInt8]
-    private let context: CommandContext
+    private let observer: MirrorObserver
 
     private var sourceID: UInt64 = 0
     private var attempt: UInt64 = 0
     private var steps: UInt64 = 0
     /// The second site has every change up to this revision.
     private var complete = MVCC.Revision.zero
-    private var batch = VersionBatch()
+    private let emptyBatch: VersionBatch
+    private var batch: VersionBatch
     /// The revision and the order of the last version in `batch`.
     private var last = (revision: MVCC.Revision.zero, order: UInt32(0))
     /// A revision of the first site, and the time before it was read.
-    private var goal = (revision: MVCC.Revision.zero, time: ContinuousClock.now)
+    private var goal = (revision: MVCC.Revision.zero, time: HoldfastClock().now)
     /// The second site has every write that was acknowledged before this time.
-    private var caughtUpAt = ContinuousClock.now
+    private var caughtUpAt = HoldfastClock().now
+    /// The history from which the copy is; 0 if the first site has no ID for it.
+    private var history: UInt64 = 0
     private var sourceMilliseconds: UInt64 = 0
+    /// False for etcd.
+    private var sourceTellsTime = true
 
-    init(from source: HoldfastClient, to target: HoldfastClient, prefix: [UInt8], _ context: CommandContext) {
-        (self.source, self.target, self.prefix, self.context) = (source, target, prefix, context)
+    init(
+        from source: HoldfastClient, to target: HoldfastClient, prefix: [UInt8], stepBytes: Int?,
+        _ observer: MirrorObserver
+    ) {
+        emptyBatch = VersionBatch(bytesMax: stepBytes)
+        batch = emptyBatch
+        (self.source, self.target, self.prefix, self.observer) = (source, target, prefix, observer)
     }
 
     /// The registries come first: their history is short, and they must be read before it is gone.
@@ -45,7 +61,7 @@ final class MirrorCopy {
     func run() async throws {
         try await claim()
         if try await mayContinue() {
-            context.note("continuing after revision \(complete.number)")
+            observer.note("continuing after revision \(complete.number)")
         } else {
             try await copyAll()
         }
@@ -56,22 +72,47 @@ final class MirrorCopy {
         sourceID = try await position().cluster
         let status: MigrationResponse = try await target.ask(.migrationStatus, MigrationStatusRequest())
         guard status.state != .finished else {
-            throw CommandError("the second site serves clients: it has taken over, or was migrated to")
+            throw MirrorError("the second site serves clients: it has taken over, or was migrated to")
         }
         if status.state == .copying, status.mirror ? status.prefix != prefix : status.revision > 0 {
-            throw CommandError("the second site has a copy of other keys: drop it with `holdfast mirror drop`")
+            throw MirrorError("the second site has a copy of other keys: drop it with `holdfast mirror drop`")
         }
+        let claimedAt = clock.now
         let claimed = try await target.apply(.claim(source: sourceID))
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
+        if complete > .zero { history = claimed.sourceHistory }
         if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }
-        caughtUpAt = .now - .milliseconds(claimed.lagMilliseconds)
-        goal.time = .now
+        caughtUpAt = claimedAt.advanced(by: .zero - .milliseconds(claimed.lagMilliseconds))
+        goal.time = clock.now
         goal.revision = try await position().revision
+        try await checkHistory()
         guard goal.revision >= complete else { throw Self.sourceWentBack }
-        if let time: TimeResponse = try? await source.ask(.operationsTime, TimeRequest()) {
-            sourceMilliseconds = time.milliseconds
-        }
         try await report()
+    }
+
+    /// A first site that was rebuilt with its usual flags has the same cluster ID, and soon the same revisions.
+    /// Call this after anything is read from it, and before that is sent to the second site.
+    private func checkHistory() async throws {
+        guard sourceTellsTime else { return }
+        var time = TimeResponse()
+        do throws(HoldfastError) {
+            time = try await source.ask(.operationsTime, TimeRequest())
+        } catch {
+            guard error.code == .unsupported else { throw error }
+            sourceTellsTime = false
+        }
+        sourceMilliseconds = time.milliseconds
+        if history == 0 { history = time.history }
+        guard time.history != history else { return }
+        #if Mutations
+            if hasMutation(.mirrorIgnoresHistory) { return }
+        #endif
+        guard time.history != 0 || !sourceTellsTime else {
+            throw HoldfastError(.unavailable, .notApplied, "the first site does not name its history yet")
+        }
+        throw MirrorError(
+            "the first site was rebuilt: its data does not continue that of its mirror. Take over, or drop the copy with `holdfast mirror drop`"
+        )
     }
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
@@ -79,10 +120,10 @@ final class MirrorCopy {
         let first: MigrationResponse = try await source.ask(.migrationStatus, MigrationStatusRequest())
         guard first.state == .copying else { return }
         try await send(.abort)
-        throw CommandError("--from and --to are the same cluster")
+        throw MirrorError("--from and --to are the same cluster")
     }
 
-    private static let sourceWentBack = CommandError(
+    private static let sourceWentBack = MirrorError(
         "the first site has a lower revision than its mirror: it has lost data. Take over, or drop the copy with `holdfast mirror drop`"
     )
 
@@ -103,33 +144,34 @@ final class MirrorCopy {
             return true
         } catch {
             guard error.code == .compacted else { throw error }
-            context.note("the changes after revision \(complete.number) are compacted: copying everything again")
+            observer.note("the changes after revision \(complete.number) are compacted: copying everything again")
             return false
         }
     }
 
     /// The old copy is dropped only when all keys are here, so that a failure of the first site meanwhile leaves it usable.
     private func copyAll() async throws {
-        let (began, revision) = (ContinuousClock.now, try await position().revision)
+        let (began, revision) = (clock.now, try await position().revision)
         var keys: [MVCC.KeyValue] = []
         for range in ranges {
             for try await page in try await source.pages(of: range, at: Holdfast.Revision(revision.number)) {
                 keys += page.map { MVCC.KeyValue(.put($0, previous: nil)) }
-                context.showProgress("read \(keys.count) keys")
+                observer.showProgress("read \(keys.count) keys")
             }
         }
         keys.sort { $0.modified < $1.modified }
+        try await checkHistory()
         try await send(.restart(compacted: revision))
         complete = .zero
         for (count, key) in keys.enumerated() {
             try await add(key, isChange: false)
-            if count % 4_096 == 0 { context.showProgress("copied \(count) of \(keys.count) keys") }
+            if count % 4_096 == 0 { observer.showProgress("copied \(count) of \(keys.count) keys") }
         }
         try await flush(through: revision)
         (caughtUpAt, goal) = (began, (revision, began))
         try await report()
-        context.showProgress("")
-        context.note("copied \(keys.count) keys at revision \(revision.number), and following")
+        observer.showProgress("")
+        observer.note("copied \(keys.count) keys at revision \(revision.number), and following")
     }
 
     private func withWatches(
@@ -147,7 +189,7 @@ final class MirrorCopy {
         var readers = watches.map {
             (events: $0.makeAsyncIterator(), through: complete, waiting: ArraySlice<WatchEvent>())
         }
-        var (sentAt, reportedAt) = (ContinuousClock.now, ContinuousClock.now)
+        var (sentAt, reportedAt) = (clock.now, clock.now)
         while let index = readers.indices.min(by: { readers[$0].through < readers[$1].through }) {
             guard let next = try await readers[index].events.next() else { return }
             readers[index].waiting = next.events[...]
@@ -159,17 +201,23 @@ final class MirrorCopy {
                 readers[index].waiting = readers[index].waiting.dropFirst(ready.count)
                 changes += ready
             }
+            // The second site must know how its clock relates to the first one's before it gets changes with times in them.
+            if clock.now - reportedAt >= Self.reportInterval * 2 {
+                try await advanceGoal()
+                reportedAt = clock.now
+            }
             // The sort is stable, so a later attempt gives the changes of a revision the same order.
             for change in changes.sorted(by: { $0.revision < $1.revision }) {
                 try await add(MVCC.KeyValue(change), isChange: true)
             }
-            if known > complete, .now - sentAt >= Self.sendInterval {
+            if known > complete, clock.now - sentAt >= Self.sendInterval {
+                try await checkHistory()
                 try await flush(through: known)
-                sentAt = .now
+                sentAt = clock.now
             }
-            if .now - reportedAt >= Self.reportInterval {
+            if clock.now - reportedAt >= Self.reportInterval {
                 try await advanceGoal()
-                reportedAt = .now
+                reportedAt = clock.now
             }
         }
     }
@@ -177,53 +225,65 @@ final class MirrorCopy {
     /// A watch without changes reports nothing by itself, and the other one would wait for it.
     private static func requestProgress(of watches: [WatchEvents]) async throws {
         while true {
-            try await Task.sleep(for: sendInterval)
+            try await HoldfastClock().sleep(for: sendInterval)
             for watch in watches { watch.requestProgress() }
         }
     }
 
     private func advanceGoal() async throws {
-        let (time, now) = (ContinuousClock.now, try await position())
-        guard now.cluster == sourceID else { throw CommandError("another cluster now responds at --from") }
+        let (time, now) = (clock.now, try await position())
+        guard now.cluster == sourceID else { throw MirrorError("another cluster now responds at --from") }
+        try await checkHistory()
         guard now.revision >= complete else { throw Self.sourceWentBack }
         if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (now.revision, time)) }
         if complete >= now.revision { caughtUpAt = time }
         try await report(sourceRevision: now.revision)
-        context.showProgress("at revision \(complete.number), \(now.revision.number - complete.number) behind")
+        observer.showProgress("at revision \(complete.number), \(now.revision.number - complete.number) behind")
     }
 
     private func add(_ keyValue: MVCC.KeyValue, isChange: Bool) async throws {
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
         guard let full = batch.add(StoredVersion(keyValue, order: last.order)) else { return }
-        if isChange { complete = MVCC.Revision(keyValue.modified.number - 1) }
+        if isChange {
+            try await checkHistory()
+            complete = MVCC.Revision(keyValue.modified.number - 1)
+            #if Mutations
+                if full.last?.keyValue.modified == keyValue.modified, hasMutation(.mirrorCompletesHalfRevision) {
+                    complete = keyValue.modified
+                }
+            #endif
+        }
         try await send(.mirror(full, completing: complete))
     }
 
     private func flush(through revision: MVCC.Revision) async throws {
         try await send(.mirror(batch.versions, completing: revision))
-        (batch, complete) = (VersionBatch(), revision)
+        (batch, complete) = (emptyBatch, revision)
     }
 
     private func report(sourceRevision: MVCC.Revision? = nil) async throws {
-        let lag = UInt32(clamping: Int((.now - caughtUpAt) / .milliseconds(1)))
-        try await send(
-            .report(MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag))
-        )
+        var request = MigrationApplyRequest()
+        let now = Clocks.realtime() / 1_000_000
+        let lag = UInt32(clamping: Int((clock.now - caughtUpAt) / .milliseconds(1)) + 1)
+        (request.sourceHistory, request.sourceMilliseconds) = (history, sourceMilliseconds)
+        request.completeUnixMilliseconds = now - min(now, UInt64(lag))
+        let report = MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag)
+        try await send(.report(report), request)
     }
 
-    private func send(_ step: MigrationStep) async throws {
+    private func send(_ step: MigrationStep, _ request: MigrationApplyRequest = MigrationApplyRequest()) async throws {
         steps += 1
-        _ = try await target.apply(.step(attempt: attempt, number: steps, step), sourceMilliseconds: sourceMilliseconds)
+        _ = try await target.apply(.step(attempt: attempt, number: steps, step), request)
     }
 }
 
 extension HoldfastClient {
     /// Sends a command of a mirror to the leader. It may be repeated.
-    func apply(_ command: MigrationCommand, sourceMilliseconds: UInt64 = 0) async throws(HoldfastError)
-        -> MigrationResponse
+    func apply(_ command: MigrationCommand, _ request: MigrationApplyRequest = MigrationApplyRequest())
+        async throws(HoldfastError) -> MigrationResponse
     {
-        var request = MigrationApplyRequest()
-        (request.command, request.sourceMilliseconds) = (Command.migration(command).encode(), sourceMilliseconds)
+        var request = request
+        request.command = Command.migration(command).encode()
         return try await changeWithoutID(.migrationApply, request)
     }
 }

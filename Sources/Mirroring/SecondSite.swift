@@ -1,0 +1,123 @@
+internal import Coordination
+internal import EtcdAPI
+package import Holdfast
+package import HoldfastAPI
+
+/// What an operator can do with the cluster that is a mirror, or is to become one.
+package struct SecondSite: Sendable {
+    private let client: HoldfastClient
+
+    package init(_ client: HoldfastClient) { self.client = client }
+
+    /// Copies the first site and follows it, through outages of both, until the task is cancelled.
+    ///
+    /// - Parameters:
+    ///   - prefix: empty for all keys and the registries.
+    ///   - stepBytes: the simulation makes steps tiny, so that revisions are split.
+    package func follow(_ source: HoldfastClient, prefix: [UInt8], stepBytes: Int? = nil, _ observer: MirrorObserver)
+        async throws
+    {
+        var lastProblem = ""
+        while true {
+            do {
+                try await MirrorCopy(from: source, to: client, prefix: prefix, stepBytes: stepBytes, observer).run()
+            } catch let error as HoldfastError {
+                if error.code == .staleToken {
+                    throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
+                }
+                if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
+                guard error.isPassing || error.code == .compacted else { throw error }
+                if error.message != lastProblem { observer.note("trying again: \(error.message)") }
+                lastProblem = error.message
+            }
+            try await client.clock.sleep(for: .milliseconds(500))
+        }
+    }
+
+    /// Fails unless the cluster is a mirror.
+    package func status() async throws -> MigrationResponse {
+        let status: MigrationResponse = try await client.ask(.migrationStatus, MigrationStatusRequest())
+        guard status.state != .finished else {
+            throw MirrorError(
+                "the cluster at --to serves clients: it took over after revision \(status.revision) of the first site")
+        }
+        guard status.mirror else {
+            throw MirrorError("the cluster at --to is not a mirror: begin with `holdfast mirror start`")
+        }
+        return status
+    }
+
+    /// Deletes the copy.
+    package func drop() async throws {
+        let attempt = try await client.apply(.claim(source: try await status().source)).attempt
+        _ = try await client.apply(.step(attempt: attempt, number: 1, .abort))
+    }
+
+    /// What a takeover has kept and lost.
+    package struct Takeover: Sendable {
+        /// The second site's own first revision.
+        package var revision: Int64
+        /// A revision of the first site.
+        package var keptThrough: Int64
+        package var knownLostRevisions: Int64
+        /// Every write that is older than this when the takeover returns is kept.
+        package var lagMilliseconds: UInt64
+        package var doesFirstSiteRespond: Bool
+    }
+
+    /// Opens the second site to clients, unless the first one responds.
+    ///
+    /// - Parameter source: nil if the first site is not asked.
+    package func takeOver(from source: HoldfastClient?, isForced: Bool) async throws -> Takeover {
+        let id = try await status().source
+        let first = try await source?.askWhetherAlive()
+        if let first, !isForced {
+            let text =
+                first.clusterID == id || first.clusterID == 0
+                ? "the first site responds" : "another cluster responds at --from"
+            throw MirrorError(
+                "\(text), and two sites that accept writes would give one lock to two clients. Stop it first, or use --force.\nNothing was changed."
+            )
+        }
+        let askedAt = client.clock.now
+        let before = try await status()
+        let done = try await client.apply(.takeOver(source: id))
+        let known = max(before.sourceRevision, first?.clusterID == id ? first?.revision ?? 0 : 0)
+        return Takeover(
+            revision: done.header?.revision ?? 0, keptThrough: done.revision,
+            knownLostRevisions: max(0, known - done.revision),
+            lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
+            doesFirstSiteRespond: first != nil)
+    }
+}
+
+extension HoldfastClient {
+    /// The header of the cluster's status; an empty one if it rejects this client; nil if no member responds.
+    fileprivate func askWhetherAlive() async throws(HoldfastError) -> ResponseHeader? {
+        do throws(HoldfastError) {
+            let status: StatusResponse = try await ask(.status, StatusRequest())
+            return status.header ?? ResponseHeader()
+        } catch {
+            guard error.kind != .cancelled else { throw error }
+            return error.code == .unavailable && !error.message.contains("TLS") ? nil : ResponseHeader()
+        }
+    }
+}
+
+/// Why a mirror cannot go on, for the operator.
+package struct MirrorError: Error, CustomStringConvertible {
+    package let description: String
+
+    init(_ description: String) { self.description = description }
+}
+
+/// Gets the messages of a running mirror.
+package struct MirrorObserver: Sendable {
+    let note: @Sendable (String) -> Void
+    /// Each text replaces the one before.
+    let showProgress: @Sendable (String) -> Void
+
+    package init(note: @escaping @Sendable (String) -> Void, showProgress: @escaping @Sendable (String) -> Void) {
+        (self.note, self.showProgress) = (note, showProgress)
+    }
+}

@@ -1,0 +1,87 @@
+internal import Holdfast
+internal import HoldfastAPI
+internal import Mirroring
+internal import WholeSimulation
+internal import Workloads
+
+/// Runs a mirror as a service, which has the faults of clients, and takes over at the moment when the faults end.
+extension Operator {
+    func takeOver(after time: Duration, rebuildsFirstSite: Bool) async throws {
+        let second = try world.startSecondSite()
+        let (mayEnd, stepBytes) = (Guarded(false), [200, 1_000, 8_000][run.choose(below: 3)])
+        world.addClient("mirror") { source in
+            try await HoldfastClient.connected(with: second) { target in
+                try await follow(source, SecondSite(target), stepBytes: stepBytes, mayEnd: mayEnd)
+            }
+        }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            if run.choose(below: 3) > 0 { group.addTask { try await interruptSecondSite() } }
+            defer { group.cancelAll() }
+            let first = rebuildsFirstSite ? part(of: time / 2) : time
+            try await world.injectFaults(for: first)
+            guard rebuildsFirstSite else { return }
+            mayEnd.change { $0 = true }
+            try await loseCluster()
+            world.wipeCluster(token: nil)
+            world.restartClients()
+            world.startCluster()
+            try await world.withRecoveredCluster { _ in for workload in workloads { workload.goOn(with: nil) } }
+            run.recovering.change { $0 = false }
+            try await world.injectFaults(for: time - first)
+        }
+        mayEnd.change { $0 = true }
+        run.recovering.change { $0 = true }
+        world.stopCluster()
+        world.setSecondSite(isUp: true)
+        guard let done = try await takeOver(at: second) else {
+            world.startCluster()
+            return run.recovering.change { $0 = false }
+        }
+        var copy = RecoveredCopy(of: rebuildsFirstSite ? nil : 0, at: Revision(done.keptThrough), keys: [:])
+        copy.keepsBefore = world.elapsed - Duration.milliseconds(done.lagMilliseconds) * 1.02
+        world.restartClients(atSecondSite: true)
+        try await goOn(with: copy)
+        try await sleep(for: .seconds(8))
+    }
+
+    private func follow(_ source: HoldfastClient, _ site: SecondSite, stepBytes: Int, mayEnd: Guarded<Bool>)
+        async throws
+    {
+        let observer = MirrorObserver(note: { world.log($0) }, showProgress: { _ in })
+        while !run.isStopping {
+            do {
+                try await site.follow(source, prefix: [], stepBytes: stepBytes, observer)
+            } catch {
+                try Task.checkCancellation()
+                if !mayEnd.value { run.violate(.goesOn, "the mirror ended: \(error)") }
+                world.log("the mirror ends: \(error)")
+            }
+            try await sleep(for: .seconds(1))
+        }
+    }
+
+    private func interruptSecondSite() async throws {
+        while true {
+            try await sleep(for: part(of: .seconds(12)))
+            world.setSecondSite(isUp: false)
+            try await sleep(for: part(of: .seconds(10)))
+            world.setSecondSite(isUp: true)
+        }
+    }
+
+    /// Nil if the second site has no complete copy.
+    private func takeOver(at second: HoldfastClient.Configuration) async throws -> SecondSite.Takeover? {
+        var first = try world.configuration()
+        first.requestTimeout = .seconds(2)
+        return try await HoldfastClient.connected(with: first) { source in
+            try await HoldfastClient.connected(with: second) { target in
+                guard (try? await SecondSite(target).status())?.revision ?? 0 > 0 else { return nil }
+                do {
+                    return try await SecondSite(target).takeOver(from: source, isForced: false)
+                } catch let error as HoldfastError where error.code == .stalePlan {
+                    return nil
+                }
+            }
+        }
+    }
+}
