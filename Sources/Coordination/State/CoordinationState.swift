@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 public import MVCC
 
@@ -325,12 +329,21 @@ public struct CoordinationState: Sendable {
             result = outcome.result.map(registry.commandResult)
         }
         if !quotas.isEmpty { quotas.note(outcome.changes) }
-        if audit.isRecording {
+        if audit.isRecording, isAudited(place) {
             audit.note(outcome.changes, deletion: deletion, at: time(at: place), sparesRecords: mayReclaim)
         }
         if place.purpose != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)
         return .done(Outcome(result: result, revision: outcome.revision, changes: outcome.changes))
+    }
+
+    /// Every write is. Only a mutation omits some.
+    @inline(__always)
+    private func isAudited(_ place: Place) -> Bool {
+        #if Mutations
+            if case .registry = place.purpose, hasMutation(.attachedTransactionIsNotAudited) { return false }
+        #endif
+        return true
     }
 
     /// Compacts the registries' keys automatically, in the entry that completes a part of their history. No client can request this.

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import MVCC
 
 extension TopicCommit {
@@ -23,6 +27,11 @@ extension TopicCommit {
         }
         let kept = change == .reset ? offset : max(offset, known?.offset ?? 0)
         let next = TopicConsumer(offset: kept, token: token)
+        #if Mutations
+            if known != next, known?.offset == kept, hasMutation(.consumerTakesOverWithoutItsToken) {
+                return .done([], .topic(.committed(kept)))
+            }
+        #endif
         let changes = known == next ? [] : [MVCC.Operation.put(PutOperation(key: key, value: next.value))]
         return .done(changes, .topic(.committed(kept)))
     }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 /// Executes `success` if all comparisons hold, otherwise `failure`. All changes get one revision.
 ///
 /// All comparisons, also those of nested transactions, use the state before the first write.
@@ -25,7 +29,7 @@ public struct Transaction: Hashable, Sendable {
 
     /// Whether it has the shape of a compare-and-set: comparisons of single keys, and in each branch at most one operation on a single key.
     var isSimple: Bool {
-        success.count <= 1 && failure.count <= 1 && comparisons.allSatisfy(\.range.isSingleKey)
+        success.count <= 1 && failure.count <= 1 && comparesSingleKeys
             && allOperations { operation in
                 switch operation {
                 case .put: true
@@ -34,6 +38,15 @@ public struct Transaction: Hashable, Sendable {
                 case .transaction: false
                 }
             }
+    }
+
+    @inline(__always)
+    private var comparesSingleKeys: Bool {
+        let areSingle = comparisons.allSatisfy(\.range.isSingleKey)
+        #if Mutations
+            if !areSingle, hasMutation(.comparesFirstKeyOfRangeOnly) { return true }
+        #endif
+        return areSingle
     }
 
     private func allOperations(_ matches: (Operation) -> Bool) -> Bool {

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import GRPC
 internal import MVCC
@@ -44,6 +48,9 @@ struct FencedLockWaiters {
     /// `view` is the state in which the entry was found to be waiting.
     mutating func enter(_ wait: Wait, for queue: FencedLockQueue, at view: StoreView) {
         if isEmpty { seen = view.revision }
+        #if Mutations
+            if seen < view.revision, hasMutation(.newWaiterHidesRelease) { seen = view.revision }
+        #endif
         waits[queue, default: [:]][wait.token, default: []].append(wait)
         places[wait.id] = (queue, wait)
         share.add(1, of: wait.user)

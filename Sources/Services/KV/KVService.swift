@@ -191,6 +191,13 @@ final class KVService: Service {
         }
     }
 
+    private func requireStreamable(_ range: KeyRange, _ call: Call) throws(RequestError) {
+        #if Mutations
+            if hasMutation(.rangeStreamChecksNoPermission) { return }
+        #endif
+        try member.requireReadable(range, call)
+    }
+
     private func stream(_ query: RangeQuery, _ call: Call) throws(RequestError) {
         try member.checkReliable()
         if let revision = member.revisionToWaitFor(call) {
@@ -198,7 +205,7 @@ final class KVService: Service {
                 try stream(query, call)
             }
         }
-        try member.requireReadable(query.range, call)
+        try requireStreamable(query.range, call)
         guard let view = member.node?.state.view else { return }
         member.metrics.ranges &+= 1
         do throws(StoreError) {

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import MVCC
 
 extension PartitionCommand {
@@ -24,6 +28,13 @@ extension PartitionCommand {
             guard state.seats[member] != nil else { return .rejected(Self.notMember(member)) }
             for grant in grants where state.partitions.indices.contains(grant.partition) {
                 let partition = state.partitions[grant.partition]
+                #if Mutations
+                    if partition.owner == member, partition.epoch != grant.epoch,
+                        hasMutation(.releasesPartitionWithOldEpoch)
+                    {
+                        state.partitions[grant.partition].free()
+                    }
+                #endif
                 // A late retry must not release a newer grant.
                 if partition.owner == member, partition.epoch == grant.epoch {
                     state.partitions[grant.partition].free()
