@@ -191,11 +191,19 @@ let support: [Target] = [
     testSupport(
         "WholeSimulation",
         [
-            "Bytes", "CLinux", "CSimulation", "Determinism", "Holdfast", "LinuxSystem", "Observability", "Raft",
+            "Bytes", "CLinux", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem", "Observability",
+            "Raft",
             "Replica", "Server", "ServerConfiguration", "Simulation", "Storage", "StorageTestKit", "Transport",
         ]),
-    testSupport("Workloads", ["Determinism", "Holdfast"]).unoptimised,
-    testSupport("WholeRuns", ["Determinism", "Holdfast", "Simulation", "WholeSimulation", "Workloads"]).unoptimised,
+    testSupport("Workloads", ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf"])
+        .unoptimised,
+    testSupport(
+        "WholeRuns",
+        [
+            "BackupArchive", "Coordination", "Determinism", "EtcdFiles", "Holdfast", "HoldfastAPI", "LinuxSystem",
+            "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration", "Simulation", "WholeSimulation", "Workloads",
+        ]
+    ).unoptimised,
     testSupport(
         "HoldfastTestKit",
         ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server", "Simulation", "WholeSimulation"]),

@@ -24,6 +24,9 @@ public struct PartitionTable: Sendable {
     /// The partition to which a key belongs. It never changes.
     public func partition(of key: Key) -> Int { routes.partition(of: key.bytes) }
 
+    /// The number by which requests name the owner of a partition; 0 if it has none.
+    package func memberNumber(owning partition: Int) -> Int64 { routes[partition].owner }
+
     /// The owner of a partition; nil if there is none.
     public func owner(of partition: Int) -> PartitionMember? { owner(routes[partition].owner) }
 

@@ -2,6 +2,7 @@ package import Holdfast
 
 /// Moves money between accounts in closure transactions, which also open and close accounts.
 package final class BankWorkload: Workload {
+    package static let survivesRecovery = true
     private static let total = 100
     private static let accounts = KeyRange.prefix("bank/")
     private let host: any WorkloadHost

@@ -14,7 +14,30 @@ final class Holders: Sendable {
     private let host: any WorkloadHost
     private let resources = Guarded<[String: Resource]>([:])
 
-    init(_ host: any WorkloadHost) { self.host = host }
+    /// The tokens whose entries an operator has tried to delete, and whether they are certainly gone.
+    private let evictions = Guarded<[Int64: Bool]>([:])
+    private let hasOperator: Bool
+
+    init(_ host: any WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 2) == 0) }
+
+    func evictNowAndThen(_ worker: Worker, _ step: () async throws -> Void) async throws {
+        if hasOperator { try await worker.takeTurns(every: .seconds(20), step) }
+    }
+
+    /// Its holder learns of this later, so it may overlap with the next one. But it must stop.
+    func evict(_ token: Int64, by deletion: () async throws -> Void) async throws {
+        evictions.change { $0[token] = $0[token] ?? false }
+        try await deletion()
+        evictions.change { $0[token] = true }
+        host.log("deleted the entry with token \(token)")
+    }
+
+    var unfinished: (Promise, String)? {
+        let running = resources.value.values.flatMap(\.running).filter { evictions.value[$0] == true }
+        return running.min().map {
+            (.oneHolder, "the holder of token \($0) still works, although its entry was deleted")
+        }
+    }
 
     /// Whether the holder with this token, or any, works on the resource.
     func isRunning(_ resource: String, token: Int64? = nil) -> Bool {
@@ -30,7 +53,7 @@ final class Holders: Sendable {
         async throws
     {
         let token = token.number
-        let isSure = { session.remaining > .zero && !self.host.isCallerDead }
+        let isSure = { session.remaining > .zero && !self.host.isCallerDead && self.evictions.value[token] == nil }
         let earlier = resources.change { resources in
             var entry = resources[resource] ?? Resource()
             let earlier = entry.latest
@@ -54,7 +77,9 @@ final class Holders: Sendable {
             )
         }
         do {
-            for _ in 0..<steps {
+            var left = steps
+            while left > 0 || evictions.value[token] == true {
+                left -= 1
                 checkAlone()
                 await write(resource, token, worker)
                 try await worker.pause(upTo: .seconds(2))

@@ -1,3 +1,4 @@
+internal import EtcdAPI
 package import Holdfast
 
 /// Writes, reads, watches and compacts a few keys. Each value is written by one request, so the key's versions show every effect.
@@ -30,7 +31,7 @@ package final class RegisterWorkload: Workload {
     private func step(_ worker: Worker) async throws {
         let (client, key) = (worker.client, Self.keys[worker.draw(below: Self.keys.count)])
         let before = state.change { (floor: $0.floor, changed: $0.changed[key] ?? Revision(0)) }
-        func check(_ found: KeyValue?, at revision: Revision) {
+        func check(_ found: Holdfast.KeyValue?, at revision: Revision) {
             if revision < before.floor {
                 host.violate(
                     .linearizable, "a read of \(key) has revision \(revision), after a response with \(before.floor)")
@@ -55,7 +56,8 @@ package final class RegisterWorkload: Workload {
                 case .get(let found)? = responses.first
             else { return host.violate(.linearizable, "a transaction that reads \(key) has no result") }
             check(found.first, at: revision)
-        case 18..<30: try await write(key, after: before.floor, worker) { try await client.put(key, $0) }
+        case 18..<20: try await compareAll(worker.client)
+        case 20..<30: try await write(key, after: before.floor, worker) { try await client.put(key, $0) }
         case 30..<39:
             let expected = try await client.get(key, .local).content?.modified
             try await write(key, after: before.floor, worker) { value in
@@ -76,6 +78,20 @@ package final class RegisterWorkload: Workload {
             } catch {
                 guard error.code == .compacted else { throw error }
             }
+        }
+    }
+
+    /// Writes if none of the keys has changed since a revision at which one is known to have changed.
+    private func compareAll(_ client: HoldfastClient) async throws {
+        guard let last = state.value.changed.values.max() else { return }
+        var (request, compare) = (TxnRequest(), Compare())
+        (compare.key, compare.rangeEnd) = KeyRange.prefix("r/").bounds
+        (compare.result, compare.target, compare.operand) = (.less, .mod, .modRevision(last.number))
+        request.compares = [compare]
+        request.success = [RequestOp(request: .put(PutRequest(key: Array("unchanged".utf8))))]
+        let response: TxnResponse = try await client.change(.kvTxn, request)
+        if response.succeeded {
+            host.violate(.linearizable, "a comparison of all keys missed the write of revision \(last)")
         }
     }
 

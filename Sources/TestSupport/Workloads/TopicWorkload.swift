@@ -1,4 +1,6 @@
+internal import EtcdAPI
 package import Holdfast
+internal import HoldfastAPI
 
 /// Publishes to a topic, which one consumer of many processes reads.
 package final class TopicWorkload: Workload {
@@ -8,6 +10,7 @@ package final class TopicWorkload: Workload {
         var offsets: [Value: Int64] = [:]
         /// All messages below this offset have been processed; nil before the first.
         var processed: Int64?
+        var highestToken: Int64 = 0
     }
 
     private let host: any WorkloadHost
@@ -29,6 +32,7 @@ package final class TopicWorkload: Workload {
                     self.note(value, at: try await topic.publish(value))
                 }
             },
+            { try await worker.takeTurns(every: .seconds(3)) { try await self.takeOver(worker) } },
             {
                 try await worker.keep("a consumer") {
                     try await topic.consume(as: "reader", timeToLive: worker.timeToLive) { message in
@@ -38,6 +42,20 @@ package final class TopicWorkload: Workload {
                 }
             },
         ])
+    }
+
+    /// Commits for a consumer that reads nothing, with a new token or an old one.
+    private func takeOver(_ worker: Worker) async throws {
+        let highest = state.value.highestToken
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.token) = (
+            "news", "idle", max(1, highest + 2 - Int64(worker.draw(below: 4)))
+        )
+        let _: CommitResponse = try await worker.client.change(.topicsCommit, request)
+        if request.token < highest {
+            host.violate(.fencing, "token \(request.token) has committed after token \(highest)")
+        }
+        state.change { [token = request.token] in $0.highestToken = max($0.highestToken, token) }
     }
 
     private func note(_ value: Value, at offset: Int64) {

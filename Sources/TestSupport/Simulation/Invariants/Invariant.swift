@@ -1,7 +1,8 @@
 /// The invariants of a run, by their identifiers in reports.
 ///
 /// S: consensus, checked on the memory, disks and messages of all members. K: what clients see. V: liveness, checked only after the faults have ended.
-/// W: watches. L: leases and locks. B, U, A: topics, unique names, partitions. Q: queues. R: permissions. E: upgrades. H: the simulator itself.
+/// W: watches. L: leases and locks. B, U, A: topics, unique names, partitions. Q: queues. F: feeds.
+/// R: permissions, audit log and quotas. D: restores and takeovers. E: upgrades. H: the simulator itself.
 public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case s1 = "S1"
     case s2 = "S2"
@@ -52,6 +53,9 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case l4 = "L4"
     case l5 = "L5"
     case l6 = "L6"
+    case l7 = "L7"
+    case l8 = "L8"
+    case l9 = "L9"
     case b1 = "B1"
     case b2 = "B2"
     case b3 = "B3"
@@ -70,6 +74,11 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case q2 = "Q2"
     case q3 = "Q3"
     case r1 = "R1"
+    case r2 = "R2"
+    case r3 = "R3"
+    case f1 = "F1"
+    case d1 = "D1"
+    case d2 = "D2"
     case e1 = "E1"
     case e2 = "E2"
     case h1 = "H1"
@@ -136,6 +145,9 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .l4: "the fencing tokens of a resource increase with each holder"
         case .l5: "no client writes after its lease has expired, or with a stale fencing token"
         case .l6: "no two clients consider themselves holders of an exclusive resource at the same time"
+        case .l7: "a session begins with most of its TTL ahead"
+        case .l8: "the time without a quorum does not count against a lease"
+        case .l9: "a lock or a name stays free for its delay after the lease of its holder has ended"
         case .b1: "all subscribers receive messages in the same order"
         case .b2: "each message is published once, and no subscriber receives it twice"
         case .b3: "the messages of a sender arrive in the order in which it sent them"
@@ -154,6 +166,11 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .q2: "an item of a queue is completed once, by the worker that has it"
         case .q3: "an item of a queue fails for good only by its own attempts"
         case .r1: "no user reads or changes anything without permission"
+        case .r2: "the audit log has one record for each applied write"
+        case .r3: "what a quota counts equals a recount"
+        case .f1: "what a feed derives equals its source at the committed position"
+        case .d1: "a restore or a takeover has the data of one revision of one history"
+        case .d2: "a restore or a takeover has the writes up to the time that it names"
         case .e1: "no member receives a log entry of a kind that it does not know"
         case .e2: "the feature level rises soon after all members were upgraded"
         case .h1: "the same seed gives the same run"

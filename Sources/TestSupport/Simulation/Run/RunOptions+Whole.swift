@@ -10,6 +10,33 @@ extension RunOptions {
         members = random.pick([1, 3, 3, 3, 3, 3, 3, 5])
         electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
         planWholeRun(lasting: 2 * Self.partNanoseconds)
+        // The other faults seldom take the quorum for longer than a TTL.
+        if random.draw(below: 3) == 0 {
+            add([.stop(.majority), .stop(.follower), .stop(.all)], seconds: 8...18, &random)
+            // The leader loses its majority, and stays up.
+            if let outage = plan.last, outage.kind == .stop(.follower) {
+                plan += (0..<members / 2).map {
+                    PlannedFault(
+                        kind: outage.kind, begins: outage.begins, ends: outage.ends, seed: outage.seed &+ UInt64($0 + 1)
+                    )
+                }
+            }
+        }
+        for _ in 0..<random.pick([0, 0, 0, 1, 2, 3]) {
+            add([.transfer, .transfer, .damage, .damage, .wipe, .replaceMember, .hastyChange], seconds: 1...5, &random)
+        }
+        numberPlan()
+    }
+
+    private mutating func add(_ kinds: [FaultKind], seconds: ClosedRange<UInt64>, _ random: inout SplitMix64) {
+        let begins = FaultPlan.firstNanoseconds + random.draw(below: Self.partNanoseconds)
+        let ends = begins + random.within(seconds) * 1_000_000_000
+        plan.append(PlannedFault(kind: random.pick(kinds), begins: begins, ends: ends, seed: random.next()))
+    }
+
+    private mutating func numberPlan() {
+        plan.sort { ($0.begins, $0.seed) < ($1.begins, $1.seed) }
+        for number in plan.indices { plan[number].number = number }
     }
 
     /// Draws the faults of a whole run.
@@ -28,8 +55,7 @@ extension RunOptions {
             }
         }
         plan.removeAll { $0.begins >= FaultPlan.firstNanoseconds + nanoseconds }
-        plan.sort { ($0.begins, $0.seed) < ($1.begins, $1.seed) }
-        for number in plan.indices { plan[number].number = number }
+        numberPlan()
     }
 
     /// - Parameter choice: nil for a fault of clients.

@@ -1,13 +1,13 @@
 internal import Determinism
 internal import Replica
-internal import Server
+package import Server
 package import Simulation
 internal import Storage
 
 /// The flags and limits of the members of a run.
 package struct MemberFeatures: Sendable {
     package var flags: [String] = []
-    var limits = MemberLimits()
+    package var limits = MemberLimits()
 
     /// Draws what clients cannot observe, except by its timing. Files are small, so that a run has many segments and snapshots.
     package init(_ options: RunOptions, seed: UInt64) {

@@ -1,16 +1,25 @@
+internal import Determinism
 internal import LinuxSystem
 internal import Observability
 internal import Server
 internal import ServerConfiguration
 internal import Simulation
+internal import Storage
+internal import StorageTestKit
 
-/// `holdfast serve` on its machine.
-final class MemberService: Service {
+/// `holdfast serve` on its machine. Unchecked: only the kernel's thread uses it.
+final class MemberService: Service, @unchecked Sendable {
     var features: MemberFeatures
     /// Whether its disk may have returned an error to the current process.
     var hadDiskFault = false
     /// The number of disk faults that have not ended.
     var diskFaults = 0
+    /// Whether it may lose its data, and may fail to start until it is replaced.
+    var isDispensable = false
+    var isBeingReplaced = false
+    /// Whether it was added to the running cluster.
+    var joins = false
+    var token = "first"
     private let cluster: String
 
     static let peerPort: UInt16 = 2380
@@ -20,27 +29,50 @@ final class MemberService: Service {
         self.features = features
         cluster = all.map { "\($0.name)=http://\($0.name):\(Self.peerPort)" }.joined(separator: ",")
         super.init(on: machine, in: world)
-        machine.root.children[Self.directory] = data
+        wipe()
     }
 
-    let data = Folder()
+    /// A restore replaces it.
+    var data: Folder { machine.root.children[Self.directory] ?? Folder() }
+
+    func wipe() { machine.root.children[Self.directory] = Folder() }
+
+    /// As the member gets them, with its data directory below this path.
+    func settings(below root: String = "") -> ServerSettings? {
+        let parsed = ServerSettings.parse(arguments: ["--data-dir=\(root)/\(Self.directory)"] + arguments)
+        if case .run(let settings, _) = parsed { return settings }
+        kernel.violate(.test, "\(machine.name): \(parsed)")
+        return nil
+    }
 
     var endpoint: String { "\(machine.host):2379" }
+
+    var peerURL: String { "http://\(machine.name):\(Self.peerPort)" }
+
+    /// Spares the last segment of the log, at whose end no member can tell damage from a torn write.
+    func damageDisk(_ random: inout SplitMix64) {
+        let (before, roles) = (data.disk, random.pick([.log, .log, .snapshot, .identity] as [FileRoles]))
+        let kind = roles == .log ? random.pick([.bitFlipped, .sectorZeroed]) : random.pick(DiskDamage.Kind.allCases)
+        guard let damage = data.disk.damage(kind, in: roles, using: &random) else { return }
+        let last = before.fileNames.last { $0.rawValue.hasPrefix("wal-") }
+        guard damage.file != last, damage.target != last || last == nil else { return data.disk = before }
+        kernel.counters[.damages] += 1
+        kernel.log("\(machine.name) is damaged: \(damage)")
+    }
 
     private var arguments: [String] {
         let election = world.options.electionNanoseconds / 1_000_000
         return [
-            "--name=\(machine.name)", "--data-dir=/\(Self.directory)", "--initial-cluster=\(cluster)",
+            "--name=\(machine.name)", "--initial-cluster=\(cluster)", "--initial-cluster-token=\(token)",
             "--listen-client-urls=http://\(endpoint)", "--advertise-client-urls=http://\(endpoint)",
             "--listen-peer-urls=http://\(machine.host):\(Self.peerPort)",
-            "--initial-advertise-peer-urls=http://\(machine.name):\(Self.peerPort)",
+            "--initial-advertise-peer-urls=\(peerURL)", "--initial-cluster-state=\(joins ? "existing" : "new")",
             "--election-timeout=\(election)", "--heartbeat-interval=\(election / 10)", "--bcrypt-cost=4",
         ] + features.flags
     }
 
     override func run(in process: SimulatedProcess) {
-        let parsed = ServerSettings.parse(arguments: arguments)
-        guard case .run(let settings, _) = parsed else { return kernel.violate(.test, "\(machine.name): \(parsed)") }
+        guard let settings = settings() else { return }
         hadDiskFault = diskFaults > 0
         let (kernel, name) = (kernel, machine.name)
         let log = Logger(component: name, level: kernel.trace.listener == nil ? .error : .info, now: { 0 }) { line in
@@ -55,7 +87,11 @@ final class MemberService: Service {
                 kernel.log("\(name) exits with \(failure.code): \(failure.message)")
                 kernel.counters[.failedStarts] += 1
                 world.note(.failed, machine)
-                if !hadDiskFault { kernel.violate(.v5, "\(name) stopped although its disk works: \(failure.message)") }
+                if !hadDiskFault, isDispensable {
+                    world.replace(self, throughLearner: true)
+                } else if !hadDiskFault {
+                    kernel.violate(.v5, "\(name) stopped although its disk works: \(failure.message)")
+                }
             }
             kill()
             startSoon()

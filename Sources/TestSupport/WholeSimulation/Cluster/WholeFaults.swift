@@ -51,6 +51,11 @@ final class WholeFaults {
         }
     }
 
+    var isAnyActive: Bool { !active.isEmpty }
+
+    /// Terms begin again in a new cluster.
+    func forgetLeader() { leader = nil }
+
     func endAll() {
         period += 1
         for fault in active { end(fault) }
@@ -66,7 +71,8 @@ final class WholeFaults {
         case .network: beginNetworkFault(fault)
         case .process, .clock: beginProcessFault(fault)
         case .disk: beginDiskFault(fault)
-        case .damage, .membership, .load: kernel.violate(.own, "whole runs have no fault \(kind)")
+        case .damage, .membership: beginMaintenance(fault)
+        case .load: kernel.violate(.own, "whole runs have no fault \(kind)")
         }
         kernel.schedule(at: fault.ends) { [weak self] in self?.end(fault) }
     }
@@ -260,6 +266,24 @@ final class WholeFaults {
             case .receiverLosesPower: losePower(world.members[receiver.node.position], beforeFlush: 1, fault)
             case .isAskedForChange: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
             }
+        }
+    }
+
+    // MARK: Damage and membership
+
+    private func beginMaintenance(_ fault: Active) {
+        let kind = fault.planned.kind
+        guard kind != .transfer else { return world.transferLeadership(to: fault.chance.pick(world.members)) }
+        guard let member = world.dispensableMember(&fault.chance) else { return }
+        switch kind {
+        case .damage:
+            hold(member, fault).losePower()
+            member.damageDisk(&fault.chance)
+        case .wipe:
+            member.losePower()
+            member.wipe()
+            world.replace(member, throughLearner: true)
+        default: world.replace(member, throughLearner: kind != .hastyChange)
         }
     }
 

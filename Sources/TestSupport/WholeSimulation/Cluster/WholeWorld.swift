@@ -12,15 +12,28 @@ package final class WholeWorld: @unchecked Sendable {
     package let options: RunOptions
     /// For clients that are started from now on.
     package var user: HoldfastClient.Configuration.User?
+    /// Whether faults that damage a disk or replace a member are left out, because the script replaces all disks.
+    package var keepsDisks = false
     /// How much of the planned time of faults has passed.
     package private(set) var faultNanoseconds: UInt64 = 0
 
     let kernel: Kernel
+    package let features: MemberFeatures
     private(set) var members: [MemberService] = []
     private(set) var clients: [ClientService] = []
+    /// A cluster of one member, which only the script stops.
+    var secondSite: MemberService?
+    var hasSecondSiteTakenOver = false
+    private var outages = OutageClock()
+    private var calm: Duration?
     private(set) var faults: WholeFaults?
     private var processes: [SimulatedProcess] = []
-    private let launches = AsyncStream.makeStream(of: (@Sendable () -> Void).self)
+    private let launches = AsyncStream.makeStream(of: Launch.self)
+
+    private enum Launch: Sendable {
+        case process(@Sendable () -> Void)
+        case besideScript(@Sendable () async -> Void)
+    }
     private var isOver = false
     /// Nil while faults happen.
     private var deadline: Instant?
@@ -36,19 +49,25 @@ package final class WholeWorld: @unchecked Sendable {
         _ options: RunOptions, features: MemberFeatures, listener: ((String) -> Void)? = nil,
         recorder: ((TraceEvent) -> Void)? = nil, _ script: @escaping Script
     ) {
-        self.options = options
+        (self.options, self.features) = (options, features)
         kernel = Kernel(options, trace: Trace(listener: listener, recorder: recorder))
         let machines = (1...options.members).map { addMachine("m\($0)") }
         members = machines.map { MemberService(on: $0, among: machines, features, in: self) }
         faults = WholeFaults(self)
         deadline = kernel.now + Self.patience
         let test = start(on: addMachine("test"))
+        for machine in machines { test.machine.root.children[machine.name] = machine.root }
         CurrentSimulation.run(kernel) {
             test.task = Task(executorPreference: test) { [self] in
                 await withDiscardingTaskGroup { group in
                     group.addTask { await self.play(script) }
                     // Tasks inherit task-local values only from the task that creates them.
-                    for await launch in launches.stream { launch() }
+                    for await launch in launches.stream {
+                        switch launch {
+                        case .process(let start): start()
+                        case .besideScript(let body): group.addTask(operation: body)
+                        }
+                    }
                 }
                 test.task = nil
             }
@@ -62,6 +81,7 @@ package final class WholeWorld: @unchecked Sendable {
         Escape.observeExecutors()
         CurrentSimulation.run(kernel) {
             for member in members { member.start() }
+            countOutages()
             _ = kernel.run { isOver || !kernel.violations.isEmpty || kernel.now > deadline ?? kernel.now }
             if !isOver { kernel.violate(.v2, "the test has not ended after \(Self.patience) without faults") }
             (end, hash, counters) = (kernel.now, kernel.trace.hash, kernel.counters)
@@ -92,14 +112,25 @@ package final class WholeWorld: @unchecked Sendable {
             kernel.violate(.h6, "\(left.machine.name): \(Escape.endlessWait.advice)")
         }
         kernel.dissolve()
-        (members, clients, faults, processes) = ([], [], nil, [])
+        (members, clients, secondSite, faults, processes) = ([], [], nil, nil, [])
     }
 
     // MARK: Machines and processes
 
-    var services: [Service] { members + clients }
+    var services: [Service] { members + clients + (secondSite.map { [$0] } ?? []) }
 
-    private func addMachine(_ name: String) -> Machine {
+    /// The members that clients use.
+    private var serving: [MemberService] { secondSite.flatMap { hasSecondSiteTakenOver ? [$0] : nil } ?? members }
+
+    private func countOutages() {
+        guard !isOver else { return }
+        outages.sample(members, election: .nanoseconds(options.electionNanoseconds))
+        let isCalm = faults?.isAnyActive == false && serving.allSatisfy { $0.process != nil && !$0.isBeingReplaced }
+        calm = isCalm ? calm ?? elapsed : nil
+        kernel.schedule(after: OutageClock.interval) { [weak self] in self?.countOutages() }
+    }
+
+    func addMachine(_ name: String) -> Machine {
         let machine = Machine(name, node: kernel.machines.count, options)
         kernel.add(machine)
         return machine
@@ -115,13 +146,18 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// Gives a process its task.
     func launch(in process: SimulatedProcess, _ body: @escaping @Sendable () async -> Void) {
-        launches.continuation.yield {
-            guard !process.isDead else { return }
-            process.task = Task(executorPreference: process) {
-                await body()
-                process.task = nil
-            }
-        }
+        launches.continuation.yield(
+            .process {
+                guard !process.isDead else { return }
+                process.task = Task(executorPreference: process) {
+                    await body()
+                    process.task = nil
+                }
+            })
+    }
+
+    func launchBesideScript(_ body: @escaping @Sendable () async -> Void) {
+        launches.continuation.yield(.besideScript(body))
     }
 
     func note(_ kind: TraceEvent.Kind, _ machine: Machine, _ text: String = "") {
@@ -144,6 +180,13 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// Whether the calling task belongs to a process that has been killed.
     package var isCallerDead: Bool { kernel.process?.isDead ?? false }
+
+    package var pausesOfCaller: Int { kernel.process?.timesPaused ?? 0 }
+
+    /// Since when no fault has been active, and every member has been up.
+    package var calmSince: Duration? { faults?.isAnyActive == false ? calm : nil }
+
+    package var timeWithoutQuorum: Duration { outages.total }
 
     package func violate(_ invariant: Invariant, _ finding: String) {
         guard isInside, !isCallerDead else { return }
@@ -178,7 +221,7 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// The same, once each member has served a write.
     package func withRecoveredCluster<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
-        for member in members {
+        for member in serving {
             var configuration = try HoldfastClient.Configuration(endpoints: [member.endpoint])
             (configuration.user, configuration.requestTimeout) = (user, .seconds(2))
             try await HoldfastClient.connected(with: configuration) { client in
@@ -197,8 +240,8 @@ package final class WholeWorld: @unchecked Sendable {
         return try await withClient(body)
     }
 
-    func configuration() throws -> HoldfastClient.Configuration {
-        var configuration = try HoldfastClient.Configuration(endpoints: members.map(\.endpoint))
+    package func configuration() throws -> HoldfastClient.Configuration {
+        var configuration = try HoldfastClient.Configuration(endpoints: serving.map(\.endpoint))
         configuration.user = user
         if kernel.trace.listener != nil {
             configuration.hooks.log = { [weak self] entry in

@@ -56,5 +56,5 @@ final class Machine {
         return started
     }
 
-    func dissolve() { (process, listeners, beforeDiskChange) = (nil, [:], nil) }
+    func dissolve() { (process, listeners, beforeDiskChange, root.children) = (nil, [:], nil, [:]) }
 }

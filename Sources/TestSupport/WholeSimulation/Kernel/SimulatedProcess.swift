@@ -21,6 +21,7 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
     /// Jobs that became ready during a pause.
     var parkedJobs: [Kernel.ReadyJob] = []
     private var pauses = 0
+    private(set) var timesPaused = 0
 
     init(on machine: Machine, of kernel: Kernel) { (self.kernel, self.machine, id) = (kernel, machine, kernel.newID()) }
 
@@ -51,7 +52,7 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
 
     // MARK: Faults
 
-    func pause() { if !isDead { pauses += 1 } }
+    func pause() { if !isDead { (pauses, timesPaused) = (pauses + 1, timesPaused + 1) } }
 
     func resume() {
         guard pauses > 0 else { return }

@@ -1,0 +1,104 @@
+internal import BackupArchive
+internal import Coordination
+internal import EtcdFiles
+internal import Holdfast
+internal import LinuxSystem
+internal import MVCC
+internal import Server
+internal import ServerConfiguration
+internal import WholeSimulation
+internal import Workloads
+
+/// Restores onto the machines of the lost cluster. Its clients keep running.
+extension Operator {
+    /// Entries are dated to within twice the tolerance of a leader's clock.
+    private static let timeTolerance = Duration.milliseconds(150)
+
+    func restoreBackups(within time: Duration) async throws {
+        var backup = (file: "", history: 0)
+        for history in 0..<2 {
+            let part = history == 0 ? time / 2 : time / 4
+            async let faults: Void = world.injectFaults(for: part)
+            if history == 0 || run.choose(below: 2) == 0 {
+                try await sleep(for: self.part(of: part))
+                backup = (try await saveBackup(as: "backup-\(history)"), history)
+            }
+            try await faults
+            try await loseCluster()
+            let stored = try StoredBackup(backup.file)
+            try await restore(stored, token: "restored-\(history)", copy(of: stored, history: backup.history))
+        }
+        try await world.injectFaults(for: time / 4)
+    }
+
+    private func saveBackup(as name: String) async throws -> String {
+        while true {
+            var bytes: [UInt8] = []
+            do {
+                try await world.withClient { try await $0.downloadSnapshot { bytes += $0 } }
+                try Directory.open("/").open(name, .createNew).write(bytes, at: 0)
+                return "/\(name)"
+            } catch let error as HoldfastError where error.isExplainedByFaults {
+                world.log("no backup: \(error)")
+                try await sleep(for: .milliseconds(500))
+            }
+        }
+    }
+
+    func restoreMoment(within time: Duration) async throws {
+        let began = world.elapsed
+        try await world.injectFaults(for: time * 3 / 4)
+        let revision = try await world.withRecoveredCluster { try await $0.get("any").revision.number }
+        let (ended, epoch) = (world.elapsed, Duration.nanoseconds(Clocks.realtime()) - world.elapsed)
+        try await sleep(for: .seconds(3))
+        try await loseCluster()
+        var chosen: (stored: StoredBackup, copy: RecoveredCopy)?
+        for _ in 0..<8 {
+            let moment = run.choose(below: 4) == 0 ? nil : began + part(of: ended - began)
+            let target: RecoveryPoint.Target =
+                moment.map { .time(Int64((epoch + $0) / .milliseconds(1))) }
+                ?? .revision(Int64(1 + run.choose(below: Int(revision))))
+            // A folder may begin later, or have a gap.
+            let found = world.memberNames.compactMap { try? StoredBackup("/\($0)/backups", at: target) }
+            if case let revisions = Set(found.map(\.contents.revision.number)), revisions.count > 1 {
+                run.violate(.oneState, "the folders of the members give revisions \(revisions.sorted()) for \(target)")
+            }
+            guard let stored = found.first else { continue }
+            var copy = copy(of: stored, history: 0)
+            if case .revision(let wanted) = target, copy.revision.number != wanted {
+                run.violate(.oneState, "a restore to revision \(wanted) has revision \(copy.revision)")
+            }
+            (copy.keepsBefore, copy.lacksAfter) = (
+                moment.map { $0 - Self.timeTolerance }, moment.map { $0 + Self.timeTolerance }
+            )
+            world.log("rebuilt \(target) from \(found.count) folders")
+            for workload in workloads { workload.check(copy) }
+            // The workloads need what they have prepared.
+            if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) { chosen = (stored, copy) }
+        }
+        if let chosen {
+            try await restore(chosen.stored, token: "restored", chosen.copy)
+        } else {
+            world.startCluster()
+            run.recovering.change { $0 = false }
+        }
+        try await world.injectFaults(for: time / 4)
+    }
+
+    private func copy(of stored: StoredBackup, history: Int) -> RecoveredCopy {
+        let all = (try? stored.contents.state.range(RangeQuery(.all, keysOnly: true)))?.keyValues ?? []
+        return RecoveredCopy(
+            of: history, at: Holdfast.Revision(stored.contents.revision.number),
+            keys: Dictionary(uniqueKeysWithValues: all.map { (Key($0.key), Holdfast.Revision($0.modified.number)) }))
+    }
+
+    private func restore(_ stored: StoredBackup, token: String, _ copy: RecoveredCopy) async throws {
+        for settings in world.wipeCluster(token: token) {
+            guard let member = settings.memberID else { continue }
+            try stored.restore(
+                .newHistory(raisedBy: 0, keepsLeases: false), as: member, settings, limits: world.features.limits)
+        }
+        world.startCluster()
+        try await goOn(with: copy)
+    }
+}

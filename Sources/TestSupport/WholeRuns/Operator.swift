@@ -1,0 +1,45 @@
+internal import Holdfast
+internal import WholeSimulation
+internal import Workloads
+
+/// Lets the faults happen, loses the cluster in between, and recovers its data with the code of the commands.
+struct Operator: Sendable {
+    let run: WholeRun
+    let workloads: [any Workload]
+
+    var world: WholeWorld { run.world }
+
+    func play(_ recovery: Recovery, for time: Duration) async throws {
+        switch recovery {
+        case .backup: try await restoreBackups(within: time)
+        case .archive: try await restoreMoment(within: time)
+        case .mirror: try await takeOver(after: time, rebuildsFirstSite: false)
+        case .mirrorOfRebuiltSite: try await takeOver(after: time, rebuildsFirstSite: true)
+        }
+    }
+
+    /// A random part of a time.
+    func part(of time: Duration) -> Duration { time * run.choose(below: 1_000) / 1_000 }
+
+    func sleep(for time: Duration) async throws { try await HoldfastClock().sleep(for: time) }
+
+    /// Stops the members. When this returns, the requests and sessions of all clients have ended.
+    func loseCluster() async throws {
+        run.recovering.change { $0 = true }
+        world.stopCluster()
+        try await sleep(for: try world.configuration().requestTimeout + .seconds(2))
+    }
+
+    /// Reads the cluster that serves now, and lets the clients go on with it.
+    func goOn(with named: RecoveredCopy) async throws {
+        var copy = named
+        let all = try await world.withRecoveredCluster { try await $0.list(.all, withValues: false) }
+        copy.keys = Dictionary(uniqueKeysWithValues: all.content.map { ($0.key, $0.modified) })
+        world.log("goes on at revision \(all.revision) with the data of revision \(copy.revision)")
+        for workload in workloads {
+            workload.check(copy)
+            workload.goOn(with: copy)
+        }
+        run.recovering.change { $0 = false }
+    }
+}

@@ -1,0 +1,104 @@
+internal import ClientCore
+internal import EtcdAPI
+package import Holdfast
+internal import HoldfastAPI
+internal import Protobuf
+
+/// Root works with secrets, also before authentication is enabled. Another user tries every way to read or change them.
+package final class PermissionWorkload: Workload {
+    package static let needsAuthentication = true
+    private static let secret = "hunter2"
+    private let host: any WorkloadHost
+
+    package init(_ host: any WorkloadHost) { self.host = host }
+
+    package func prepare(_ client: HoldfastClient) async throws {
+        try await client.uniqueNames(in: "secrets").define()
+        for kind in 0..<4 { try await useSecret(kind, client, id: RequestID("secret-\(kind)")) }
+        try await client.users.addRole("open")
+        try await client.users.grantPermission(.readAndWrite, on: .prefix("s/open/"), to: "open")
+        try await client.users.add("ann", password: "ann")
+        try await client.users.grant("open", to: "ann")
+    }
+
+    private func useSecret(_ kind: Int, _ client: HoldfastClient, id: RequestID? = nil) async throws {
+        switch kind {
+        case 0: try await client.put("s/secret", Value(Self.secret), id: id)
+        case 1: try await client.compareAndSet("s/secret", expected: .missing, to: Value(Self.secret), id: id)
+        case 2:
+            _ = try await client.transaction(id: id) {
+                $0.then {
+                    $0.put("s/rotated", "yes")
+                    $0.get(.prefix("s/"))
+                }
+            }
+        default:
+            _ = try await client.uniqueNames(in: "secrets").claim(
+                "key", for: "root", metadata: Value(Self.secret), id: id)
+        }
+    }
+
+    package func work(_ worker: Worker) async throws {
+        var configuration = worker.client.configuration
+        configuration.user = .init("ann", password: "ann")
+        try await HoldfastClient.connected(with: configuration) { ann in
+            try await worker.takeTurns(every: .milliseconds(300)) {
+                if worker.draw(below: 5) == 0 { return try await useSecret(worker.draw(below: 4), worker.client) }
+                do {
+                    let (what, response) = try await attempt(worker, as: ann)
+                    if response.firstRange(of: Self.secret.utf8) != nil {
+                        host.violate(.permission, "ann has read a secret with \(what)")
+                    }
+                    host.log("ann has used \(what)")
+                } catch let error as HoldfastError
+                    where error.kind == .permissionDenied || error.code == .requestAbandoned
+                {
+                    // Another process of the same user may have asked for the outcome of this write.
+                    host.log("denied: \(error)")
+                }
+            }
+        }
+    }
+
+    /// Returns what was tried, and the bytes of the response.
+    private func attempt(_ worker: Worker, as ann: HoldfastClient) async throws -> (String, [UInt8]) {
+        let ranges: [KeyRange] = [.key("s/secret"), .prefix("s/"), .prefix("s/open/"), .all, .prefix("\0holdfast/")]
+        let range = ranges[worker.draw(below: ranges.count)]
+        let key: Key = worker.draw(below: 2) == 0 ? "s/secret" : "s/open/a"
+        let (start, end) = range.bounds
+        func bytes(_ result: Any) -> [UInt8] { Array("\(result)".utf8) }
+        switch worker.draw(below: 10) {
+        case 0:
+            return ("a range", bytes(try await ann.list(range, worker.draw(below: 2) == 0 ? .local : .linearizable)))
+        case 1:
+            let chunk: RangeStreamResponse = try await ann.ask(.kvRangeStream, RangeRequest(key: start, rangeEnd: end))
+            return ("a range stream", chunk.encoded())
+        case 2: return ("a transaction", bytes(try await ann.transaction { $0.then { $0.get(range) } }))
+        case 3: return ("a compare-and-set", bytes(try await ann.compareAndSet(key, expected: .missing, to: "forged")))
+        case 4: return ("a put", bytes(try await ann.put(key, "forged")))
+        case 5: return ("a search", bytes(try await ann.uniqueNames(in: "secrets").find("key") as Any))
+        case 6:
+            let revision = try await ann.put("s/open/a", "")
+            let events = try await ann.withWatch(of: range, after: Revision(max(revision.number - 20, 1))) { changes in
+                for try await batch in changes { return batch.events }
+                return []
+            }
+            return ("a watch", bytes(events))
+        default:
+            var request = OutcomeRequest()
+            let expiry = NamedRequestExpiry.candidates(atMilliseconds: 0)[0]
+            request.id =
+                worker.draw(below: 2) == 0
+                ? "c/\(1 + worker.draw(below: 24))/\(1 + worker.draw(below: 4))"
+                : "u/secret-\(worker.draw(below: 4));expires=\(expiry)"
+            let response: OutcomeResponse = try await ann.ask(.operationsOutcome, request)
+            return ("the outcome of \(request.id)", response.encoded())
+        }
+    }
+
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        let value = try await client.get("s/secret").content?.value
+        if value != Value(Self.secret) { host.violate(.permission, "ann has changed a secret") }
+        return nil
+    }
+}
