@@ -137,7 +137,6 @@ let shells: [Target] = [
             "WebPage", "BackupArchive",
         ]),
     module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
-    module("LiveMigration", ["Coordination", "MVCC"]).optimisedForSize,
     module(
         "Holdfast",
         [
@@ -145,6 +144,11 @@ let shells: [Target] = [
             "Bytes", "HoldfastAPI", mutations,
         ]),
     module("HoldfastFoundation", ["Holdfast"]),
+    module("Supervision", ["Holdfast", mutations]).unoptimised,
+    module(
+        "LiveMigration",
+        ["Coordination", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI", "MVCC", "Protobuf", mutations]
+    ).optimisedForSize,
     module(
         "Mirroring",
         [
@@ -156,7 +160,7 @@ let shells: [Target] = [
         "ClientCommands",
         [
             "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-            "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments",
+            "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "Supervision",
         ]
     )
     .optimisedForSize,
@@ -191,17 +195,19 @@ let support: [Target] = [
     testSupport(
         "WholeSimulation",
         [
-            "Bytes", "CLinux", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem", "Observability",
-            "Raft",
-            "Replica", "Server", "ServerConfiguration", "Simulation", "Storage", "StorageTestKit", "Transport",
+            "Bytes", "CLinux", "Coordination", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem",
+            "Observability", "Raft", "Replica", "Server", "ServerConfiguration", "Services", "Simulation", "Storage",
+            "StorageTestKit", "Transport",
         ]),
-    testSupport("Workloads", ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf"])
-        .unoptimised,
+    testSupport(
+        "Workloads", ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf", "Supervision"]
+    ).unoptimised,
     testSupport(
         "WholeRuns",
         [
-            "BackupArchive", "Coordination", "Determinism", "EtcdFiles", "Holdfast", "HoldfastAPI", "LinuxSystem",
-            "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration", "Simulation", "WholeSimulation", "Workloads",
+            "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
+            "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration", "Simulation",
+            "WholeSimulation", "Workloads",
         ]
     ).unoptimised,
     testSupport(
@@ -255,8 +261,7 @@ let programs: [Target] = [
         "chaos",
         [
             "CFaultInjection", "EtcdAPI", "FaultyNetwork", "Holdfast", "LinuxSystem", "LocalCluster", "Server",
-            "ChaosCore",
-            mutations,
+            "ChaosCore", "Determinism", "Workloads", mutations,
         ],
         path: "chaos/Program"),
     program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"], path: "Sources/TestSupport/FuzzCLI"),

@@ -1,12 +1,15 @@
 package import CLinux
 
-/// Takes the place of the kernel on one thread. See the module `SimulatedLinux`.
+/// Takes the place of the kernel on one thread. See the module `WholeSimulation`.
 package protocol SimulatedSystem: AnyObject, Sendable {
     /// Returns the result of a system call, or its negated errno.
     func perform(_ call: clinux_call, _ a: Int, _ b: Int, _ c: Int, _ d: Int) -> Int
 
     /// Suspends the calling task for a simulated time.
     func sleep(for duration: Duration) async throws
+
+    /// The executor of the calling task.
+    var executor: (any TaskExecutor)? { get }
 
     /// Reports that another thread uses an object of the simulation. Thread-safe.
     func noteUseFromOutside()

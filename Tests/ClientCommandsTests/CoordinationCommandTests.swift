@@ -103,6 +103,23 @@ extension ServedCommands {
             }
         }
 
+        @Test(arguments: [["lock", "l"], ["elect", "e", "ann"], ["service", "register", "s", "a:1"]])
+        func `a program that is stopped for an outage is a failure, whatever its exit code`(command: [String])
+            async throws
+        {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                let script = "trap 'exit 0' TERM; while :; do sleep 0.05; done"
+                async let run = shell.run(command + ["--ttl", "4s", "--", "sh", "-c", script])
+                try await server.withClient { client in
+                    try await eventually { try await client.get("any").revision.number > 1 }
+                }
+                server.delayResponses(by: .seconds(4))
+                let result = await run
+                #expect(result.code == 1 && result.errors.contains("the program was stopped"))
+            }
+        }
+
         @Test func `one leads while its program runs, and others see who`() async throws {
             try await TestServer.run { server in
                 let observer = TestShell(endpoint: server.endpoint, linesMax: 2)

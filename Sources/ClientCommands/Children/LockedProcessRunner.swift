@@ -1,10 +1,8 @@
 internal import Holdfast
 internal import LinuxSystem
+internal import Supervision
 
-/// Runs a program while this process holds a lock or leadership, and stops the program before another process can get it.
-///
-///     last successful renewal ─────────────► a quarter of the TTL is left ───► the session may have expired
-///     the program runs                       SIGTERM                           SIGKILL
+/// Runs a program once, while this process holds a lock, a leadership or a registration, and passes signals on to it.
 struct LockedProcessRunner: Sendable {
     let session: Session
     /// The program and its arguments. If empty, the lock is held until a signal arrives.
@@ -19,20 +17,14 @@ struct LockedProcessRunner: Sendable {
         // Not at a terminal: there such a group could neither read input nor receive Ctrl-C, and the user can stop leftover processes.
         let child = try RunningChild(
             command, adding: variables, ownGroup: !context.console.isTerminal(.error), isSupervised: true, in: context)
-        return try await withTaskCancellationHandler {
-            try await context.interruption.withSignals { signals in
-                try await withThrowingTaskGroup(of: ExitCode?.self) { group in
-                    group.addTask { try await child.ending() }
-                    group.addTask { await pass(signals, to: child) }
-                    group.addTask { await warn(child) }
-                    defer { group.cancelAll() }
-                    while let code = try await group.next() { if let code { return code } }
-                    throw CancellationError()
-                }
+        let ending = try await context.interruption.withSignals { signals in
+            async let _ = pass(signals, to: child)
+            return try await Supervisor(session, grace: nil).supervise(child) {
+                context.note("holdfast: no response from the cluster for too long, stopping \(command[0])")
             }
-        } onCancel: {
-            child.send(.kill)
         }
+        guard case .exited(let code) = ending else { throw Supervisor.interruption }
+        return ExitCode(rawValue: code)
     }
 
     private func holdOn() async -> ExitCode {
@@ -43,23 +35,9 @@ struct LockedProcessRunner: Sendable {
     }
 
     /// Forwards signals to the program. Not Ctrl-C at a terminal, because the terminal sends SIGINT to both processes.
-    private func pass(_ signals: AsyncStream<Signal>, to child: RunningChild) async -> ExitCode? {
+    private func pass(_ signals: AsyncStream<Signal>, to child: RunningChild) async {
         for await signal in signals where signal != .interrupt || !context.console.isTerminal(.error) {
             child.send(signal)
         }
-        return nil
-    }
-
-    private func warn(_ child: RunningChild) async -> ExitCode? {
-        while !Task.isCancelled {
-            let left = session.remaining - session.timeToLive / 4
-            guard left > .zero else {
-                context.note("holdfast: no response from the cluster for too long, stopping \(command[0])")
-                child.dismiss()
-                return nil
-            }
-            try? await Task.sleep(for: left)
-        }
-        return nil
     }
 }

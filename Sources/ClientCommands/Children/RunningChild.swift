@@ -1,9 +1,10 @@
 internal import Glibc
 internal import LinuxSystem
+internal import Supervision
 internal import Synchronization
 
 /// A user's program that a command has started. It shares the standard streams.
-final class RunningChild: Sendable {
+final class RunningChild: SupervisedProcess {
     let pid: Int32
     private let process: Mutex<ChildProcess>
     /// Whether signals are sent to the whole process group.
@@ -71,6 +72,10 @@ final class RunningChild: Sendable {
         mustLeaveNothing.store(true, ordering: .releasing)
         send(.terminate)
     }
+
+    func kill() { send(.kill) }
+
+    func exitCode() async throws -> Int32 { try await ending().rawValue }
 
     /// Waits for the process to end, even if the task is cancelled. To end the process, send a signal.
     func ending() async throws(SystemError) -> ExitCode {

@@ -1,11 +1,8 @@
 internal import Holdfast
 internal import LinuxSystem
-internal import Synchronization
+internal import Supervision
 
 /// A user's program that a command runs again and again: for a partition, an item or a batch of changes.
-///
-/// When its task is cancelled, or the session has a quarter of its TTL left, the program gets SIGTERM. It gets SIGKILL after the grace period,
-/// and in any case before the session can have expired.
 struct SupervisedProgram: Sendable {
     static let graceFlag = Flag(
         "grace", .timeLimit, "time between SIGTERM and SIGKILL when the program has to stop (default: 10s)")
@@ -53,46 +50,12 @@ struct SupervisedProgram: Sendable {
         async throws
     {
         try Task.checkCancellation()
-        guard session.remaining > session.timeToLive / 4 else { throw Self.stopped }
+        let supervisor = Supervisor(session, grace: grace)
+        guard supervisor.mayStart else { throw Supervisor.interruption }
         let child = try RunningChild(
             command, adding: variables, ownGroup: true, input: input, isSupervised: true, in: context)
-        let isCancelled = Switch()
-        // Not a child task: it must go on after a cancellation.
-        let supervisor = Task { await supervise(child, session, isCancelled) }
-        let code = try await withTaskCancellationHandler {
-            defer { supervisor.cancel() }
-            return try await child.ending()
-        } onCancel: {
-            isCancelled.isOn.store(true, ordering: .releasing)
-            if session.remaining == .zero { child.send(.kill) }
-        }
-        if await supervisor.value { throw Task.isCancelled ? CancellationError() : Self.stopped }
-        guard code == .done else { throw Failure(program: command[0], code: code) }
-    }
-
-    private static let stopped = HoldfastError(
-        .sessionExpired, .notApplied, "no response from the cluster for too long, so the program was stopped")
-
-    private final class Switch: Sendable {
-        let isOn = Atomic(false)
-    }
-
-    /// Returns whether it has told the program to stop.
-    private func supervise(_ child: RunningChild, _ session: Session, _ isCancelled: Switch) async -> Bool {
-        var killAt: ContinuousClock.Instant?
-        while !Task.isCancelled {
-            if killAt == nil, isCancelled.isOn.load(ordering: .acquiring) || session.remaining <= session.timeToLive / 4
-            {
-                killAt = .now + grace
-                child.dismiss()
-            }
-            if let killAt, killAt <= .now || session.remaining == .zero {
-                child.send(.kill)
-                break
-            }
-            try? await Task.sleep(for: min(.milliseconds(50), session.remaining))
-        }
-        return killAt != nil
+        guard case .exited(let code) = try await supervisor.supervise(child) else { throw Supervisor.interruption }
+        guard code == 0 else { throw Failure(program: command[0], code: ExitCode(rawValue: code)) }
     }
 }
 

@@ -154,6 +154,11 @@ extension Mutation {
         case .comparesFirstKeyOfRangeOnly: "a short transaction compares only the first key of a range"
         case .releasesPartitionWithOldEpoch: "a release with an old epoch frees the partition"
         case .consumerTakesOverWithoutItsToken: "a consumer that takes over at the same offset does not store its token"
+        case .supervisorNeverKills: "a program that ignores SIGTERM outlives the session of its command"
+        case .migrationReopensSource: "a migration lets the source accept writes again after the switch"
+        case .finishesUpgradeByItself: "the feature level rises without a request, so that no member can go back"
+        case .endedWaitStaysCounted: "a wait for a lock that its client has ended still counts against the user's share"
+        case .writeKeepsAllKeysRead: "every member builds all results of the ranges of a write"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

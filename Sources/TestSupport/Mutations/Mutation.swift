@@ -146,6 +146,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case heartbeatCommitIndexNotCapped = 254
     case removedLeaderCountsItself = 255
 
+    // Memory.
+    case writeKeepsAllKeysRead = 256
+
     // Services and the client library. Only whole runs execute them.
     case countsSessionFromResponse = 301
     case releasesPartitionAtRecall = 302
@@ -179,6 +182,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case releasesPartitionWithOldEpoch = 330
     case consumerTakesOverWithoutItsToken = 331
     case lockAtQuotaStopsMember = 332
+    case supervisorNeverKills = 333
+    case migrationReopensSource = 334
+    case finishesUpgradeByItself = 335
+    case endedWaitStaysCounted = 336
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

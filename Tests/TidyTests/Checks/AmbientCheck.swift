@@ -7,7 +7,7 @@ enum AmbientCheck {
     ]
     private static let simulated: Set = [
         "Holdfast", "ClientCore", "Services", "Server", "Reactor", "Transport", "BackupArchive", "Mirroring",
-        "Workloads",
+        "LiveMigration", "Supervision", "Workloads",
     ]
     /// The one place that waits in real time.
     private static let clock = "Sources/Holdfast/Client/HoldfastClock.swift"
