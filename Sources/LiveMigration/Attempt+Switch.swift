@@ -1,4 +1,9 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
+internal import Holdfast
 internal import MVCC
 
 /// The switch from the source to the target. At no moment do both accept writes.
@@ -20,13 +25,15 @@ extension Attempt {
             counts = MigrationSummary.Counts(
                 keys: keys, leases: tables.leases.count, users: tables.auth?.users.count ?? 0)
             try await send(.finish(at: complete, leaseGrace: leaseGrace))
+            #if Mutations
+                if hasMutation(.migrationReopensSource) { try await reopenSource() }
+            #endif
             migrator.report(.finished(MigrationSummary(revision: complete, counts: counts)))
         } catch {
-            // A task of its own, which is not cancelled with this one.
-            let recovery = Task { [migrator, sourceID, stop, counts] in
+            let isOpen = await withoutCancellation { [migrator, sourceID, stop, counts] in
                 await Attempt(migrator, sourceID: sourceID, stop).recover(finishing: counts)
             }
-            guard await recovery.value else { throw error }
+            guard isOpen else { throw error }
         }
     }
 

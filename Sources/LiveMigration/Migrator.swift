@@ -1,4 +1,5 @@
 internal import Coordination
+internal import Holdfast
 internal import MVCC
 
 /// Moves a running etcd into a new cluster.
@@ -35,7 +36,7 @@ public struct Migrator: Sendable {
     public func follow(every interval: Duration) async throws {
         try await copy { attempt, feed in
             while true {
-                try await Task.sleep(for: interval)
+                try await HoldfastClock().sleep(for: interval)
                 // Without changes no step is sent, so nothing else would show this.
                 guard case .copying(_, attempt.stop.attempt, _) = try await target.status().migration else {
                     throw MigrationError.takenOver

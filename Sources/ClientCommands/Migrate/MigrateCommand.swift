@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 internal import LiveMigration
 
@@ -57,8 +58,8 @@ struct MigrateCommand: ClientCommand {
         do {
             try await context.withClient(of: sourceEndpoints) { source in
                 try await other.withClient { target in
-                    let etcd = EtcdSource(client: source, timeout: context.options.timeout)
-                    let migrator = Migrator(from: etcd, to: HoldfastTarget(client: target), report: progress.report)
+                    let etcd = EtcdSource(source, timeout: context.options.timeout)
+                    let migrator = Migrator(from: etcd, to: HoldfastTarget(target), report: progress.report)
                     // The clients outlive the cancellation, so that the source can be opened again.
                     try await context.interruption.cancelling {
                         try await etcd.checkIsEtcd()
@@ -67,6 +68,8 @@ struct MigrateCommand: ClientCommand {
                 }
             }
         } catch let error as MigrationError {
+            throw CommandError("\(error.text)\n\(progress.situation)")
+        } catch let error as ClusterFailure {
             throw CommandError("\(error.text)\n\(progress.situation)")
         } catch let error as CommandError {
             throw CommandError("\(error.text)\n\(progress.situation)")
@@ -84,6 +87,21 @@ struct MigrateCommand: ClientCommand {
         case .abort:
             try await migrator.abort()
             try context.write(Lines("No migration is in progress, and the new cluster holds no copy."))
+        }
+    }
+}
+
+extension ClusterFailure {
+    fileprivate var text: String {
+        switch self {
+        case .unusable(let text): return text
+        case .source(let error): return "etcd: \(ErrorText(error, changesData: false))"
+        case .target(let error):
+            if error.code == .unsupported { return "--to is etcd, or an older release of Holdfast" }
+            let isTooLarge =
+                error.message == EtcdError.requestTooLarge.message || error.message.contains("larger than max")
+            let remedy = isTooLarge ? "\nGive it the --max-request-bytes that etcd has." : ""
+            return "the new cluster: \(ErrorText(error, changesData: false))\(remedy)"
         }
     }
 }

@@ -1,33 +1,38 @@
-internal import Coordination
-internal import EtcdAPI
+package import Coordination
+package import EtcdAPI
 internal import EtcdFiles
-internal import Holdfast
+package import Holdfast
 internal import HoldfastAPI
-internal import LiveMigration
-internal import MVCC
-internal import Mirroring
+package import MVCC
 internal import Protobuf
 
 /// The etcd of a migration, through its v3 API.
-struct EtcdSource: MigrationSource {
+package struct EtcdSource: MigrationSource {
     /// The number of leases that are looked up at the same time.
     private static let lookupsMax = 64
     /// How often the list of leases is read again because a member responded that may lag.
     private static let listTriesMax = 10
 
-    let client: HoldfastClient
-    /// The longest wait for a change that is known to exist.
-    let timeout: Duration
+    private let client: HoldfastClient
+    private let timeout: Duration
+    private let alarm: AlarmType
+
+    /// - Parameters:
+    ///   - timeout: the longest wait for a change that is known to exist.
+    ///   - alarm: the kind that stops writes. A simulation has a Holdfast cluster in the place of etcd, and needs another kind.
+    package init(_ client: HoldfastClient, timeout: Duration, alarm: AlarmType = .corrupt) {
+        (self.client, self.timeout, self.alarm) = (client, timeout, alarm)
+    }
 
     /// A `CORRUPT` alarm does not stop a Holdfast cluster in the same way, and no watch would copy its registries.
-    func checkIsEtcd() async throws {
+    package func checkIsEtcd() async throws {
         _ = try await position()
         guard (try? await client.ask(.operationsTime, TimeRequest()) as TimeResponse) != nil else { return }
-        throw CommandError(
+        throw ClusterFailure.unusable(
             "--from is a Holdfast cluster. To move one, replace its members one by one, or restore a backup.")
     }
 
-    func position() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
+    package func position() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
         let header = try await currentHeader()
         return (header.clusterID, MVCC.Revision(header.revision))
     }
@@ -51,7 +56,7 @@ struct EtcdSource: MigrationSource {
         return request
     }
 
-    func snapshot() async throws -> (view: StoreView, auth: AuthStore) {
+    package func snapshot() async throws -> (view: StoreView, auth: AuthStore) {
         var bytes: [UInt8] = []
         do {
             _ = try await refreshMembers()
@@ -59,23 +64,23 @@ struct EtcdSource: MigrationSource {
             let state = try BackupFile(FileContents(bytes)).state
             return (state.view, state.auth)
         } catch let error as HoldfastError {
-            throw Self.failure(error)
+            throw ClusterFailure.source(error)
         } catch let error as BackupFileError {
-            throw CommandError("the snapshot of etcd: \(error.message)")
+            throw ClusterFailure.unusable("the snapshot of etcd: \(error.message)")
         }
     }
 
-    func isCompacted(_ revision: MVCC.Revision) async throws -> Bool {
+    package func isCompacted(_ revision: MVCC.Revision) async throws -> Bool {
         do throws(HoldfastError) {
             let _: RangeResponse = try await client.ask(.kvRange, Self.probe(at: revision.number))
             return false
         } catch {
-            guard error.code == .compacted else { throw Self.failure(error) }
+            guard error.code == .compacted else { throw ClusterFailure.source(error) }
             return true
         }
     }
 
-    func watch<Result>(
+    package func watch<Result>(
         after revision: MVCC.Revision, _ body: (any MigrationFeed) async throws -> Result
     ) async throws -> Result {
         do {
@@ -87,7 +92,7 @@ struct EtcdSource: MigrationSource {
         }
     }
 
-    func keys(in range: MVCC.KeyRange, at revision: MVCC.Revision, limit: Int) async throws -> [MVCC.KeyValue] {
+    package func keys(in range: MVCC.KeyRange, at revision: MVCC.Revision, limit: Int) async throws -> [MVCC.KeyValue] {
         var request = RangeRequest()
         (request.key, request.rangeEnd) = (range.key, range.end)
         (request.revision, request.limit) = (revision.number, Int64(limit))
@@ -99,7 +104,7 @@ struct EtcdSource: MigrationSource {
         }
     }
 
-    func leases() async throws -> [MigrationTables.Lease] {
+    package func leases() async throws -> [MigrationTables.Lease] {
         var waiting = try await leaseIDs()[...]
         return try await withThrowingTaskGroup(of: MigrationTables.Lease.self) { group in
             func lookUpNext() { if let id = waiting.popFirst() { group.addTask { try await lease(id) } } }
@@ -121,7 +126,7 @@ struct EtcdSource: MigrationSource {
             let response: LeaseLeasesResponse = try await ask(.leaseLeases, LeaseLeasesRequest())
             if let header = response.header, current.contains(header.memberID) { return response.leases.map(\.id) }
         }
-        throw CommandError(
+        throw ClusterFailure.unusable(
             "etcd: requests reach other members each time; name the members in --from, not a load balancer")
     }
 
@@ -130,12 +135,13 @@ struct EtcdSource: MigrationSource {
         request.id = id
         let response: LeaseTimeToLiveResponse = try await ask(.leaseTimeToLive, request)
         guard response.grantedTTL > 0 else {
-            throw CommandError("etcd: lease \(Holdfast.LeaseID(id)) is listed, but its leader does not know it")
+            throw ClusterFailure.unusable(
+                "etcd: lease \(Holdfast.LeaseID(id)) is listed, but its leader does not know it")
         }
         return MigrationTables.Lease(MVCC.LeaseID(id), TimeToLive(seconds: UInt64(response.grantedTTL)))
     }
 
-    func authVersion() async throws -> AuthVersion {
+    package func authVersion() async throws -> AuthVersion {
         let users: AuthUserListResponse = try await ask(.userList, AuthUserListRequest())
         let roles: AuthRoleListResponse = try await ask(.roleList, AuthRoleListRequest())
         if users.users.isEmpty, roles.roles.isEmpty { return .noUsersOrRoles }
@@ -143,33 +149,31 @@ struct EtcdSource: MigrationSource {
             let status: AuthStatusResponse = try await client.ask(.authStatus, AuthStatusRequest())
             return .known(AuthRevision(status.authRevision), isEnabled: status.enabled)
         } catch {
-            guard error.code == .unsupported else { throw Self.failure(error) }
+            guard error.code == .unsupported else { throw ClusterFailure.source(error) }
             return .unknown
         }
     }
 
-    func alarms() async throws -> [UInt64] {
+    package func alarms() async throws -> [UInt64] {
         let response: AlarmResponse = try await ask(.alarm, AlarmRequest())
-        return response.alarms.filter { $0.alarm == .corrupt }.map(\.memberID)
+        return response.alarms.filter { $0.alarm == alarm }.map(\.memberID)
     }
 
-    func setAlarm(_ id: UInt64, isRaised: Bool) async throws {
-        let request = AlarmRequest(action: isRaised ? .activate : .deactivate, memberID: id, alarm: .corrupt)
+    package func setAlarm(_ id: UInt64, isRaised: Bool) async throws {
+        let request = AlarmRequest(action: isRaised ? .activate : .deactivate, memberID: id, alarm: alarm)
         let _: AlarmResponse = try await ask(.alarm, request)
     }
 
     private func ask<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ request: some ProtobufMessage
-    ) async throws(CommandError) -> Response {
-        do throws(HoldfastError) { return try await client.ask(method, request) } catch { throw Self.failure(error) }
-    }
-
-    private static func failure(_ error: HoldfastError) -> CommandError {
-        CommandError("etcd: \(ErrorText(error, changesData: false))")
+    ) async throws(ClusterFailure) -> Response {
+        do throws(HoldfastError) { return try await client.ask(method, request) } catch {
+            throw ClusterFailure.source(error)
+        }
     }
 
     private static func watchFailure(_ error: HoldfastError) -> any Error {
-        error.code == .compacted ? MigrationError.historyLost : failure(error)
+        error.code == .compacted ? MigrationError.historyLost : ClusterFailure.source(error)
     }
 
     private struct Feed: MigrationFeed {
@@ -181,8 +185,9 @@ struct EtcdSource: MigrationSource {
             try await withThrowingTaskGroup(of: [MVCC.KeyValue].self) { group in
                 group.addTask { try await read(through: goal, bytes: bytes) }
                 group.addTask {
-                    try await Task.sleep(for: max(timeout, .seconds(30)))
-                    throw CommandError("etcd: the changes up to revision \(goal.number) did not arrive in time")
+                    try await HoldfastClock().sleep(for: max(timeout, .seconds(30)))
+                    throw ClusterFailure.unusable(
+                        "etcd: the changes up to revision \(goal.number) did not arrive in time")
                 }
                 defer { group.cancelAll() }
                 return try await group.next() ?? []
@@ -204,7 +209,8 @@ struct EtcdSource: MigrationSource {
             }
             // The target would reject the step as malformed, without naming the key.
             if let reserved = changes.first(where: { SystemKeyspace.contains($0.key) }) {
-                throw CommandError("etcd: \(BackupFileError.reservedKey(revision: reserved.modified.number).message)")
+                throw ClusterFailure.unusable(
+                    "etcd: \(BackupFileError.reservedKey(revision: reserved.modified.number).message)")
             }
             return changes
         }
