@@ -55,6 +55,8 @@ extension HoldfastError {
         #if Mutations
             if code == .resourceExhausted, hasMutation(.fullDiskEndsCampaign) { return false }
         #endif
+        // The cluster has made room for other clients while a write was repeated. The next one gets a new client ID.
+        if code == .requestForgotten { return request?.isNamed == false }
         return kind == .unavailable
             || (kind == .limit && (shortages.contains(message) || message.contains("the quota of ")))
     }
