@@ -88,6 +88,12 @@ public struct CoordinationState: Sendable {
         set { operations.resultsKept = newValue }
     }
 
+    /// How many clients may have an ID. The same holds for this number.
+    public var clientIDsMax: Int {
+        get { operations.clientsMax }
+        set { operations.clientsMax = newValue }
+    }
+
     /// The bytes of keys that the result of a write keeps; the others are deferred. This is not part of the state, and members may differ.
     public var keyBytesKept: Int {
         get { store.keyBytesKept }

@@ -143,6 +143,9 @@ struct TransactionRun: Sendable {
                     return before.advance(&budget)
                 }
             #endif
+            #if Mutations
+                if hasMutation(.writeKeepsAllKeysRead) { keyBytesLeft = .max }
+            #endif
             cursor = RangeCursor(checked: query, on: view, hasUnpublishedChanges: changed, keyBytesKept: keyBytesLeft)
         }
         reading = nil

@@ -58,6 +58,8 @@ public struct Options: Sendable {
     public var finishesUpgrades = false
     /// Number of cached results per client, for retried requests. Simulations set other values. All members must have the same value.
     public var resultsKept = ClientRequestLimits.sequencesMax
+    /// Number of clients that may have an ID. The same holds for this value.
+    public var clientIDsMax = ClientRequestLimits.clientsMax
     /// Bytes of keys that the result of a write keeps. With more, they are read later, and only by the member that has the client.
     public var keyBytesKept = FoundKeys.keyBytesKept
     /// Whether each step of the consensus core is reported in ``Effects/consensusSteps``. This copies the log's index at every step.

@@ -17,7 +17,12 @@ internal import Raft
 extension ReplicaNode {
     /// The level that the cluster gets without a request. A new cluster has no older release to go back to.
     private var automaticFeatureLevel: UInt32 {
-        options.finishesUpgrades || state.featureLevel == Command.firstFeatureLevel
+        #if Mutations
+            if state.featureLevel < options.commandSet.level, hasMutation(.finishesUpgradeByItself) {
+                return options.commandSet.level
+            }
+        #endif
+        return options.finishesUpgrades || state.featureLevel == Command.firstFeatureLevel
             ? options.commandSet.level : options.commandSet.levelRaisedAtOnce
     }
 

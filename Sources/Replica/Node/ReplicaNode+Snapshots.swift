@@ -181,7 +181,7 @@ extension ReplicaNode {
             return
         }
         self.state = state
-        self.state.resultsKept = options.resultsKept
+        (self.state.resultsKept, self.state.clientIDsMax) = (options.resultsKept, options.clientIDsMax)
         self.state.keyBytesKept = options.keyBytesKept
         snapshots.restored(metadata, bytes: offset + bytes.count)
         pledgesApplied(through: metadata.index)

@@ -150,7 +150,7 @@ public struct ReplicaNode: Sendable {
         nextReadNumber = random.next()
         self.storage = storage
         self.state = state
-        self.state.resultsKept = options.resultsKept
+        (self.state.resultsKept, self.state.clientIDsMax) = (options.resultsKept, options.clientIDsMax)
         self.state.keyBytesKept = options.keyBytesKept
         self.now = now
         raft = RaftNode(id: member, options: options.raft, recovered: base, seed: seed)

@@ -1,10 +1,13 @@
 package import Replica
+package import Services
 package import Storage
 
 /// Changes limits for which there is no flag. The simulation makes them tiny, so that its runs reach them.
 package struct MemberLimits: Sendable {
     package var replica: @Sendable (inout Replica.Options) -> Void = { _ in }
     package var storage: @Sendable (inout StorageOptions) -> Void = { _ in }
+    /// Gets what is counted for calls, once a second.
+    package var observeUsage: (@Sendable ([TableUsage]) -> Void)?
 
     package init() {}
 }

@@ -204,6 +204,7 @@ final class MemberServer {
                 host.everySecond()
                 backups?.everySecond()
                 sendReports()
+                limitChanges.observeUsage?(host.usageOfCalls())
             }
             loop.scheduleRepeating(every: .milliseconds(settings.watchProgressMilliseconds)) { [unowned self] in
                 host.sendWatchProgress()

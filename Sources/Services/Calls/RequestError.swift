@@ -74,7 +74,7 @@ public struct RequestError: Error, Hashable {
             let remedy =
                 members.isEmpty
                 ? "the upgrade of the cluster is not finished; run `holdfast upgrade finish`"
-                : "every member must run a release that supports it; upgrade: \(names)"
+                : "every member must have started with a release that supports it; start or upgrade: \(names)"
             self.init(.failedPrecondition, "holdfast: this needs feature level \(needed): \(remedy)", outcome: outcome)
         case .stopping: self.init(.stopped, outcome: outcome)
         }

@@ -64,6 +64,9 @@ struct FencedLockWaiters {
         }
         let token = place.wait.token
         share.add(-1, of: place.wait.user)
+        #if Mutations
+            if hasMutation(.endedWaitStaysCounted) { share.add(1, of: place.wait.user) }
+        #endif
         waits[place.queue]?[token]?.removeAll { $0.call == call }
         if waits[place.queue]?[token]?.isEmpty == true { forget(place.queue, token) }
     }

@@ -80,17 +80,29 @@ extension ServiceHost {
 
     public var tables: [TableUsage] {
         guard let state = node?.state else { return [] }
-        let waiting = [
-            ("etcd-lock-waits", services.etcdLocks.waiters.share), ("lock-waits", services.fencedLocks.share),
-            ("subscriptions", services.topics.subscriptions.share), ("revision-waits", revisionWaitShare),
-        ]
         return [
-            TableUsage(
-                name: "client-ids", entries: state.operations.clientCount, limit: ClientRequestLimits.clientsMax),
+            TableUsage(name: "client-ids", entries: state.operations.clientCount, limit: state.clientIDsMax),
             TableUsage(name: "request-ids", entries: state.operations.nameCount, limit: ClientRequestLimits.namesMax),
             TableUsage(name: "tokens", entries: state.auth.tokenCount, limit: AuthLimits.tokensMax),
             TableUsage(name: "audit", entries: state.audit.ranges.reduce(0) { $0 + $1.count }),
             TableUsage(name: "feeds", entries: state.view.count(.prefix(FeedPosition.prefix))),
-        ] + waiting.map { TableUsage(name: $0, entries: $1.total, limit: $1.limit) }
+        ] + waitingCalls
+    }
+
+    private var waitingCalls: [TableUsage] {
+        [
+            ("etcd-lock-waits", services.etcdLocks.waiters.share), ("lock-waits", services.fencedLocks.share),
+            ("subscriptions", services.topics.subscriptions.share), ("revision-waits", revisionWaitShare),
+        ].map { TableUsage(name: $0, entries: $1.total, limit: $1.limit) }
+    }
+
+    /// What is counted for the calls of clients. Each count is zero when no client is connected.
+    @_optimize(none)
+    package func usageOfCalls() -> [TableUsage] {
+        waitingCalls + [
+            TableUsage(name: "response-bytes", entries: memory.responseBytes),
+            TableUsage(name: "reserved-bytes", entries: memory.reserved),
+            TableUsage(name: "bytes-of-writes", entries: memory.writesInFlight),
+        ]
     }
 }
