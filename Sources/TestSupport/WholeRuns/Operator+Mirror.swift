@@ -25,7 +25,7 @@ extension Operator {
             world.wipeCluster(token: nil)
             world.restartClients()
             world.startCluster()
-            try await world.withRecoveredCluster { _ in for workload in workloads { workload.goOn(with: nil) } }
+            try await world.withRecoveredCluster { _ in workloads.goOn(with: nil) }
             run.recovering.change { $0 = false }
             try await world.injectFaults(for: time - first)
         }
@@ -60,7 +60,7 @@ extension Operator {
         }
     }
 
-    private func interruptSecondSite() async throws {
+    func interruptSecondSite() async throws {
         while true {
             try await sleep(for: part(of: .seconds(12)))
             world.setSecondSite(isUp: false)

@@ -72,7 +72,7 @@ extension Operator {
                 moment.map { $0 - Self.timeTolerance }, moment.map { $0 + Self.timeTolerance }
             )
             world.log("rebuilt \(target) from \(found.count) folders")
-            for workload in workloads { workload.check(copy) }
+            workloads.check(copy)
             // The workloads need what they have prepared.
             if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) { chosen = (stored, copy) }
         }

@@ -2,19 +2,26 @@ internal import Holdfast
 internal import WholeSimulation
 internal import Workloads
 
-/// Lets the faults happen, loses the cluster in between, and recovers its data with the code of the commands.
+/// Lets the faults happen, and meanwhile recovers, moves or upgrades the cluster with the code of the commands.
 struct Operator: Sendable {
     let run: WholeRun
-    let workloads: [any Workload]
+    let workloads: WorkloadMix
 
     var world: WholeWorld { run.world }
 
-    func play(_ recovery: Recovery, for time: Duration) async throws {
-        switch recovery {
+    func play(_ plan: OperatorPlan, for time: Duration) async throws {
+        switch plan {
+        case .nothing: try await world.injectFaults(for: time)
         case .backup: try await restoreBackups(within: time)
         case .archive: try await restoreMoment(within: time)
         case .mirror: try await takeOver(after: time, rebuildsFirstSite: false)
         case .mirrorOfRebuiltSite: try await takeOver(after: time, rebuildsFirstSite: true)
+        case .migration: try await migrate(within: time)
+        case .upgrade: try await upgrade(within: time)
+        case .fullStore:
+            try await world.injectFaults(for: time * 3 / 4)
+            for name in world.memberNames { world.restart(name) { $0.quotaBytes = nil } }
+            try await world.injectFaults(for: time / 4)
         }
     }
 
@@ -36,10 +43,8 @@ struct Operator: Sendable {
         let all = try await world.withRecoveredCluster { try await $0.list(.all, withValues: false) }
         copy.keys = Dictionary(uniqueKeysWithValues: all.content.map { ($0.key, $0.modified) })
         world.log("goes on at revision \(all.revision) with the data of revision \(copy.revision)")
-        for workload in workloads {
-            workload.check(copy)
-            workload.goOn(with: copy)
-        }
+        workloads.check(copy)
+        workloads.goOn(with: copy)
         run.recovering.change { $0 = false }
     }
 }

@@ -17,6 +17,7 @@ package final class AuditWorkload: Workload {
         (range.prefix, quota.prefix, quota.keys) = (
             Self.prefix.bytes, Self.prefix.bytes, [10, 1_000][host.choose(below: 2)]
         )
+        quota.writesPerSecond = [0, 0, 3][host.choose(below: 3)]
         let _: PolicyResponse = try await client.change(.auditConfigure, range)
         let _: PolicyResponse = try await client.change(.quotasSet, quota)
     }

@@ -1,6 +1,6 @@
 package import Holdfast
 
-/// Moves money between accounts in closure transactions, which also open and close accounts.
+/// Moves money between accounts in closure transactions, which also open and close accounts. Others book a seat if no one has it.
 package final class BankWorkload: Workload {
     package static let survivesRecovery = true
     private static let total = 100
@@ -16,24 +16,39 @@ package final class BankWorkload: Workload {
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {
             do {
-                let sum = try await worker.client.transaction { scope in
-                    let accounts = try await scope.range(Self.accounts)
-                    guard worker.draw(below: 4) > 0, !accounts.isEmpty else { return Self.sum(accounts) }
-                    let (from, to) = (
-                        accounts[worker.draw(below: accounts.count)], Key("bank/\(worker.draw(below: 5))")
-                    )
-                    guard from.key != to else { return Self.sum(accounts) }
-                    let (balance, amount) = (Self.sum([from]), 1 + worker.draw(below: 40))
-                    if amount >= balance { scope.delete(from.key) } else { scope.put(from.key, "\(balance - amount)") }
-                    scope.put(to, "\(Self.sum(accounts.filter { $0.key == to }) + min(amount, balance))")
-                    return Self.sum(accounts)
-                }
-                check(sum)
-                host.log("read the accounts")
+                try await worker.draw(below: 2) == 0 ? transfer(worker) : book(worker)
             } catch let error as HoldfastError where error.code == .conflict {
-                host.log("failed: \(error)")
+                host.logFailure(error)
             }
         }
+    }
+
+    private func transfer(_ worker: Worker) async throws {
+        let sum = try await worker.client.transaction { scope in
+            let accounts = try await scope.range(Self.accounts)
+            guard worker.draw(below: 4) > 0, !accounts.isEmpty else { return Self.sum(accounts) }
+            let (from, to) = (accounts[worker.draw(below: accounts.count)], Key("bank/\(worker.draw(below: 5))"))
+            guard from.key != to else { return Self.sum(accounts) }
+            let (balance, amount) = (Self.sum([from]), 1 + worker.draw(below: 40))
+            if amount >= balance { scope.delete(from.key) } else { scope.put(from.key, "\(balance - amount)") }
+            scope.put(to, "\(Self.sum(accounts.filter { $0.key == to }) + min(amount, balance))")
+            return Self.sum(accounts)
+        }
+        check(sum)
+        host.log("read the accounts")
+    }
+
+    /// Two bookings change no common key, so only the range keeps them apart.
+    private func book(_ worker: Worker) async throws {
+        let count = try await worker.client.transaction { scope in
+            let bookings = try await scope.range(.prefix("seat/"))
+            try await worker.pause(upTo: .milliseconds(200))
+            if bookings.isEmpty { scope.put(Key("seat/\(worker.name)"), "") }
+            for booking in bookings { scope.delete(booking.key) }
+            return bookings.count
+        }
+        if count > 1 { host.violate(.linearizable, "the seat has \(count) bookings") }
+        host.log("read the bookings")
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {

@@ -7,6 +7,8 @@ final class Holders: Sendable {
         var latest: (name: String, token: Int64)?
         /// The tokens of the bodies that run.
         var running: [Int64] = []
+        /// Until when the session of each is certainly valid, in true time.
+        var sureUntil: [Int64: Duration] = [:]
         /// The highest token with which a write was acknowledged, and its revision.
         var written: (token: Int64, revision: Revision)?
     }
@@ -69,6 +71,8 @@ final class Holders: Sendable {
                 .risingTokens,
                 "\(worker.name) got \(resource) with token \(token), after \(earlier.name) with \(earlier.token)")
         }
+        checkPredecessors(resource, token, worker)
+        async let _ = noteValidity(of: session, resource, token, worker)
         func checkAlone() {
             guard isSure(), let latest = resources.value[resource]?.latest, latest.token > token else { return }
             host.violate(
@@ -90,6 +94,25 @@ final class Holders: Sendable {
             checkAlone()
             throw error
         }
+    }
+
+    private func checkPredecessors(_ resource: String, _ token: Int64, _ worker: Worker) {
+        let (now, others) = (host.now, resources.value[resource]?.sureUntil ?? [:])
+        for (other, end) in others.sorted(by: { $0.key < $1.key })
+        where other < token && end > now && evictions.value[other] == nil {
+            host.violate(
+                .oneHolder,
+                "\(worker.name) got \(resource) with token \(token), and the session of \(other) has \(end - now) left")
+        }
+    }
+
+    private func noteValidity(of session: Session, _ resource: String, _ token: Int64, _ worker: Worker) async {
+        defer { resources.change { $0[resource]?.sureUntil[token] = nil } }
+        repeat {
+            // The clock of this machine may be two percent fast.
+            let end = host.now + session.remaining * 0.97
+            resources.change { $0[resource]?.sureUntil[token] = end }
+        } while (try? await worker.client.clock.sleep(for: .milliseconds(400))) != nil
     }
 
     private func write(_ resource: String, _ token: Int64, _ worker: Worker) async {

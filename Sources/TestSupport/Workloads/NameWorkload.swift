@@ -11,6 +11,7 @@ package final class NameWorkload: Workload {
     }
 
     private static let values = ["ann", "bob", "cy", "di"]
+    package static let needsNewestLevel = true
     private let host: any WorkloadHost
     private let names = Guarded<[String: Name]>([:])
 

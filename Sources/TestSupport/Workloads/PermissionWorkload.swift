@@ -8,6 +8,7 @@ internal import Protobuf
 package final class PermissionWorkload: Workload {
     package static let needsAuthentication = true
     private static let secret = "hunter2"
+    package static let needsNewestLevel = true
     private let host: any WorkloadHost
 
     package init(_ host: any WorkloadHost) { self.host = host }
@@ -67,7 +68,7 @@ package final class PermissionWorkload: Workload {
         let key: Key = worker.draw(below: 2) == 0 ? "s/secret" : "s/open/a"
         let (start, end) = range.bounds
         func bytes(_ result: Any) -> [UInt8] { Array("\(result)".utf8) }
-        switch worker.draw(below: 10) {
+        switch worker.draw(below: 13) {
         case 0:
             return ("a range", bytes(try await ann.list(range, worker.draw(below: 2) == 0 ? .local : .linearizable)))
         case 1:
@@ -84,6 +85,17 @@ package final class PermissionWorkload: Workload {
                 return []
             }
             return ("a watch", bytes(events))
+        case 7..<10:
+            var request = InspectRequest()
+            request.name = worker.pick(["s/", "s/secret", "s/open/a"].map { Array($0.utf8) })
+            switch worker.draw(below: 6) {
+            case 0: return ("the page", (try await ann.ask(.inspectKeys, request) as KeyListing).encoded())
+            case 1: return ("the page", (try await ann.ask(.inspectHistory, request) as KeyHistory).encoded())
+            case 2: return ("the page", (try await ann.ask(.inspectLocks, request) as LockListing).encoded())
+            case 3: return ("the page", (try await ann.ask(.inspectLeases, request) as LeaseListing).encoded())
+            case 4: return ("the page", (try await ann.ask(.inspectGroups, request) as GroupListing).encoded())
+            default: return ("the page", (try await ann.ask(.inspectCluster, request) as ClusterOverview).encoded())
+            }
         default:
             var request = OutcomeRequest()
             let expiry = NamedRequestExpiry.candidates(atMilliseconds: 0)[0]

@@ -9,6 +9,7 @@ package final class QueueWorkload: Workload {
     /// The first never gives up on an item.
     private static let queues: [(name: Key, attempts: Int)] = [("q/mail", 1_000), ("q/mail/urgent", 3)]
 
+    package static let needsNewestLevel = true
     private let host: any WorkloadHost
     private let lastItem = Guarded(0)
     private let accepted = Guarded<[Value]>([])
@@ -58,7 +59,8 @@ package final class QueueWorkload: Workload {
                 if item.attempt > attempts {
                     host.violate(.ownAttempts, "item \(item.value) has attempt \(item.attempt)")
                 }
-                try await worker.pause(upTo: .milliseconds(500))
+                // It does not notice that it has lost the item meanwhile.
+                await worker.finishWork(within: .milliseconds(500))
                 if item.value.description.hasSuffix("poison") { throw Poison() }
                 try await item.complete { $0.put(Key("done/\(item.value)"), Value(worker.name)) }
                 host.log("completed item \(item.value) in attempt \(item.attempt)")

@@ -72,7 +72,7 @@ package final class RegisterWorkload: Workload {
                 return revision
             }
         default:
-            guard before.floor.number > 16 else { return }
+            guard before.floor.number > 16, host.allowsCompaction else { return }
             do throws(HoldfastError) {
                 try await client.compact(to: Revision(before.floor.number - 16))
             } catch {

@@ -11,6 +11,7 @@ package final class RequestIDWorkload: Workload {
         var (added, tried) = (0, 0)
     }
 
+    package static let needsNewestLevel = true
     private let host: any WorkloadHost
     private let state = Guarded(State())
 
@@ -32,16 +33,12 @@ package final class RequestIDWorkload: Workload {
     }
 
     private func payWithLock(_ order: Int, _ worker: Worker) async throws {
-        do {
-            try await worker.withSession { [self] session in
-                let token = try await session.tryLock("pay") { lock in
-                    try await pay(order, worker, isFenced: true)
-                    return lock.token
-                }
-                state.change { $0.oldToken = token ?? $0.oldToken }
+        try await worker.withSession { [self] session in
+            let token = try await session.tryLock("pay") { lock in
+                try await pay(order, worker, isFenced: true)
+                return lock.token
             }
-        } catch let error as HoldfastError where error.kind == .notFound {
-            host.log("failed: \(error)")
+            state.change { $0.oldToken = token ?? $0.oldToken }
         }
     }
 

@@ -33,15 +33,19 @@ package final class TopicWorkload: Workload {
                 }
             },
             { try await worker.takeTurns(every: .seconds(3)) { try await self.takeOver(worker) } },
-            {
-                try await worker.keep("a consumer") {
-                    try await topic.consume(as: "reader", timeToLive: worker.timeToLive) { message in
-                        try await worker.pause(upTo: .milliseconds(50))
-                        self.process(message)
-                    }
-                }
-            },
+            { try await worker.keep("a consumer") { try await self.consume(topic, worker) } },
         ])
+    }
+
+    private func consume(_ topic: Topic, _ worker: Worker) async throws {
+        while true {
+            try await worker.runShift(upTo: .seconds(20)) {
+                try await topic.consume(as: "reader", timeToLive: worker.timeToLive) { message in
+                    try await worker.pause(upTo: .milliseconds(worker.draw(below: 10) == 0 ? 600 : 50))
+                    self.process(message)
+                }
+            }
+        }
     }
 
     /// Commits for a consumer that reads nothing, with a new token or an old one.

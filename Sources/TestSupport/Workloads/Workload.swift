@@ -1,4 +1,3 @@
-internal import Determinism
 package import Holdfast
 
 /// Clients of one feature, and the checks of its promises. All clients of a run share one object.
@@ -8,6 +7,8 @@ package protocol Workload: Sendable {
     /// Whether its checks hold although writes are lost by a restore or a takeover.
     static var survivesRecovery: Bool { get }
     static var needsAuthentication: Bool { get }
+    /// Whether it checks a rule that a cluster follows only at the newest feature level.
+    static var needsNewestLevel: Bool { get }
 
     /// Runs once, before the faults and before authentication is enabled.
     func prepare(_ client: HoldfastClient) async throws
@@ -48,6 +49,8 @@ extension Workload {
 
     package static var needsAuthentication: Bool { false }
 
+    package static var needsNewestLevel: Bool { false }
+
     package func check(_ copy: RecoveredCopy) {}
 
     package func goOn(with copy: RecoveredCopy?) {}
@@ -73,23 +76,30 @@ package protocol WorkloadHost: Sendable {
     var calmSince: Duration? { get }
     /// A lower bound for the time so far in which the cluster had no quorum, and knew it.
     var timeWithoutQuorum: Duration { get }
+    /// Whether old revisions may be deleted.
+    var allowsCompaction: Bool { get }
+    /// Whether each client has a machine of its own, in whose root directory it may write files.
+    var hasFiles: Bool { get }
 
     /// Draws a setting of a workload.
     func choose(below bound: Int) -> Int
-    func sleepWithoutCancellation(for time: Duration) async
     func violate(_ promise: Promise, _ finding: String)
     /// Notes an operation that has completed.
     func log(_ text: @autoclosure () -> String)
+    /// Notes one that has failed, as faults may make it.
+    func logFailure(_ error: any Error)
 }
 
 /// What a workload checks, by the identifier of its invariant.
 package enum Promise: String, CaseIterable, Sendable {
     case linearizable = "K1"
+    case oneRevision = "K3"
     case noLostWrite = "K4"
     case notApplied = "K5"
     case once = "K6"
     case watchOrder = "W1"
     case watchGap = "W3"
+    case wholeRevisions = "W4"
     case watchContents = "W7"
     case watchProgress = "W10"
     case risingTokens = "L4"
@@ -100,6 +110,10 @@ package enum Promise: String, CaseIterable, Sendable {
     case outageDoesNotCount = "L8"
     case delay = "L9"
     case oneOwner = "U1"
+    case allOrNone = "U3"
+    case sameState = "S13"
+    case risingEpochs = "A2"
+    case keysOfLease = "L3"
     case permission = "R1"
     case audit = "R2"
     case quotaCount = "R3"
@@ -112,68 +126,6 @@ package enum Promise: String, CaseIterable, Sendable {
     case itemsOnce = "Q2"
     case ownAttempts = "Q3"
     case goesOn = "V10"
-}
-
-/// One run of a client process.
-package struct Worker: Sendable {
-    /// The same for each run of the process.
-    package let name: String
-    package let client: HoldfastClient
-    let host: any WorkloadHost
-    private let random: Guarded<SplitMix64>
-
-    package init(_ name: String, _ client: HoldfastClient, seed: UInt64, host: any WorkloadHost) {
-        (self.name, self.client, self.host, random) = (name, client, host, Guarded(SplitMix64(seed: seed)))
-    }
-
-    func draw(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
-
-    /// Sleeps for a random time up to this.
-    func pause(upTo time: Duration) async throws {
-        try await client.clock.sleep(for: time * draw(below: 1_000) / 1_000)
-    }
-
-    /// The same, also in a cancelled task.
-    func finishWork(within time: Duration) async {
-        await host.sleepWithoutCancellation(for: time * draw(below: 1_000) / 1_000)
-    }
-
-    /// Repeats a step until the faults are over. Errors that faults explain are ignored.
-    func takeTurns(every time: Duration, _ step: () async throws -> Void) async throws {
-        while true {
-            try await pause(upTo: time * 2)
-            guard !host.isStopping else { return }
-            do {
-                try await step()
-            } catch let error as HoldfastError where error.isExplainedByFaults {
-                host.log("failed: \(error)")
-            }
-        }
-    }
-
-    /// Runs `body` in a session, which must begin with most of its TTL ahead.
-    func withSession(_ body: @escaping (Session) async throws -> Void) async throws {
-        let pauses = host.pausesOfCaller
-        try await client.withSession(timeToLive: timeToLive) { session in
-            if host.pausesOfCaller == pauses, session.remaining < session.timeToLive * 0.45 {
-                host.violate(
-                    .freshSession, "a session of \(name) began with \(session.remaining) of \(session.timeToLive) left")
-            }
-            try await body(session)
-        }
-    }
-
-    var timeToLive: Duration { .seconds([2, 3, 5][draw(below: 3)]) }
-
-    /// Runs a call that the manual says goes on until it is cancelled.
-    func keep(_ what: String, _ call: () async throws -> Void) async throws {
-        do {
-            try await call()
-        } catch {
-            try Task.checkCancellation()
-            host.violate(.goesOn, "\(what) of \(name) ended: \(error)")
-        }
-    }
 }
 
 extension HoldfastError {

@@ -27,6 +27,7 @@ extension FaultKind: CustomStringConvertible {
         case .killClients(let target): "kill \(target) of the clients"
         case .pauseClients(let target): "pause \(target) of the clients"
         case .isolateClients(let target): "cut \(target) of the clients off"
+        case .delayClients(let target): "slow responses to \(target) of the clients, then none"
         case .drift(let target, let drift): "clock of \(target): \(Self.text(drift))"
         case .suspend(let target): "suspend \(target)"
         case .flushFails(let target): "failing flush of \(target)"
@@ -48,6 +49,7 @@ extension FaultKind: CustomStringConvertible {
         case .replaceMember: "replace a member"
         case .hastyChange: "changes asked of the next leader at once"
         case .burst(let requests): "burst of \(requests) requests"
+        case .memoryShortage(let target, let percent): "memory of \(target) at \(percent) %"
         }
     }
 

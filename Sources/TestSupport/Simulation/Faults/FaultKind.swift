@@ -114,6 +114,8 @@ package enum FaultKind: Hashable {
     case pauseClients(Target)
     /// The clients reach no member.
     case isolateClients(Target)
+    /// Responses reach the clients late, and then nothing does.
+    case delayClients(Target)
 
     // Clocks.
     case drift(Target, Drift)
@@ -151,6 +153,8 @@ package enum FaultKind: Hashable {
 
     // Load.
     case burst(requests: Int)
+    /// The process has this part of its memory limit, in whole runs.
+    case memoryShortage(Target, percent: Int)
 
     /// The classes of faults. Each run uses some of them.
     package enum Class: UInt8, CaseIterable, Hashable {
@@ -166,7 +170,7 @@ package enum FaultKind: Hashable {
     package var `class`: Class {
         switch self {
         case .cut, .flap, .swizzle, .filter, .degradedNetwork, .slowLink, .reset, .replay, .fragile, .cutClients,
-            .leaseScenario, .missedElection, .isolateClients:
+            .leaseScenario, .missedElection, .isolateClients, .delayClients:
             .network
         case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .trigger,
             .killClients, .pauseClients:
@@ -175,7 +179,7 @@ package enum FaultKind: Hashable {
         case .flushFails, .writeFails, .full, .slowDisk, .stall: .disk
         case .damage, .wipe, .loneRepair, .corruption, .snapshotDamage, .setBack, .startCopy: .damage
         case .transfer, .addMember, .removeMember, .replaceMember, .hastyChange: .membership
-        case .burst: .load
+        case .burst, .memoryShortage: .load
         }
     }
 }

@@ -1,9 +1,19 @@
 internal import Determinism
+internal import Replica
 
 /// The options of whole runs, in which members and clients have the timeouts that people deploy.
 extension RunOptions {
     /// The plan is drawn in parts of this length, so that a longer plan begins like a shorter one.
     private static let partNanoseconds: UInt64 = 20_000_000_000
+
+    private static var maintenance: [FaultKind] {
+        [
+            .transfer, .transfer, .damage, .damage, .corruption, .wipe, .replaceMember, .hastyChange, .removeMember,
+            .addMember, .loneRepair, .snapshotDamage(.anyone), .startCopy,
+            .setBack(lastSegmentAlone: false, whileOneIsAway: false),
+            .setBack(lastSegmentAlone: true, whileOneIsAway: false),
+        ]
+    }
 
     mutating func makeWhole() {
         var random = SplitMix64.stream(.wholePlan, of: seed)
@@ -22,9 +32,17 @@ extension RunOptions {
                 }
             }
         }
-        for _ in 0..<random.pick([0, 0, 0, 1, 2, 3]) {
-            add([.transfer, .transfer, .damage, .damage, .wipe, .replaceMember, .hastyChange], seconds: 1...5, &random)
+        for _ in 0..<random.pick([0, 0, 1, 1, 2, 3]) {
+            add(Self.maintenance, seconds: 1...5, &random)
         }
+        for _ in 0..<random.pick([0, 0, 1, 2]) {
+            let shortage = FaultKind.memoryShortage(random.pick([.leader, .all]), percent: random.pick([82, 87, 97]))
+            add([.burst(requests: random.within(10...300)), shortage, .missedElection], seconds: 1...6, &random)
+        }
+        if random.draw(below: 3) == 0 { add([.delayClients(.anyone), .delayClients(.half)], seconds: 8...10, &random) }
+        // TCP repeats no request.
+        let scenarios = LeaderLeaseScenario.allCases.filter { $0 != .oldRequest }.map(FaultKind.leaseScenario)
+        if replica.pledgesVote { for _ in 0..<2 { add(scenarios, seconds: 4...6, &random) } }
         numberPlan()
     }
 

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Coordination
 internal import Determinism
+internal import MVCC
 internal import Raft
 internal import Replica
 internal import Storage
@@ -98,7 +99,21 @@ final class World {
         guard let handler = responseHandlers.last(where: { $0.first <= response.id.number }) else {
             unreachable("the key-value workload owns the request IDs from 0")
         }
+        if case .applied(let outcome) = response.result { checkKeysKept(by: outcome, of: member) }
         handler.handle(response.id.number - handler.first, response.result, member)
+    }
+
+    /// V6: every member builds the result of a write, so it may hold only few of the keys that the write has read.
+    private func checkKeysKept(by outcome: Outcome, of member: SimulatedMember) {
+        guard outcome.replay == .none, case .success(.transaction(let transaction)) = outcome.result else { return }
+        var bytes = 0
+        for case .range(let range, _) in transaction.results {
+            if case .ready(let found) = range.found { bytes += found.reduce(0) { $0 + $1.key.count } }
+        }
+        if bytes > member.options.keyBytesKept {
+            violate(
+                .v6, "a result of m\(member.index + 1) keeps \(bytes) bytes of keys, of \(member.options.keyBytesKept)")
+        }
     }
 
     // MARK: Machines

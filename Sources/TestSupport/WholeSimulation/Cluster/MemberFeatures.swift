@@ -1,3 +1,4 @@
+internal import Coordination
 internal import Determinism
 internal import Replica
 package import Server
@@ -7,27 +8,44 @@ internal import Storage
 /// The flags and limits of the members of a run.
 package struct MemberFeatures: Sendable {
     package var flags: [String] = []
-    package var limits = MemberLimits()
+    /// `--quota-backend-bytes`; nil for its default.
+    package var quotaBytes: Int?
+    package var clientIDsMax = ClientRequestLimits.clientsMax
+    package var isPreviousRelease = false
+
+    private let storage: StorageOptions
+    private var snapshotEntries: UInt64 = 0
+    private var retainedEntries: UInt64 = 0
 
     /// Draws what clients cannot observe, except by its timing. Files are small, so that a run has many segments and snapshots.
     package init(_ options: RunOptions, seed: UInt64) {
+        storage = options.storage
         var random = SplitMix64.stream(.features, of: seed)
         flags.append("--connection-threads=\(random.pick([0, 0, 1, 2]))")
-        if random.draw(below: 4) == 0 { flags.append("--leader-lease-reads") }
-        let (entries, retained) = (
-            random.pick([50, 400, 10_000] as [UInt64]), random.pick([12, 200, 5_000] as [UInt64])
-        )
-        limits.replica = { replica in
-            (replica.snapshotEntriesMin, replica.snapshotBytesMin) = (entries, 1)
-            replica.retainedEntriesMax = retained
-            replica.snapshotChunkBytes = 16_384
+        if random.draw(below: 4) == 0 { flags.append("--log-verify-interval=20s") }
+        if options.replica.pledgesVote { flags.append("--leader-lease-reads") }
+        drawSnapshotLimits(&random)
+    }
+
+    mutating func drawSnapshotLimits(_ random: inout SplitMix64) {
+        (snapshotEntries, retainedEntries) = (random.pick([50, 400, 10_000]), random.pick([12, 200, 5_000]))
+    }
+
+    var arguments: [String] { flags + (quotaBytes.map { ["--quota-backend-bytes=\($0)"] } ?? []) }
+
+    package var limits: MemberLimits {
+        var limits = MemberLimits()
+        limits.replica = { [self] replica in
+            (replica.snapshotEntriesMin, replica.snapshotBytesMin) = (snapshotEntries, 1)
+            (replica.retainedEntriesMax, replica.snapshotChunkBytes) = (retainedEntries, 16_384)
+            replica.clientIDsMax = clientIDsMax
+            if isPreviousRelease { replica.commandSet = .previous }
         }
-        limits.storage = { storage in
-            (storage.segmentBytes, storage.entryBytesMax) = (
-                options.storage.segmentBytes, options.storage.entryBytesMax
-            )
-            (storage.batchBytesMax, storage.fillBytes) = (8_192, options.storage.fillBytes)
-            storage.snapshotsKept = options.storage.snapshotsKept
+        limits.storage = { [drawn = storage] storage in
+            (storage.segmentBytes, storage.entryBytesMax) = (drawn.segmentBytes, drawn.entryBytesMax)
+            (storage.batchBytesMax, storage.fillBytes) = (8_192, drawn.fillBytes)
+            storage.snapshotsKept = drawn.snapshotsKept
         }
+        return limits
     }
 }

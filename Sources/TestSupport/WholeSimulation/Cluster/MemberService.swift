@@ -3,6 +3,7 @@ internal import LinuxSystem
 internal import Observability
 internal import Server
 internal import ServerConfiguration
+internal import Services
 internal import Simulation
 internal import Storage
 internal import StorageTestKit
@@ -20,13 +21,19 @@ final class MemberService: Service, @unchecked Sendable {
     /// Whether it was added to the running cluster.
     var joins = false
     var token = "first"
+    /// The name in its flags. A copy has that of its original.
+    var name: String
+    /// Whether it is a copy or will be removed, and so may end with an error.
+    var isTemporary = false
+    /// What it has counted for calls, as of the last second.
+    var usage: [TableUsage] = []
     private let cluster: String
 
     static let peerPort: UInt16 = 2380
     private static let directory = "data"
 
     init(on machine: Machine, among all: [Machine], _ features: MemberFeatures, in world: WholeWorld) {
-        self.features = features
+        (self.features, name) = (features, machine.name)
         cluster = all.map { "\($0.name)=http://\($0.name):\(Self.peerPort)" }.joined(separator: ",")
         super.init(on: machine, in: world)
         wipe()
@@ -47,11 +54,11 @@ final class MemberService: Service, @unchecked Sendable {
 
     var endpoint: String { "\(machine.host):2379" }
 
-    var peerURL: String { "http://\(machine.name):\(Self.peerPort)" }
+    var peerURL: String { "http://\(name):\(Self.peerPort)" }
 
     /// Spares the last segment of the log, at whose end no member can tell damage from a torn write.
-    func damageDisk(_ random: inout SplitMix64) {
-        let (before, roles) = (data.disk, random.pick([.log, .log, .snapshot, .identity] as [FileRoles]))
+    func damageDisk(_ random: inout SplitMix64, in chosen: FileRoles? = nil) {
+        let (before, roles) = (data.disk, chosen ?? random.pick([.log, .log, .snapshot, .identity] as [FileRoles]))
         let kind = roles == .log ? random.pick([.bitFlipped, .sectorZeroed]) : random.pick(DiskDamage.Kind.allCases)
         guard let damage = data.disk.damage(kind, in: roles, using: &random) else { return }
         let last = before.fileNames.last { $0.rawValue.hasPrefix("wal-") }
@@ -63,12 +70,12 @@ final class MemberService: Service, @unchecked Sendable {
     private var arguments: [String] {
         let election = world.options.electionNanoseconds / 1_000_000
         return [
-            "--name=\(machine.name)", "--initial-cluster=\(cluster)", "--initial-cluster-token=\(token)",
+            "--name=\(name)", "--initial-cluster=\(cluster)", "--initial-cluster-token=\(token)",
             "--listen-client-urls=http://\(endpoint)", "--advertise-client-urls=http://\(endpoint)",
             "--listen-peer-urls=http://\(machine.host):\(Self.peerPort)",
             "--initial-advertise-peer-urls=\(peerURL)", "--initial-cluster-state=\(joins ? "existing" : "new")",
             "--election-timeout=\(election)", "--heartbeat-interval=\(election / 10)", "--bcrypt-cost=4",
-        ] + features.flags
+        ] + features.arguments
     }
 
     override func run(in process: SimulatedProcess) {
@@ -81,7 +88,9 @@ final class MemberService: Service, @unchecked Sendable {
             kernel.log(name + String(decoding: line.drop { $0 != UInt8(ascii: " ") }.dropLast(), as: UTF8.self))
         }
         process.startThread { [self] in
-            let failure = ServeProgram.serve(settings, log: log, limits: features.limits)
+            var limits = features.limits
+            limits.observeUsage = { [unowned self] in usage = $0 }
+            let failure = ServeProgram.serve(settings, log: log, limits: limits)
             guard !process.isDead else { return }
             if let failure {
                 kernel.log("\(name) exits with \(failure.code): \(failure.message)")
@@ -89,7 +98,7 @@ final class MemberService: Service, @unchecked Sendable {
                 world.note(.failed, machine)
                 if !hadDiskFault, isDispensable {
                     world.replace(self, throughLearner: true)
-                } else if !hadDiskFault {
+                } else if !hadDiskFault, !isTemporary {
                     kernel.violate(.v5, "\(name) stopped although its disk works: \(failure.message)")
                 }
             }

@@ -72,7 +72,7 @@ final class WholeFaults {
         case .process, .clock: beginProcessFault(fault)
         case .disk: beginDiskFault(fault)
         case .damage, .membership: beginMaintenance(fault)
-        case .load: kernel.violate(.own, "whole runs have no fault \(kind)")
+        case .load: beginLoad(fault)
         }
         kernel.schedule(at: fault.ends) { [weak self] in self?.end(fault) }
     }
@@ -152,7 +152,62 @@ final class WholeFaults {
             lay(
                 .blocks(.all), on: isOneWay ? .oneWay(from: memberNodes, to: cut) : .between(memberNodes, and: cut),
                 fault)
+        case .delayClients(let target):
+            let slow = NodeSet(clients(target, fault).map(\.machine.node))
+            let delay = DelayDistribution.exactly(fault.chance.within(100...800) * 1_000_000)
+            lay(.delays(delay), on: .oneWay(from: memberNodes, to: slow), fault)
+            after(2_000_000_000, in: fault) { [unowned self] in
+                lay(.blocks(.all), on: .between(memberNodes, and: slow), fault)
+            }
+        case .missedElection: beginMissedElection(fault)
+        case .leaseScenario(let scenario): begin(scenario, fault)
         default: kernel.violate(.own, "whole runs have no fault \(kind)")
+        }
+    }
+
+    /// The leader, and the other members in a random order; nil unless there are two others.
+    private func roles(_ fault: Active) -> (leader: MemberService, others: [MemberService])? {
+        guard let place = leader?.node.position, world.members.indices.contains(place), world.members.count >= 3
+        else { return nil }
+        return (world.members[place], fault.chance.shuffled(world.members.filter { $0 !== world.members[place] }))
+    }
+
+    private func halfway(_ fault: Active, _ action: @escaping () -> Void) {
+        after((fault.ends.nanoseconds - kernel.now.nanoseconds) / 2, in: fault, action)
+    }
+
+    private func beginMissedElection(_ fault: Active) {
+        guard let (_, others) = roles(fault) else { return }
+        others[0].machine.latency.stalledUntil = fault.ends
+        lay(.blocks(.votes), on: .oneWay(from: memberNodes, to: NodeSet([others[0].machine.node])), fault)
+        halfway(fault) { [unowned world] in world.transferLeadership(to: others[1]) }
+    }
+
+    private func begin(_ scenario: LeaderLeaseScenario, _ fault: Active) {
+        guard let (leader, others) = roles(fault) else { return }
+        let (one, rest) = (NodeSet([leader.machine.node]), NodeSet(others.map(\.machine.node)))
+        let late = DelayDistribution.exactly(
+            Int(world.options.electionNanoseconds) * fault.chance.within(50...94) / 100)
+        switch scenario {
+        case .lateAnswers:
+            lay(.delays(late), on: .oneWay(from: rest, to: one), fault)
+            halfway(fault) { [unowned self] in lay(.blocks(.all), on: .oneWay(from: one, to: rest), fault) }
+        case .handOver:
+            lay(.delays(late), on: .oneWay(from: rest, to: one), fault)
+            world.transferLeadership(to: others[0])
+        case .sleep:
+            suspend(leader, fault)
+            lay(.blocks(.all), on: .between(one, and: rest), fault)
+        case .restart:
+            lay(.blocks(.all), on: .between(one, and: NodeSet([others[0].machine.node])), fault)
+            halfway(fault) { [unowned self] in
+                lay(.blocks(.all), on: .between(one, and: rest), fault)
+                for member in others.dropFirst() {
+                    member.losePower()
+                    member.start()
+                }
+            }
+        case .oldRequest: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
         }
     }
 
@@ -187,20 +242,21 @@ final class WholeFaults {
         case .reconfigure(let target):
             for member in members(target, fault) {
                 hold(member, fault).kill()
-                member.features.limits = MemberFeatures(world.options, seed: fault.chance.next()).limits
+                member.features.drawSnapshotLimits(&fault.chance)
             }
         case .trigger(let point, let effect): triggers.append((fault, point, effect))
         case .drift(let target, let drift):
             for member in members(target, fault) { member.machine.clock.setDrift(drift, at: kernel.now) }
-        case .suspend(let target):
-            for member in members(target, fault) {
-                member.machine.clock.suspend(at: kernel.now)
-                fault.cleanups.append { [kernel] in member.machine.clock.resume(at: kernel.now) }
-                // Also a process that would start meanwhile.
-                pause(hold(member, fault), fault)
-            }
+        case .suspend(let target): for member in members(target, fault) { suspend(member, fault) }
         default: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
         }
+    }
+
+    private func suspend(_ member: MemberService, _ fault: Active) {
+        member.machine.clock.suspend(at: kernel.now)
+        fault.cleanups.append { [kernel] in member.machine.clock.resume(at: kernel.now) }
+        // Also a process that would start meanwhile.
+        pause(hold(member, fault), fault)
     }
 
     /// Keeps a program from starting until the fault ends.
@@ -246,7 +302,9 @@ final class WholeFaults {
     }
 
     private func observe(_ message: PeerMessage, from sender: Machine, to receiver: Machine) {
-        guard case .raft(let message) = message else { return }
+        // Copies and added members are not in the plan.
+        guard case .raft(let message) = message, memberNodes.contains(sender.node), memberNodes.contains(receiver.node)
+        else { return }
         let kind = MessageKind(message.body)
         if kind == .append || kind == .heartbeat, leader.map({ message.term > $0.term }) ?? true {
             leader = (sender.node, message.term)
@@ -279,11 +337,56 @@ final class WholeFaults {
         case .damage:
             hold(member, fault).losePower()
             member.damageDisk(&fault.chance)
+        case .corruption: member.damageDisk(&fault.chance)
+        case .snapshotDamage:
+            hold(member, fault).kill()
+            member.damageDisk(&fault.chance, in: .snapshot)
+        case .loneRepair: beginLoneRepair(of: member, fault)
+        case .setBack(lastSegmentAlone: false, _):
+            let earlier = member.data.disk
+            halfway(fault) { [unowned world] in world.takeEntries(from: member) { $0 = earlier } }
+        case .setBack:
+            world.takeEntries(from: member) { [seed = fault.chance.next()] disk in
+                var random = SplitMix64(seed: seed)
+                _ = disk.damage(random.pick([.bitFlipped, .sectorZeroed]), in: .log, using: &random)
+            }
+        case .startCopy: world.startCopy(of: member, for: fault.ends - kernel.now + .seconds(8))
+        case .addMember: world.addMember(beside: member, for: fault.ends - kernel.now)
+        case .removeMember: world.replace(member, throughLearner: true, after: fault.ends - kernel.now)
         case .wipe:
             member.losePower()
             member.wipe()
             world.replace(member, throughLearner: true)
         default: world.replace(member, throughLearner: kind != .hastyChange)
+        }
+    }
+
+    /// One member falls behind. Then another is damaged, and reaches only that one.
+    private func beginLoneRepair(of member: MemberService, _ fault: Active) {
+        guard let behind = roles(fault)?.others.first(where: { $0 !== member }) else { return }
+        let pair = NodeSet([member.machine.node, behind.machine.node])
+        lay(.blocks(.appends), on: .oneWay(from: memberNodes, to: NodeSet([behind.machine.node])), fault)
+        halfway(fault) { [unowned self] in
+            guard !member.isBeingReplaced else { return }
+            lay(.blocks(.all), on: .between(pair, and: memberNodes.subtracting(pair)), fault)
+            member.losePower()
+            member.damageDisk(&fault.chance, in: .log)
+            member.start()
+        }
+    }
+
+    // MARK: Load
+
+    private func beginLoad(_ fault: Active) {
+        switch fault.planned.kind {
+        case .burst(let requests): world.sendBurst(of: requests)
+        case .memoryShortage(let target, let percent):
+            for member in members(target, fault) {
+                // The default limit is nine tenths of the machine's memory.
+                member.machine.residentBytes = Machine.memoryBytes / 1_000 * 9 * percent
+                fault.cleanups.append { member.machine.residentBytes = 0 }
+            }
+        default: kernel.violate(.own, "whole runs have no fault \(fault.planned.kind)")
         }
     }
 

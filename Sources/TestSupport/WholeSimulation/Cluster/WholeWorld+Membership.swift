@@ -2,8 +2,9 @@ internal import Determinism
 internal import EtcdAPI
 internal import Holdfast
 internal import Simulation
+internal import StorageTestKit
 
-/// Changes of the leader and of the members, made as the manual says.
+/// Faults that need a client. Changes of the leader and of the members are made as the manual says.
 extension WholeWorld {
     /// The one member of the run that may lose its data. The others then still have every committed entry.
     func dispensableMember(_ random: inout SplitMix64) -> MemberService? {
@@ -22,7 +23,9 @@ extension WholeWorld {
     }
 
     /// Removes the member, and adds it again with an empty directory. This goes on after the faults, until it is done.
-    func replace(_ member: MemberService, throughLearner: Bool) {
+    ///
+    /// - Parameter time: how long the cluster stays smaller.
+    func replace(_ member: MemberService, throughLearner: Bool, after time: Duration = .zero) {
         guard !member.isBeingReplaced else { return }
         member.isBeingReplaced = true
         member.holds += 1
@@ -31,6 +34,7 @@ extension WholeWorld {
             let url = member.peerURL
             func listed() async throws -> Holdfast.Member? { try await client.members().first { $0.peerURLs == [url] } }
             try await insist { if let old = try await listed() { try await client.remove(old.id) } }
+            try await client.clock.sleep(for: time)
             try await insist {
                 if try await listed() == nil { try await client.addMember(peerURLs: [url], asLearner: throughLearner) }
             }
@@ -43,9 +47,77 @@ extension WholeWorld {
         }
     }
 
-    /// Repeats a step until it succeeds.
-    private func insist(_ step: () async throws -> Void) async throws {
-        while true {
+    /// Adds a further member through a learner, and removes it after a time.
+    ///
+    /// - Parameter member: the dispensable one, which is not replaced meanwhile, because its flags would lack the new member.
+    func addMember(beside member: MemberService, for time: Duration) {
+        member.isBeingReplaced = true
+        let machine = addMachine("x\(extras.count + 1)")
+        let added = MemberService(on: machine, among: members.map(\.machine) + [machine], member.features, in: self)
+        (added.joins, added.isTemporary) = (true, true)
+        extras.append(added)
+        operate { [self] client in
+            func listed() async throws -> Holdfast.Member? {
+                try await client.members().first { $0.peerURLs == [added.peerURL] }
+            }
+            try await insist(for: .seconds(10)) {
+                if try await listed() == nil { try await client.addMember(peerURLs: [added.peerURL], asLearner: true) }
+            }
+            added.start()
+            try await insist(for: .seconds(10)) {
+                if let new = try await listed(), new.isLearner { try await client.promote(new.id) }
+            }
+            try await client.clock.sleep(for: time)
+            try await insist { if let new = try await listed() { try await client.remove(new.id) } }
+            added.holds += 1
+            added.kill()
+            member.isBeingReplaced = false
+            count(.configurationChanges)
+        }
+    }
+
+    /// Runs a copy of the member's directory on another machine, as a cloned virtual machine does.
+    func startCopy(of member: MemberService, for time: Duration) {
+        let copy = MemberService(
+            on: addMachine("x\(extras.count + 1)"), among: members.map(\.machine), member.features, in: self)
+        (copy.name, copy.joins, copy.isTemporary, copy.data.disk) = (member.name, member.joins, true, member.data.disk)
+        copy.data.disk.faults = DiskFaults()
+        extras.append(copy)
+        copy.losePower()
+        copy.start()
+        copy.holds += 1
+        kernel.schedule(after: time) { copy.kill() }
+    }
+
+    /// Changes the member's disk so that it may lose its last entries unnoticed, once a majority of the others has them.
+    func takeEntries(from member: MemberService, _ change: @escaping @Sendable (inout SimulatedDisk) -> Void) {
+        guard !member.isBeingReplaced else { return }
+        member.isBeingReplaced = true
+        member.holds += 1
+        member.losePower()
+        operate { [self] client in
+            try await insist { _ = try await client.delete(.key("set-back")) }
+            change(&member.data.disk)
+            member.data.disk.faults = DiskFaults()
+            member.losePower()
+            (member.isBeingReplaced, member.holds) = (false, member.holds - 1)
+            member.start()
+            count(.damages)
+        }
+    }
+
+    func sendBurst(of requests: Int) {
+        operate { client in
+            await withDiscardingTaskGroup { group in
+                for _ in 0..<requests { group.addTask { _ = try? await client.put("burst", "") } }
+            }
+        }
+    }
+
+    /// Repeats a step until it succeeds, or the time is over.
+    private func insist(for time: Duration = .seconds(1_000), _ step: () async throws -> Void) async throws {
+        let end = elapsed + time
+        while elapsed < end {
             do {
                 return try await step()
             } catch let error as HoldfastError {

@@ -1,5 +1,7 @@
 package import Holdfast
 package import ServerConfiguration
+internal import Services
+internal import Simulation
 
 /// What an operator does with machines. The script finds the files of a member below `/NAME`. Call these between two parts of the faults.
 extension WholeWorld {
@@ -32,6 +34,15 @@ extension WholeWorld {
 
     package var memberNames: [String] { members.map(\.machine.name) }
 
+    /// Kills a member, and starts it with other flags or another release. This may also be called during faults.
+    package func restart(_ name: String, with change: (inout MemberFeatures) -> Void) {
+        guard let member = members.first(where: { $0.machine.name == name }) else { return }
+        change(&member.features)
+        log("restarts \(name)")
+        member.kill()
+        member.startSoon()
+    }
+
     /// Returns the configuration of its clients.
     package func startSecondSite() throws -> HoldfastClient.Configuration {
         let machine = addMachine("s1")
@@ -53,4 +64,24 @@ extension WholeWorld {
             client.startSoon()
         }
     }
+
+    /// V6: ends all clients, and waits until no member counts anything for a call.
+    package func checkMemoryReturns() async throws {
+        for client in clients {
+            client.holds += 1
+            client.kill()
+        }
+        let end = elapsed + Self.releaseTimeMax
+        while true {
+            try await HoldfastClock().sleep(for: .milliseconds(1_100))
+            let left = serving.flatMap { member in
+                member.usage.filter { $0.entries != 0 }.map { "\(member.machine.name) has \($0.entries) \($0.name)" }
+            }
+            guard let first = left.first else { return }
+            if elapsed > end { return violate(.v6, "\(Self.releaseTimeMax) after the last client, \(first)") }
+        }
+    }
+
+    /// A member needs its keepalive to notice a client whose last packets were lost.
+    private static let releaseTimeMax = Duration.seconds(120)
 }

@@ -23,6 +23,8 @@ package final class WholeWorld: @unchecked Sendable {
     private(set) var clients: [ClientService] = []
     /// A cluster of one member, which only the script stops.
     var secondSite: MemberService?
+    /// Members and copies that faults have started.
+    var extras: [MemberService] = []
     var hasSecondSiteTakenOver = false
     private var outages = OutageClock()
     private var calm: Duration?
@@ -112,15 +114,15 @@ package final class WholeWorld: @unchecked Sendable {
             kernel.violate(.h6, "\(left.machine.name): \(Escape.endlessWait.advice)")
         }
         kernel.dissolve()
-        (members, clients, secondSite, faults, processes) = ([], [], nil, nil, [])
+        (members, extras, clients, secondSite, faults, processes) = ([], [], [], nil, nil, [])
     }
 
     // MARK: Machines and processes
 
-    var services: [Service] { members + clients + (secondSite.map { [$0] } ?? []) }
+    var services: [Service] { members + extras + clients + (secondSite.map { [$0] } ?? []) }
 
     /// The members that clients use.
-    private var serving: [MemberService] { secondSite.flatMap { hasSecondSiteTakenOver ? [$0] : nil } ?? members }
+    var serving: [MemberService] { secondSite.flatMap { hasSecondSiteTakenOver ? [$0] : nil } ?? members }
 
     private func countOutages() {
         guard !isOver else { return }
@@ -196,10 +198,6 @@ package final class WholeWorld: @unchecked Sendable {
     package func log(_ text: @autoclosure () -> String) {
         guard isInside, !isCallerDead else { return }
         kernel.log("\(kernel.process?.machine.name ?? ""): \(text())")
-    }
-
-    package func sleepWithoutCancellation(for time: Duration) async {
-        await withCheckedContinuation { continuation in kernel.schedule(after: time) { continuation.resume() } }
     }
 
     package func count(_ counter: Simulation.Counter) { kernel.counters[counter] += 1 }

@@ -65,9 +65,9 @@ extension Kernel {
             Self.buffer(a, b).copyBytes(from: machine.name.utf8.prefix(b))
             return 0
         case .CLINUX_CALL_PROCESSORS: return 2
-        case .CLINUX_CALL_MEMORY_BYTES: return 1 << 30
+        case .CLINUX_CALL_MEMORY_BYTES: return Machine.memoryBytes
         // All simulated processes share one real one, so each has only what it has counted itself.
-        case .CLINUX_CALL_RESIDENT_BYTES: return 0
+        case .CLINUX_CALL_RESIDENT_BYTES: return machine.residentBytes
         case .CLINUX_CALL_SPAWN: return Int(Errno.notSupported.rawValue)
         case .CLINUX_CALL_THREAD_START:
             let body = unsafeBitCast(c, to: (@convention(c) (UnsafeMutableRawPointer?) -> Void).self)

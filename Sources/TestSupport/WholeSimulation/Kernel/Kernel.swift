@@ -170,6 +170,8 @@ final class Kernel: @unchecked Sendable {
 }
 
 extension Kernel: SimulatedSystem {
+    var executor: (any TaskExecutor)? { process }
+
     func noteUseFromOutside() { wasUsedFromOutside.store(true, ordering: .relaxed) }
 
     func sleep(for duration: Duration) async throws {

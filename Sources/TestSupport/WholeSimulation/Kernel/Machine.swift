@@ -15,6 +15,8 @@ final class Machine {
     private(set) var hasPower = true
     /// Additional time for each turn of its threads.
     var stepNanoseconds: UInt64 = 0
+    /// The memory that the process has beside what it counts itself.
+    var residentBytes = 0
     /// The latest process.
     var process: SimulatedProcess?
     var listeners: [UInt16: SimulatedSocket] = [:]
@@ -24,6 +26,7 @@ final class Machine {
 
     /// For sockets that choose none.
     private static let ports: ClosedRange<UInt16> = 32_768...60_999
+    static let memoryBytes = 1 << 30
     /// 10.0.0.1
     static let firstAddress: UInt32 = 0x0A00_0001
 

@@ -1,0 +1,44 @@
+internal import Determinism
+internal import Simulation
+internal import WholeSimulation
+
+/// What the operator of a run does beside the faults.
+enum OperatorPlan: Sendable {
+    case nothing
+    /// Restores a file of `snapshot save`, loses that cluster too, and restores again.
+    case backup
+    /// Restores a time or a revision from scheduled backups.
+    case archive
+    case mirror
+    /// The first site loses its disks, and starts again with its usual flags, before the takeover.
+    case mirrorOfRebuiltSite
+    case migration
+    /// The members begin with the previous release.
+    case upgrade
+    /// The store has a tiny quota, which the operator raises in the end.
+    case fullStore
+
+    static func draw(_ random: inout SplitMix64) -> OperatorPlan {
+        switch random.draw(below: 15) {
+        case 0..<5:
+            random.pick([.backup, .backup, .archive, .archive, .mirror, .mirror, .mirror, .mirrorOfRebuiltSite])
+        case 5: .migration
+        case 6: .upgrade
+        case 7: .fullStore
+        default: .nothing
+        }
+    }
+
+    /// Whether the clients go on with another cluster.
+    var replacesCluster: Bool { self != .nothing && self != .upgrade && self != .fullStore }
+
+    var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive }
+
+    func adjust(_ features: inout MemberFeatures, _ random: inout SplitMix64) {
+        if self == .archive { features.flags += ["--backup-directory=/backups", "--backup-interval=15s"] }
+        if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
+        features.isPreviousRelease = self == .upgrade
+        // The previous release rejects further clients.
+        if self != .upgrade, random.draw(below: 4) == 0 { features.clientIDsMax = random.pick([4, 8]) }
+    }
+}

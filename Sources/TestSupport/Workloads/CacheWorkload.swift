@@ -1,0 +1,67 @@
+package import Holdfast
+
+/// Service discovery below a prefix: each process registers itself, and keeps a cache of all registrations and some settings.
+package final class CacheWorkload: Workload {
+    private let host: any WorkloadHost
+    private let lastNumber = Guarded(0)
+    /// The caches of the processes that run.
+    private let caches = Guarded<[Int: (name: String, cache: KeyCache)]>([:])
+    private let writes = Guarded<[(at: Duration, revision: Revision)]>([])
+
+    package init(_ host: any WorkloadHost) { self.host = host }
+
+    package func work(_ worker: Worker) async throws {
+        let client = worker.client.withPrefix("app/")
+        try await together([
+            { try await worker.takeTurns(every: .seconds(1)) { try await self.change(client, worker) } },
+            {
+                try await worker.keep("a registration") {
+                    try await client.withRegistration(of: Key(worker.name), as: "up", timeToLive: worker.timeToLive) {
+                        try await client.withCache(of: .all, savedIn: self.host.hasFiles ? "/cache" : nil) {
+                            try await self.use($0, client, worker)
+                        }
+                    }
+                }
+            },
+        ])
+    }
+
+    private func change(_ client: HoldfastClient, _ worker: Worker) async throws {
+        let key = Key("settings/\(worker.draw(below: 4))")
+        switch worker.draw(below: 8) {
+        case 0: try await client.delete(.key(key))
+        case 1: try await client.delete(.key(Key(worker.name)))
+        default:
+            let revision = try await client.put(key, Value("\(lastNumber.next())"))
+            writes.change { $0.append((host.now, revision)) }
+        }
+    }
+
+    private func use(_ cache: KeyCache, _ client: HoldfastClient, _ worker: Worker) async throws {
+        let number = lastNumber.next()
+        caches.change { $0[number] = (worker.name, cache) }
+        defer { caches.change { $0[number] = nil } }
+        try await worker.takeTurns(every: .seconds(1)) {
+            let checkedAt = host.now - cache.age
+            let (revision, keys) = (cache.revision, cache.all)
+            if let write = writes.value.last(where: { $0.at < checkedAt }), write.revision > revision {
+                host.violate(.derivedState, "a cache lacks revision \(write.revision), which is older than its age")
+            }
+            guard cache.revision == revision else { return }
+            if try await client.list(.all, at: revision).content != keys {
+                host.violate(.derivedState, "a cache differs from the store at its revision \(revision)")
+            }
+            host.log("compared its cache at revision \(revision)")
+        }
+        while true { try await client.clock.sleep(for: .seconds(1_000)) }
+    }
+
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        let keys = try await client.withPrefix("app/").list(.all).content
+        for (_, (name, cache)) in caches.value.sorted(by: { $0.key < $1.key }) {
+            if !keys.contains(where: { $0.key == Key(name) }) { return (.goesOn, "\(name) is not registered") }
+            if cache.all != keys { return (.derivedState, "the cache of \(name) has not caught up") }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,64 @@
+package import Holdfast
+
+/// Stands for election, and resigns after a while. An operator deletes the keys of some leaders.
+package final class ElectionWorkload: Workload {
+    package static let survivesRecovery = true
+    private let holders: Holders
+
+    package init(_ host: any WorkloadHost) { holders = Holders(host) }
+
+    package func work(_ worker: Worker) async throws {
+        try await together([
+            { try await self.campaign(worker) }, { try await self.observe(worker) }, { try await self.depose(worker) },
+        ])
+    }
+
+    private func depose(_ worker: Worker) async throws {
+        try await holders.evictNowAndThen(worker) {
+            let candidates = try await worker.client.list(.prefix("election/")).content
+            guard let leader = candidates.min(by: { $0.created < $1.created }) else { return }
+            try await holders.evict(leader.created.number) {
+                _ = try await worker.client.transaction {
+                    $0.when(.revision(leader.key, equals: leader.modified))
+                    $0.then { $0.delete(.key(leader.key)) }
+                }
+            }
+        }
+    }
+
+    private func observe(_ worker: Worker) async throws {
+        try await worker.keep("an observer of an election") {
+            try await worker.client.withLeaders(of: "election") { leaders in
+                var last: Int64 = 0
+                for try await case let leader? in leaders {
+                    if leader.token < last {
+                        worker.host.violate(.risingTokens, "an observer saw leader \(leader.token) after \(last)")
+                    }
+                    last = leader.token
+                }
+            }
+        }
+    }
+
+    private func campaign(_ worker: Worker) async throws {
+        try await worker.keep("a campaign") { [holders] in
+            while true {
+                // As `campaign`, which does not show its session.
+                try await worker.client.withRenewedSessions(timeToLive: worker.timeToLive) { session in
+                    try await session.withLeadership(of: "election", announcing: Value(worker.name)) { leadership in
+                        let steps = worker.host.isStopping ? .max : worker.draw(below: 8)
+                        try await holders.hold("election", leadership.token, in: session, steps: steps, worker)
+                    }
+                }
+            }
+        }
+    }
+
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        guard let leader = try await client.leader(of: "election") else {
+            return (.goesOn, "the election has no leader")
+        }
+        return holders.isRunning("election", token: leader.token)
+            ? holders.unfinished : (.goesOn, "leader \(leader.value) does not run")
+    }
+}

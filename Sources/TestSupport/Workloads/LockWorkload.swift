@@ -1,0 +1,57 @@
+internal import EtcdAPI
+package import Holdfast
+internal import HoldfastAPI
+
+/// Takes two locks in turn, of which an operator releases some, and a third one at the same instants as other clients.
+package final class LockWorkload: Workload {
+    package static let survivesRecovery = true
+    private let holders: Holders
+
+    package init(_ host: any WorkloadHost) { holders = Holders(host) }
+
+    package func work(_ worker: Worker) async throws {
+        try await together([
+            { try await self.lock(worker) }, { try await self.release(worker) }, { try await self.lockOnBeat(worker) },
+        ])
+    }
+
+    private func lockOnBeat(_ worker: Worker) async throws {
+        try await worker.takeTurns(every: .seconds(1)) {
+            try await worker.withSession { session in
+                try await worker.waitForBeat()
+                try await session.withLock("lock-2") { _ in try await worker.waitForBeat() }
+            }
+        }
+    }
+
+    private func release(_ worker: Worker) async throws {
+        try await holders.evictNowAndThen(worker) {
+            var request = PlaceRequest()
+            request.name = "lock-\(worker.draw(below: 2))"
+            guard let holder = try await worker.client.lockStatus(request.name).holders.first else { return }
+            request.token = holder.token
+            try await holders.evict(holder.token) {
+                let _: PlaceResponse = try await worker.client.change(.locksRelease, request)
+            }
+        }
+    }
+
+    private func lock(_ worker: Worker) async throws {
+        try await worker.takeTurns(every: .milliseconds(500)) {
+            let name = "lock-\(worker.draw(below: 2))"
+            let limit: Duration? = worker.draw(below: 2) == 0 ? nil : .seconds(1)
+            try await worker.withSession { [holders] session in
+                try await session.withLock(name, waitAtMost: limit) { lock in
+                    try await holders.hold(name, lock.token, in: session, steps: worker.draw(below: 3), worker)
+                }
+            }
+        }
+    }
+
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        for name in ["lock-0", "lock-1", "lock-2"] where try await !client.lockStatus(name).holders.isEmpty {
+            return (.goesOn, "\(name) is still held")
+        }
+        return holders.unfinished
+    }
+}

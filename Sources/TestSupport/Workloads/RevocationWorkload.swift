@@ -1,0 +1,76 @@
+internal import EtcdAPI
+internal import Holdfast
+
+/// Gives a new user a permission, and takes it away in one of the five ways, while the user is logged in and watches.
+package final class RevocationWorkload: Workload {
+    /// What is taken away. A new password ends the tokens of a user, but not its watches.
+    private enum Way: CaseIterable { case permission, grant, role, user, password }
+
+    package static let needsAuthentication = true
+    private let host: any WorkloadHost
+    private let lastUser = Guarded(0)
+
+    package init(_ host: any WorkloadHost) { self.host = host }
+
+    package func work(_ worker: Worker) async throws {
+        // A change of users has no request ID, so its repetition may find it done.
+        try await worker.takeTurns(every: .seconds(4), expecting: [.conflict]) {
+            let (users, name) = (worker.client.users, "user-\(lastUser.next())")
+            let key = Key("private/\(name)")
+            try await users.add(name, password: "first")
+            try await users.addRole(name)
+            try await users.grantPermission(.read, on: .key(key), to: name)
+            try await users.grant(name, to: name)
+            let (roles, permissions) = (try await users.roles(of: name), try await users.permissions(of: name))
+            let (all, allRoles) = (try await users.list(), try await users.roles())
+            if roles != [name] || permissions.map(\.range) != [.key(key)] || !all.contains(name)
+                || !allRoles.contains(name)
+            {
+                host.violate(.noLostWrite, "\(name) has \(roles) and \(permissions)")
+            }
+            var configuration = worker.client.configuration
+            configuration.user = .init(name, password: "first")
+            try await HoldfastClient.connected(with: configuration) { try await watch(key, as: name, $0, worker) }
+        }
+    }
+
+    private func watch(_ key: Key, as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
+        let (before, way) = (try await user.get(key).revision, worker.pick(Way.allCases))
+        try await withThrowingTaskGroup(of: Void.self) { [host] watching in
+            watching.addTask {
+                try await user.withWatch(of: .key(key), after: before) { changes in
+                    for try await batch in changes where !batch.events.isEmpty && way != .password {
+                        host.violate(.permission, "the watch of \(name) got a write from after its revocation")
+                    }
+                }
+            }
+            defer { watching.cancelAll() }
+            try await revoke(key, of: name, by: way, user, worker)
+        }
+    }
+
+    private func revoke(_ key: Key, of name: String, by way: Way, _ user: HoldfastClient, _ worker: Worker) async throws
+    {
+        try await worker.pause(upTo: .milliseconds(500))
+        let users = worker.client.users
+        switch way {
+        case .permission: try await users.revokePermission(on: .key(key), from: name)
+        case .grant: try await users.revoke(name, from: name)
+        case .role: try await users.removeRole(name)
+        case .user: try await users.remove(name)
+        case .password: try await users.changePassword(of: name, to: "second")
+        }
+        try await worker.client.put(key, "secret")
+        do {
+            _ = try await user.get(key)
+            host.violate(.permission, "\(name) has read its key after a revocation of its \(way)")
+        } catch {
+            // As a `where` clause, this crashes the compiler of Swift 6.3.1.
+            guard error.kind == .permissionDenied || error.message == EtcdError.authenticationFailed.message else {
+                throw error
+            }
+            host.log("\(name) is denied")
+        }
+        try await worker.pause(upTo: .milliseconds(500))
+    }
+}

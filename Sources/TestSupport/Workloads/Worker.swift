@@ -1,0 +1,93 @@
+internal import Determinism
+package import Holdfast
+
+/// One run of a client process.
+package struct Worker: Sendable {
+    /// The same for each run of the process.
+    package let name: String
+    package let client: HoldfastClient
+    let host: any WorkloadHost
+    private let random: Guarded<SplitMix64>
+
+    package init(_ name: String, _ client: HoldfastClient, seed: UInt64, host: any WorkloadHost) {
+        (self.name, self.client, self.host, random) = (name, client, host, Guarded(SplitMix64(seed: seed)))
+    }
+
+    func draw(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+
+    func pick<Element>(_ elements: [Element]) -> Element { elements[draw(below: elements.count)] }
+
+    /// Sleeps for a random time up to this.
+    func pause(upTo time: Duration) async throws {
+        try await client.clock.sleep(for: time * draw(below: 1_000) / 1_000)
+    }
+
+    /// The same, also in a cancelled task.
+    func finishWork(within time: Duration) async {
+        await withoutCancellation { try? await pause(upTo: time) }
+    }
+
+    /// Sleeps until the next half second, as other clients may. Their requests then meet in one turn of a member.
+    func waitForBeat() async throws {
+        let beat = Duration.milliseconds(500) * (Int(host.now / .milliseconds(500)) + 1)
+        // The clock of this machine may be slow or fast.
+        try await client.clock.sleep(for: (beat - host.now) * 0.9)
+        try await client.clock.sleep(for: max(beat - host.now, .zero))
+    }
+
+    /// Runs `body`, and cancels it after a random time up to this, unless the faults are over by then.
+    func runShift(upTo time: Duration, _ body: @escaping @Sendable () async throws -> Void) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { shift in
+            shift.addTask(operation: body)
+            shift.addTask { repeat { try await pause(upTo: time) } while host.isStopping }
+            defer { shift.cancelAll() }
+            try await shift.next()
+        }
+    }
+
+    /// Repeats a step until the faults are over. Errors that faults explain are ignored.
+    ///
+    /// - Parameter expected: further kinds of errors that are ignored, because other clients cause them.
+    func takeTurns(
+        every time: Duration, expecting expected: Set<HoldfastError.Kind> = [], _ step: () async throws -> Void
+    ) async throws {
+        while true {
+            try await pause(upTo: time * 2)
+            guard !host.isStopping else { return }
+            do {
+                try await step()
+            } catch let error as HoldfastError where error.isExplainedByFaults || expected.contains(error.kind) {
+                host.logFailure(error)
+            }
+        }
+    }
+
+    /// Runs `body` in a session, which must begin with most of its TTL ahead.
+    func withSession(_ body: @escaping (Session) async throws -> Void) async throws {
+        let pauses = host.pausesOfCaller
+        try await client.withSession(timeToLive: timeToLive) { session in
+            if host.pausesOfCaller == pauses, session.remaining < session.timeToLive * 0.45 {
+                host.violate(
+                    .freshSession, "a session of \(name) began with \(session.remaining) of \(session.timeToLive) left")
+            }
+            do {
+                try await body(session)
+            } catch let error as HoldfastError where error.kind == .notFound {
+                // The lease has expired before a request arrived.
+                host.logFailure(error)
+            }
+        }
+    }
+
+    var timeToLive: Duration { .seconds([2, 3, 5][draw(below: 3)]) }
+
+    /// Runs a call that the manual says goes on until it is cancelled.
+    func keep(_ what: String, _ call: () async throws -> Void) async throws {
+        do {
+            try await call()
+        } catch {
+            try Task.checkCancellation()
+            host.violate(.goesOn, "\(what) of \(name) ended: \(error)")
+        }
+    }
+}
