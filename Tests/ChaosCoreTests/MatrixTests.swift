@@ -12,8 +12,9 @@ import ChaosCore
 
     @Test("a matrix has every workload under every nemesis, each run with a name and a seed of its own")
     func runs() throws {
-        let runs = plan(seed: 1, seconds: 5 * 3_600).runs
-        #expect(runs.count == 300)
+        // 13 workloads and 25 combinations of nemeses.
+        let runs = plan(seed: 1, seconds: 325 * 60).runs
+        #expect(runs.count == 325)
         #expect(Set(runs.map(\.name)).count == runs.count)
         #expect(Set(runs.map(\.options.seed)).count == runs.count)
         for workload in Workload.allCases {

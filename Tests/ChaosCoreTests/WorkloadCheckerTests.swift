@@ -37,6 +37,20 @@ import ChaosCore
         #expect(kinds(watched(versions, .writeUnknown(key: "w1", value: "c", reason: "?"))) == [])
     }
 
+    @Test("what the checks of `features` report is an anomaly, also in a history that was read from its file")
+    func features() throws {
+        let passed: [(Int, WorkloadEvent.Kind)] = [
+            (1, .checked("holds lock-0", succeeded: true)), (2, .checked("no leader", succeeded: false)),
+        ]
+        #expect(kinds(history(.features, [], passed)) == [])
+        let failed = history(.features, [], passed + [(2, .violated(invariant: "L6", finding: "two\nholders"))])
+        var text = ""
+        failed.write { text += $0 }
+        let read = try History(text)
+        #expect(read.workloadEvents == failed.workloadEvents && kinds(read) == [.invariant])
+        #expect(RunResult(read).counts.failed == 1 && RunResult(read).counts.responded == 1)
+    }
+
     @Test("a skipped, duplicate, early or undelivered event is detected")
     func watchers() {
         let (first, second, third) = (versions[0], versions[1], versions[2])

@@ -32,6 +32,10 @@ def test_copied_disks(lab: Lab) -> None:
     chaos("register --nemesis copy,setback --time 50 --seed 6")
 
 
+def test_features(lab: Lab) -> None:
+    chaos("features --nemesis kill,pause,partition --time 60 --seed 7")
+
+
 def test_missing_fencing_is_detected(lab: Lab) -> None:
     output = chaos("lock --nemesis none --break fencing --time 40 --seed 4", exit_code=1)
     expect("the checker names the anomaly", bool(re.search("^(lost update|stale write)", output, re.MULTILINE)))

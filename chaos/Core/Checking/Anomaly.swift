@@ -57,6 +57,8 @@ public struct Anomaly: Hashable, Sendable {
         case writeSkew = "write skew (G2)"
         /// The transactions have a valid order, but it contradicts real time.
         case circleInTime = "order against real time"
+        /// A check of the workload `features` has failed.
+        case invariant = "violated invariant"
 
         /// The name in reports. The raw values are for programs, in `report.json`.
         public var name: String {
@@ -76,7 +78,7 @@ public struct Anomaly: Hashable, Sendable {
             case .circleInTime: "order contradicts real time"
             case .lostWrite, .duplicatedWrite, .staleRead, .wrongRead, .wrongComparison, .divergence, .twoHolders,
                 .lostUpdate, .wrongCopy, .staleWrite, .abortedRead, .dirtyWrite, .circularInformation, .readSkew,
-                .writeSkew:
+                .writeSkew, .invariant:
                 rawValue
             }
         }

@@ -22,6 +22,8 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     case election
     /// See ``MirrorGenerator`` and ``NotifierGenerator``.
     case mirror
+    /// The workloads of whole simulations, which have their own checks.
+    case features
 
     public var explanation: String {
         switch self {
@@ -44,6 +46,9 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         case .mirror:
             "objects that are created, changed and deleted if their revision matches, and clients that keep a copy by"
                 + " list and watch; each copy must equal the store at its revision"
+        case .features:
+            "locks, elections, partitions, queues, topics, feeds, names, leases, transactions, request IDs, quotas and the"
+                + " audit log at once, with the checks of simulate --profile whole"
         }
     }
 
@@ -52,7 +57,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     var toleratesCompaction: Bool {
         switch self {
         case .register, .bank, .append, .set, .mirror: true
-        case .lock, .watch, .lease, .topic, .unique, .partition, .election: false
+        case .lock, .watch, .lease, .topic, .unique, .partition, .election, .features: false
         }
     }
 
@@ -61,7 +66,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         (nemesis != .compact || toleratesCompaction) && (nemesis != .damage || self == .register)
     }
 
-    /// The prefix of all keys that it writes.
+    /// The prefix of the keys whose versions are read from each member at the end.
     public var keyPrefix: String {
         switch self {
         case .register: RegisterWorkload.keyPrefix
@@ -74,6 +79,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         case .topic: TopicGenerator.keyPrefix
         case .unique, .partition, .election: OwnershipGenerator.keyPrefix
         case .mirror: MirrorGenerator.keyPrefix
+        case .features: "held/"
         }
     }
 
@@ -81,7 +87,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     public var writesKeysOnce: Bool {
         switch self {
         case .set, .topic: true
-        case .register, .lock, .watch, .bank, .append, .lease, .unique, .partition, .election, .mirror: false
+        case .register, .lock, .watch, .bank, .append, .lease, .unique, .partition, .election, .mirror, .features: false
         }
     }
 
@@ -89,7 +95,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     var isForEtcd: Bool {
         switch self {
         case .register, .lock, .watch, .bank, .append, .set, .lease, .election, .mirror: true
-        case .topic, .unique, .partition: false
+        case .topic, .unique, .partition, .features: false
         }
     }
 }

@@ -23,7 +23,7 @@ extension History {
                     }
                 return Span(start: operation.start, end: operation.end, ending: ending)
             }
-        case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror:
+        case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror, .features:
             workloadEvents.compactMap { event in
                 event.ending.map { Span(start: event.start, end: event.end, ending: $0) }
             }

@@ -30,7 +30,7 @@ public struct RunResult: Hashable, Sendable {
             counts = OperationCounts(history.operations)
             availability = Availability(history.operations)
             anomalies = RegisterChecker.anomalies(in: history)
-        case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror:
+        case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror, .features:
             counts = OperationCounts(history.workloadEvents)
             availability = Availability(history.workloadEvents)
             anomalies = WorkloadChecker.anomalies(in: history)

@@ -31,6 +31,7 @@ public struct WorkloadChecker {
         case .topic: checker.checkTopic()
         case .unique, .partition, .election: checker.checkOwnerships()
         case .mirror: checker.checkCopies()
+        case .features: checker.reportViolations()
         case .register, .lock: break
         }
         return checker.anomalies.sorted {
@@ -41,6 +42,14 @@ public struct WorkloadChecker {
     mutating func report(_ kind: Anomaly.Kind, _ explanation: String, _ workloadEvents: [WorkloadEvent] = []) {
         guard anomalies.count < RegisterChecker.anomaliesMax else { return }
         anomalies.append(Anomaly(kind, explanation, workloadEvents: workloadEvents))
+    }
+
+    private mutating func reportViolations() {
+        for event in history.workloadEvents {
+            if case .violated(let invariant, let finding) = event.kind {
+                report(.invariant, "\(invariant): \(finding)", [event])
+            }
+        }
     }
 
     private mutating func checkMembers() {
@@ -70,7 +79,9 @@ public struct WorkloadChecker {
             case .writeUnknown(let key, let value, _):
                 let found = homes[Place(key: key, value: value)] ?? []
                 if found.count > 1 { reportTwice(found, event) }
-            case .reported, .summed, .transacted, .listed, .held, .found, .renewed, .published, .deleted, .copied: break
+            case .reported, .summed, .transacted, .listed, .held, .found, .renewed, .published, .deleted, .copied,
+                .checked, .violated:
+                break
             }
         }
     }

@@ -24,6 +24,8 @@ extension WorkloadEvent {
         case .copied(let objects, let revision, let isRead):
             (["copied", "\(revision)", isRead ? "read" : "kept"] + objects.map(History.words)).joined(separator: " ")
         case .published(let value, let offset): "published \(HistoryWord.encode(value))\(offset.map { " \($0)" } ?? "")"
+        case .checked(let what, let succeeded): "\(succeeded ? "checked" : "failed") \(text(what))"
+        case .violated(let invariant, let finding): "violated \(text(invariant, finding))"
         }
     }
 
@@ -78,6 +80,8 @@ extension WorkloadEvent {
         case "published":
             let value = try reader.text("message")
             kind = .published(value, offset: reader.isAtEnd ? nil : try reader.number("offset"))
+        case "checked", "failed": kind = .checked(try reader.text("operation"), succeeded: word == "checked")
+        case "violated": kind = .violated(invariant: try reader.text("invariant"), finding: try reader.text("finding"))
         default: throw WordReader.Malformed(reason: "unknown event: \(word)")
         }
     }

@@ -26,6 +26,10 @@ public struct WorkloadEvent: Hashable, Sendable {
         case deleted(key: String, since: Int64, revision: Int64?)
         /// A client's copy contained these objects, sorted by name. It was either just read or is kept up to date by a watch.
         case copied([StoredVersion], revision: Int64, isRead: Bool)
+        /// An operation whose result a workload has checked itself, or that has failed.
+        case checked(String, succeeded: Bool)
+        /// Such a check has found that the invariant with this identifier does not hold.
+        case violated(invariant: String, finding: String)
     }
 
     /// The client's number, from 1.
@@ -53,7 +57,8 @@ public struct WorkloadEvent: Hashable, Sendable {
         case .copied(_, _, let isRead): isRead ? .responded : nil
         case .rejected: .failed
         case .writeUnknown: .unknown
-        case .reported, .held: nil
+        case .checked(_, let succeeded): succeeded ? .responded : .failed
+        case .reported, .held, .violated: nil
         }
     }
 
@@ -62,7 +67,7 @@ public struct WorkloadEvent: Hashable, Sendable {
         switch kind {
         case .wrote, .rejected, .writeUnknown, .deleted: true
         case .transacted(let transaction): !transaction.appendings.isEmpty
-        case .reported, .summed, .listed, .held, .found, .renewed, .published, .copied: false
+        case .reported, .summed, .listed, .held, .found, .renewed, .published, .copied, .checked, .violated: false
         }
     }
 
@@ -71,7 +76,9 @@ public struct WorkloadEvent: Hashable, Sendable {
         switch kind {
         case .wrote, .published: true
         case .transacted(let transaction): transaction.revision != nil && !transaction.appendings.isEmpty
-        case .rejected, .writeUnknown, .reported, .summed, .listed, .held, .found, .renewed, .deleted, .copied: false
+        case .rejected, .writeUnknown, .reported, .summed, .listed, .held, .found, .renewed, .deleted, .copied,
+            .checked, .violated:
+            false
         }
     }
 
@@ -83,7 +90,7 @@ public struct WorkloadEvent: Hashable, Sendable {
         case .deleted(_, _, let revision): revision
         // A copy that a watch updates may be behind.
         case .copied(_, let revision, let isRead): isRead ? revision : nil
-        case .rejected, .writeUnknown, .reported, .held, .found, .renewed, .published: nil
+        case .rejected, .writeUnknown, .reported, .held, .found, .renewed, .published, .checked, .violated: nil
         }
     }
 }
@@ -114,6 +121,8 @@ extension WorkloadEvent: CustomStringConvertible {
         case .deleted(let key, let since, nil): "may have deleted \(key) of revision \(since)"
         case .copied(let objects, let revision, let isRead):
             "\(isRead ? "read" : "held") a copy of revision \(revision) with \(objects.count) objects"
+        case .checked(let text, let succeeded): succeeded ? text : "failed: \(text)"
+        case .violated(let invariant, _): "found a violation of \(invariant)"
         }
     }
 }

@@ -43,7 +43,7 @@ enum RunCommand {
                 case .register:
                     try RegisterClients(options, layout, staysAtHome: options.nemeses.contains(.damage), origin: origin)
                 case .lock: try LockClients(options, layout, in: path, environment: environment, origin: origin)
-                case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror:
+                case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror, .features:
                     LibraryClients(options, layout, origin: origin)
                 }
             }

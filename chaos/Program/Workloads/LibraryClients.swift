@@ -30,6 +30,7 @@ final class LibraryClients: WorkloadRunner {
                 case .partition: try await PartitionClients(context: context).run()
                 case .election: try await ElectionClients(context: context).run()
                 case .mirror: try await MirrorClients(context: context).run()
+                case .features: try await FeatureClients(context).run()
                 case .watch, .register, .lock: try await WatchClients(context: context).run()
                 }
             } catch {

@@ -1,0 +1,69 @@
+internal import ChaosCore
+internal import Determinism
+internal import Holdfast
+internal import Workloads
+
+/// Runs the workloads of whole simulations against real members, and records what their checks report.
+final class FeatureClients: WorkloadHost {
+    /// The number of the client whose task runs.
+    @TaskLocal private static var caller = 1
+    /// Less than ``LibraryClients`` waits.
+    private static let finishingTimeMax = Duration.seconds(50)
+
+    private let context: WorkloadContext
+    private let random: Guarded<SplitMix64>
+
+    init(_ context: WorkloadContext) { (self.context, random) = (context, Guarded(SplitMix64(seed: context.seed))) }
+
+    func run() async throws {
+        let mix = WorkloadMix(forRealProcesses: self)
+        try await HoldfastClient.connected(to: context.endpoints) { client in
+            try await mix.prepare(client)
+            try await withThrowingTaskGroup(of: Void.self) { [context] group in
+                group.addTask {
+                    try await context.each(context.numbers) { number, client in
+                        try await Self.$caller.withValue(number) { try await mix.work(as: "c\(number)", client) }
+                    }
+                }
+                group.addTask {
+                    while !context.recorder.isStopping { try await client.clock.sleep(for: .milliseconds(50)) }
+                    try await mix.finish(within: Self.finishingTimeMax, client)
+                }
+                defer { group.cancelAll() }
+                try await group.next()
+            }
+        }
+    }
+
+    private func record(_ kind: WorkloadEvent.Kind) {
+        context.recorder.note(Self.caller, since: context.recorder.now, kind)
+    }
+
+    // MARK: WorkloadHost
+
+    var isStopping: Bool { context.recorder.isStopping }
+    var now: Duration { .nanoseconds(context.recorder.now) }
+
+    // The clients are tasks of this process, and the cluster is never replaced.
+    var isCallerDead: Bool { false }
+    var pausesOfCaller: Int { 0 }
+    var isRecovering: Bool { false }
+    var hasFiles: Bool { false }
+
+    // A real machine may stall at any time, so checks that need these are left out.
+    var calmSince: Duration? { nil }
+    var timeWithoutQuorum: Duration { .zero }
+
+    /// The members' histories are compared at the end.
+    var allowsCompaction: Bool { false }
+
+    func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+
+    func violate(_ promise: Promise, _ finding: String) {
+        record(.violated(invariant: promise.rawValue, finding: finding))
+    }
+
+    func log(_ text: @autoclosure () -> String) { record(.checked(text(), succeeded: true)) }
+
+    func logFailure(_ error: any Error) { record(.checked("\(error)", succeeded: false)) }
+}
