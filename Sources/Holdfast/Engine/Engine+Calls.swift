@@ -12,9 +12,9 @@ internal import Reactor
 
 /// Starts, sends and ends calls.
 extension Engine {
-    func begin(_ call: PendingCall) {
+    func begin(_ call: PendingCall, until deadline: Instant? = nil) {
         calls[call.ticket] = call
-        call.deadline = loop.readClock() + call.request.timeout
+        call.deadline = deadline ?? loop.readClock() + call.request.timeout
         if let user = configuration.user, call.request.method != .authenticate {
             switch login.admit(call) {
             case .ready: break
@@ -122,10 +122,10 @@ extension Engine {
             return begin(call)
         }
         if error.code == .requestForgotten, call.attempts == 1, let id = call.id {
-            // The cluster has deleted this client's ID, because it sent nothing for a long time.
+            // The cluster has deleted this client's ID, because it sent nothing for a long time or the table is full.
             // The write was not executed, so retry it with a new ID.
-            numbering.forget(id.number)
-            return begin(PendingCall(call.ticket, call.request, inbox: call.inbox, call.deliver))
+            numbering.forget(id)
+            return begin(PendingCall(call.ticket, call.request, inbox: call.inbox, call.deliver), until: call.deadline)
         }
         error.request = call.id.map { RequestID(text: $0.text) }
         // An error with details is a decision of the cluster, and ends the stream. After all other errors the stream resumes.
@@ -173,9 +173,9 @@ extension Engine {
         }
         if let id = call.id {
             if case .failure(let error) = result, error.outcome == .unknown {
-                numbering.giveUp(id.number)
+                numbering.giveUp(id)
             } else {
-                numbering.settle(id.number)
+                numbering.settle(id)
             }
             for call in numbering.numberWaiting() { route(call) }
         }

@@ -6,8 +6,7 @@ internal import GRPC
 final class PendingCall {
     let ticket: RoutedCallID
     let request: CallRequest
-    /// The request ID of a write, and the sequence number in it.
-    var id: (number: UInt64, text: String)?
+    var id: RequestIDAllocator.ID?
     var attempts = 0
     /// When the first attempt was sent, on the clock of sessions.
     var sentAt: UInt64 = 0

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -12,6 +16,13 @@ struct RequestIDAllocator {
         /// The write waits, and the engine must get a client ID first.
         case mustOpen
         case waits
+    }
+
+    /// The request ID of one write.
+    struct ID {
+        let client: UInt64
+        let number: UInt64
+        let text: String
     }
 
     private enum State {
@@ -36,7 +47,7 @@ struct RequestIDAllocator {
             let next = numbers.next()
             state = .open(numbers)
             guard let next else { break }
-            call.id = (next.number, next.id)
+            call.id = ID(client: numbers.client, number: next.number, text: next.id)
             return .numbered
         case .unopened:
             state = .opening
@@ -69,9 +80,9 @@ struct RequestIDAllocator {
         }
     }
 
-    mutating func settle(_ number: UInt64) { change { $0.settle(number) } }
+    mutating func settle(_ id: ID) { change(of: id) { $0.settle(id.number) } }
 
-    mutating func giveUp(_ number: UInt64) { change { $0.giveUp(number) } }
+    mutating func giveUp(_ id: ID) { change(of: id) { $0.giveUp(id.number) } }
 
     /// Releases the client ID and returns it. Nil while a write has an unknown outcome, because `outcome(of:)` still needs the ID.
     mutating func close() -> UInt64? {
@@ -80,15 +91,20 @@ struct RequestIDAllocator {
         return numbers.client
     }
 
-    /// The cluster no longer knows the client ID.
-    mutating func forget(_ number: UInt64) { state = .unopened }
+    /// The cluster no longer knows the client ID of this write. All writes under way learn that, and only the first gets a new one.
+    mutating func forget(_ id: ID) {
+        #if Mutations
+            if hasMutation(.eachWriteOpensClientID) { state = .unopened }
+        #endif
+        if case .open(let numbers) = state, numbers.client == id.client { state = .unopened }
+    }
 
     /// Assigns request IDs to waiting writes, as far as the end of others has made some available.
     mutating func numberWaiting() -> [PendingCall] {
         guard case .open(var numbers) = state, !waiting.isEmpty else { return [] }
         var ready = 0
         while ready < waiting.count, let next = numbers.next() {
-            waiting[ready].id = (next.number, next.id)
+            waiting[ready].id = ID(client: numbers.client, number: next.number, text: next.id)
             ready += 1
         }
         state = .open(numbers)
@@ -98,8 +114,9 @@ struct RequestIDAllocator {
 
     mutating func remove(_ ticket: RoutedCallID) { waiting.removeAll { $0.ticket == ticket } }
 
-    private mutating func change(_ body: (inout RequestSequence) -> Void) {
-        guard case .open(var numbers) = state else { return }
+    /// A write of an earlier client ID changes nothing: the present one uses the same numbers again.
+    private mutating func change(of id: ID, _ body: (inout RequestSequence) -> Void) {
+        guard case .open(var numbers) = state, numbers.client == id.client else { return }
         body(&numbers)
         state = .open(numbers)
     }

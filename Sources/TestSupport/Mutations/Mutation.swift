@@ -186,6 +186,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case migrationReopensSource = 334
     case finishesUpgradeByItself = 335
     case endedWaitStaysCounted = 336
+    case eachWriteOpensClientID = 337
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 
