@@ -91,7 +91,14 @@ extension ReplicaNode {
         // Members are recorded soon after a leader is elected. So a new cluster holds requests that it will support in a moment.
         let isNew = ticks - ledSince < 2 * UInt64(options.electionTicks)
         let isExpected = behind.allSatisfy { isNew && state.members[$0.rawValue] == nil }
-        if isExpected, raises || level <= automaticFeatureLevel {
+        // A member whose state lacks its own release has not caught up, and knows neither the level nor the other members.
+        var isCatchingUp = level <= options.commandSet.level && (state.members[id.rawValue]?.featureLevel ?? 0) < level
+        #if Mutations
+            if isCatchingUp, hasMutation(.judgesLevelByOldState) { isCatchingUp = false }
+        #endif
+        if isCatchingUp {
+            hold([request], &effects)
+        } else if isExpected, raises || level <= automaticFeatureLevel {
             if raises { featureLevelWanted = max(featureLevelWanted, level) }
             hold([request], &effects)
         } else {

@@ -159,7 +159,10 @@ extension Mutation {
         case .finishesUpgradeByItself: "the feature level rises without a request, so that no member can go back"
         case .endedWaitStaysCounted: "a wait for a lock that its client has ended still counts against the user's share"
         case .writeKeepsAllKeysRead: "every member builds all results of the ranges of a write"
-        case .eachWriteOpensClientID: "each write that finds its client ID removed gets a new one, which removes that of the others"
+        case .eachWriteOpensClientID:
+            "each write that finds its client ID removed gets a new one, which removes that of the others"
+        case .judgesLevelByOldState: "a member that catches up rejects requests for the feature level of its old state"
+        case .loginTimeoutEndsStream: "a watch ends when its new login times out in an outage"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -187,6 +187,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case finishesUpgradeByItself = 335
     case endedWaitStaysCounted = 336
     case eachWriteOpensClientID = 337
+    case judgesLevelByOldState = 338
+    case loginTimeoutEndsStream = 339
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 
