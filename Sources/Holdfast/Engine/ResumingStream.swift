@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 internal import Protobuf
@@ -66,7 +70,11 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 }
             } catch {
                 let end = state.withLock { $0.mustBeginBy }
-                guard error.code == .unavailable, end.map({ HoldfastClock().now < $0 }) ?? true else { throw error }
+                #if Mutations
+                    if error.code == .timedOut, hasMutation(.loginTimeoutEndsStream) { throw error }
+                #endif
+                // The login for a new attempt can time out.
+                guard error.kind == .unavailable, end.map({ HoldfastClock().now < $0 }) ?? true else { throw error }
                 try await beginAgain()
             }
         }
