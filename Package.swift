@@ -336,8 +336,8 @@ let testTargets: [Target] = [
     tests(
         "HoldfastTests",
         [
-            "Holdfast", "HoldfastFoundation", "HoldfastTestKit", "LinuxSystem", "Server", "TimeTestKit",
-            "ServerConfiguration",
+            "ClientCore", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation", "HoldfastTestKit", "LinuxSystem",
+            "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
         ]),
     tests(
         "ClientCommandsTests",

@@ -54,9 +54,9 @@ package final class SharedLockWorkload: Workload {
         var (campaign, proclaim) = (CampaignRequest(), ProclaimRequest())
         var (question, resign) = (LeaderRequest(), ResignRequest())
         (campaign.name, campaign.lease) = (Array("office".utf8), session.lease.number)
-        let leader = (try await worker.client.change(.electionCampaign, campaign) as CampaignResponse).leader
-        (proclaim.leader, proclaim.value, question.name) = (leader, Array(worker.name.utf8), campaign.name)
+        (proclaim.value, question.name) = (Array(worker.name.utf8), campaign.name)
         do throws(HoldfastError) {
+            proclaim.leader = (try await worker.client.change(.electionCampaign, campaign) as CampaignResponse).leader
             let _: ProclaimResponse = try await worker.client.change(.electionProclaim, proclaim)
             let found: LeaderResponse = try await worker.client.ask(.electionLeader, question)
             if found.kv?.value != proclaim.value, session.remaining > .zero {
@@ -69,7 +69,7 @@ package final class SharedLockWorkload: Workload {
             throw error
         }
         try await body()
-        resign.leader = leader
+        resign.leader = proclaim.leader
         let _: ResignResponse = try await worker.client.change(.electionResign, resign)
     }
 
