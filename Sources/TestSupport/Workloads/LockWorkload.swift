@@ -6,6 +6,8 @@ internal import HoldfastAPI
 package final class LockWorkload: Workload {
     package static let survivesRecovery = true
     private let holders: Holders
+    /// When a body of the third lock last began or ended.
+    private let lastUse = Guarded(Duration.zero)
 
     package init(_ host: any WorkloadHost) { holders = Holders(host) }
 
@@ -17,11 +19,24 @@ package final class LockWorkload: Workload {
 
     private func lockOnBeat(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(1)) {
-            try await worker.withSession { session in
+            try await worker.withSession { [self] session in
                 try await worker.waitForBeat()
-                try await session.withLock("lock-2") { _ in try await worker.waitForBeat() }
+                let askedAt = worker.host.now
+                try await session.withLock("lock-2") { _ in
+                    checkHandedOn(freeSince: max(askedAt, lastUse.value), worker)
+                    lastUse.change { $0 = worker.host.now }
+                    defer { lastUse.change { $0 = worker.host.now } }
+                    try await worker.waitForBeat()
+                }
             }
         }
+    }
+
+    /// Without faults, a waiter gets a free lock at once. The sessions of dead clients have ended after eight seconds.
+    private func checkHandedOn(freeSince: Duration, _ worker: Worker) {
+        let waited = worker.host.now - freeSince
+        guard waited > .seconds(3), let calm = worker.host.calmSince, calm + .seconds(8) < freeSince else { return }
+        worker.host.violate(.goesOn, "\(worker.name) waited \(waited) for a lock that was free")
     }
 
     private func release(_ worker: Worker) async throws {

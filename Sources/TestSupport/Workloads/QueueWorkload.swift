@@ -11,10 +11,11 @@ package final class QueueWorkload: Workload {
 
     package static let needsNewestLevel = true
     private let host: any WorkloadHost
+    private let hasOperator: Bool
     private let lastItem = Guarded(0)
     private let accepted = Guarded<[Value]>([])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: any WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 3) == 0) }
 
     package func prepare(_ client: HoldfastClient) async throws {
         var quota = TenantQuota()
@@ -32,7 +33,16 @@ package final class QueueWorkload: Workload {
             { try await self.produce(worker) }, { try await self.consume(0, worker) },
             { try await self.consume(1, worker) },
             { try await worker.takeTurns(every: .seconds(10)) { try await self.clearFailed(worker.client) } },
+            { if self.hasOperator { try await self.evictWorkers(worker) } },
         ])
+    }
+
+    /// Revokes the lease of a worker that has taken an item.
+    private func evictWorkers(_ worker: Worker) async throws {
+        try await worker.takeTurns(every: .seconds(3), expecting: [.notFound]) {
+            let leases = try await worker.client.list(.prefix("q/")).content.compactMap(\.lease)
+            if !leases.isEmpty { try await worker.client.revoke(worker.pick(leases)) }
+        }
     }
 
     private func produce(_ worker: Worker) async throws {
@@ -52,7 +62,8 @@ package final class QueueWorkload: Workload {
         let retries = WorkQueue.Retries(attempts: attempts, delay: .seconds(worker.draw(below: 2)))
         try await worker.pause(upTo: .seconds(10))
         try await worker.keep("a worker of \(name)") {
-            try await worker.client.queue(name).work(retries, timeToLive: worker.timeToLive) { [host] item in
+            try await worker.client.queue(name).work(retries, timeToLive: worker.timeToLive) {
+                [host, hasOperator] item in
                 if !item.value.description.hasPrefix("\(queue)-") {
                     host.violate(.itemsOnce, "a worker of \(name) got \(item.id) of another queue")
                 }
@@ -60,7 +71,7 @@ package final class QueueWorkload: Workload {
                     host.violate(.ownAttempts, "item \(item.value) has attempt \(item.attempt)")
                 }
                 // It does not notice that it has lost the item meanwhile.
-                await worker.finishWork(within: .milliseconds(500))
+                await worker.finishWork(within: .milliseconds(hasOperator ? 2_000 : 500))
                 if item.value.description.hasSuffix("poison") { throw Poison() }
                 try await item.complete { $0.put(Key("done/\(item.value)"), Value(worker.name)) }
                 host.log("completed item \(item.value) in attempt \(item.attempt)")
