@@ -45,17 +45,19 @@ import Testing
         #expect(failure.finding.hasPrefix("started again (WholeSimulationTests/UserTests.swift:"))
         #expect(failure.faults.count == 1 && failure.faults[0].contains("kill"))
         #expect(try String(contentsOfFile: path, encoding: .utf8).contains("&lt;once&gt;"))
+        #expect(try String(contentsOfFile: path, encoding: .utf8).contains("process: kill"))
     }
 
     /// A seed with several faults, of which one kills a client.
     private static let killingSeeds: Range<UInt64> = 13..<14
 
     enum Escape: CaseIterable {
-        case sleep, task, detached, mainActor, thread, busyLoop, endlessWait
+        case sleep, task, detached, mainActor, thread, busyLoop, endlessWait, sleepingLoop, endlessLoop
 
         var advice: String {
             switch self {
-            case .sleep, .busyLoop, .endlessWait: "client.clock.sleep(for:)"
+            case .endlessLoop: "after its task was cancelled"
+            case .sleep, .busyLoop, .endlessWait, .sleepingLoop: "client.clock.sleep(for:)"
             case .task, .detached: "task group"
             case .mainActor: "actor"
             case .thread: "threads"
@@ -72,6 +74,8 @@ import Testing
                 await withCheckedContinuation { continuation in
                     DispatchQueue.global().asyncAfter(deadline: .now() + 0.05) { continuation.resume() }
                 }
+            case .sleepingLoop: while true { try? await Task.sleep(for: .seconds(1)) }
+            case .endlessLoop: while true { try? await client.clock.sleep(for: .seconds(1)) }
             case .busyLoop: while !Task.isCancelled { await Task.yield() }
             case .endlessWait: await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
             }
@@ -87,17 +91,41 @@ import Testing
             }
         }
         #expect(failure.finding.hasPrefix("code has left the simulation") && failure.finding.contains(escape.advice))
+        #expect(!failure.description.contains("without faults"))
     }
 
-    @Test("a failure that the seed does not decide is reported as such")
-    func notRepeatable() async throws {
+    @Test("a call that would test nothing, or cannot work, says why")
+    func misuse() async throws {
+        await #expect(throws: HoldfastError.self) { try await simulate(seeds: 0..<0) { _ in } }
+        let tests: [(String, @Sendable (SimulatedWorld) async throws -> Void)] = [
+            ("inside another", { _ in try await simulate(seeds: 0..<1) { _ in } }),
+            ("negative", { try await $0.run(for: .seconds(-1)) }),
+            (
+                "has not returned",
+                { world in
+                    async let first: Void = world.run(for: .milliseconds(100))
+                    try await world.run(for: .milliseconds(100))
+                    try await first
+                }
+            ),
+        ]
+        for (cause, test) in tests {
+            let failure = try await failure {
+                try await simulate(members: 1, seeds: 0..<1, diagramDirectory: "/nonexistent", test)
+            }
+            #expect(failure.finding.contains(cause) && failure.description.contains("cannot write /nonexistent/"))
+        }
+    }
+
+    @Test("a failure that the seed does not decide is reported as such", arguments: [1, 2])
+    func notRepeatable(failingRuns: Int) async throws {
         let runs = Mutex(0)
         let failure = try await failure {
             try await simulate(members: 1, seeds: 0..<1) { world in
                 world.expect(
                     runs.withLock {
                         $0 += 1; return $0
-                    } > 1, "only in the first run")
+                    } > failingRuns, "only in the first runs")
             }
         }
         #expect(!failure.isRepeatable && failure.description.contains("create all state within the test"))

@@ -18,6 +18,10 @@ public func simulate(
     guard (1...7).contains(members) else {
         throw HoldfastError(.invalidArgument, .notApplied, "a simulated cluster has 1 to 7 members, not \(members)")
     }
+    guard !seeds.isEmpty else { throw HoldfastError(.invalidArgument, .notApplied, "the range of seeds is empty") }
+    guard CurrentSimulation.system == nil else {
+        throw HoldfastError(.invalidArgument, .notApplied, "a simulation cannot run inside another one")
+    }
     for seed in seeds {
         try Task.checkCancellation()
         var options = RunOptions(seed: seed, profile: .whole)

@@ -21,6 +21,7 @@ public struct SimulatedWorld: Sendable {
     ///
     /// Faults kill it, pause it and cut it off. A kill first ends its connections, and then cancels `body`. It is started again afterwards, and
     /// also when `body` throws a `HoldfastError` of the kind `unavailable` or `lost`. Any other error fails the run.
+    /// It must end when it is cancelled. When it returns, it is not started again.
     public func process(_ name: String, _ body: @escaping @Sendable (HoldfastClient) async throws -> Void) {
         if world.isInside { world.addClient(name, body) }
     }
@@ -28,7 +29,13 @@ public struct SimulatedWorld: Sendable {
     /// Lets simulated time pass with faults, at most an hour in a run. All faults have ended when it returns; the processes go on.
     public func run(for duration: Duration) async throws {
         guard world.isInside else { throw CancellationError() }
-        guard duration >= .zero, .nanoseconds(world.faultNanoseconds) + duration <= Self.faultTimeMax else {
+        guard duration >= .zero else {
+            throw HoldfastError(.invalidArgument, .notApplied, "the duration is negative: \(duration)")
+        }
+        guard !world.isInjectingFaults else {
+            throw HoldfastError(.invalidArgument, .notApplied, "another call of run(for:) has not returned")
+        }
+        guard .nanoseconds(world.faultNanoseconds) + duration <= Self.faultTimeMax else {
             throw HoldfastError(.invalidArgument, .notApplied, "a run has at most an hour of faults: use more seeds")
         }
         try await world.injectFaults(for: duration)

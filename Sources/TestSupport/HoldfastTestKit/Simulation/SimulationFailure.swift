@@ -9,13 +9,17 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
     public let finding: String
     /// The faults that are needed for the failure, one per line.
     public let faults: [String]
-    /// The path of an SVG diagram of the last events; nil if it could not be written, or would show nothing about the failure.
+    /// The path of an SVG diagram of the faults and the last events; nil if it could not be written, or would show nothing about the failure.
     public let diagram: String?
     /// False if a second run of the seed differed: the test depends on something that the seed does not decide.
     public let isRepeatable: Bool
+    /// Such a failure is not reduced, because each further run may block or lose memory.
+    private let hasLeftSimulation: Bool
+    private var diagramProblem: String?
 
     public var description: String {
         var lines = ["seed \(seed) failed: \(finding)"]
+        guard !hasLeftSimulation else { return lines[0] }
         if isRepeatable {
             lines.append(faults.isEmpty ? "it fails without faults" : "it needs these faults:")
             lines += faults.map { "  \($0)" }
@@ -24,7 +28,8 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
                 "a second run of this seed differed: create all state within the test, use world.random(in:) instead of Int.random or UUID, and sort sets and dictionaries before you go through them"
             )
         }
-        return (lines + (diagram.map { ["diagram: \($0)"] } ?? [])).joined(separator: "\n")
+        if let line = diagram.map({ "diagram: \($0)" }) ?? diagramProblem { lines.append(line) }
+        return lines.joined(separator: "\n")
     }
 
     /// Maximum number of runs that look for fewer faults.
@@ -34,8 +39,8 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
         reducing violation: Violation, of whole: RunOptions, _ report: RunReport, in directory: String,
         _ test: @escaping @Sendable (SimulatedWorld) async throws -> Void
     ) async throws {
-        seed = whole.seed
-        guard violation.invariant != .h6 else {
+        (seed, hasLeftSimulation) = (whole.seed, violation.invariant == .h6)
+        guard !hasLeftSimulation else {
             (finding, faults, diagram, isRepeatable) = (
                 "code has left the simulation: \(violation.finding)", [], nil, true
             )
@@ -43,16 +48,35 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
         }
         var options = whole
         var run = try await TestRun(options, records: true, test)
-        isRepeatable = run.report == report
-        if isRepeatable {
+        var isSame = run.report == report
+        if isSame {
             options.apply(try await Self.fewestFaults(for: violation, of: whole, test))
             run = try await TestRun(options, records: true, test)
+            let again = try await TestRun(options, test)
+            isSame = !run.report.violations.isEmpty && again.report == run.report
         }
-        finding = (run.report.violations.first ?? violation).finding
-        faults = options.schedule
-        let picture = Diagram(run.events, title: "Seed \(seed)", finding: finding, command: "")
+        (isRepeatable, finding) = (isSame, (run.report.violations.first ?? violation).finding)
+        faults = Self.faults(in: run.events)
         let path = "\(directory)/holdfast-simulation-\(seed)-\(String(run.report.traceHash, radix: 16)).svg"
-        diagram = run.report.violations.isEmpty || (try? picture.write(to: path)) == nil ? nil : path
+        do {
+            guard !run.report.violations.isEmpty else {
+                diagram = nil
+                return
+            }
+            try Diagram(showingFaultsOf: run.events, title: "Seed \(seed)", finding: finding).write(to: path)
+        } catch {
+            (diagram, diagramProblem) = (nil, "no diagram: cannot write \(path): \(error)")
+            return
+        }
+        diagram = path
+    }
+
+    /// With the times of the diagram.
+    private static func faults(in events: [TraceEvent]) -> [String] {
+        events.filter { $0.kind == .faultBegan }.map { fault in
+            let end = events.first { $0.kind == .faultEnded && $0.other == fault.other }
+            return "\(fault.text), from \(Trace.stamp(fault.at)) s" + (end.map { " to \(Trace.stamp($0.at)) s" } ?? "")
+        }
     }
 
     /// The shrinker is not async, so it is run again with one more known result until it asks for no new one.

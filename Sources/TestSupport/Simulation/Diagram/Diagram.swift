@@ -37,6 +37,13 @@ public struct Diagram {
         bands = Self.bands(window)
     }
 
+    /// Leaves out messages and commits if they would push a fault out of the picture.
+    package init(showingFaultsOf events: [TraceEvent], title: String, finding: String) {
+        let fits = Self.bands(DiagramWindow(events)).count == events.count { $0.kind == .faultBegan }
+        let shown = fits ? events : events.filter { !$0.isMessage && $0.kind != .committed }
+        self.init(shown, title: title, finding: finding, command: "")
+    }
+
     private static func bands(_ window: DiagramWindow) -> [Band] {
         var bands = window.faults.map {
             Band(number: $0.other, text: $0.text, begin: window.begin, end: window.end)

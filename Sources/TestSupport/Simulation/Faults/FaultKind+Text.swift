@@ -24,10 +24,10 @@ extension FaultKind: CustomStringConvertible {
         case .depart(let target): "hand-over and end of \(target)"
         case .reconfigure(let target): "restart of \(target) with other settings"
         case .trigger(let trigger, let effect): "trigger: who sends \(trigger) \(effect)"
-        case .killClients(let target): "kill \(target) of the clients"
-        case .pauseClients(let target): "pause \(target) of the clients"
-        case .isolateClients(let target): "cut \(target) of the clients off"
-        case .delayClients(let target): "slow responses to \(target) of the clients, then none"
+        case .killClients(let target): "kill \(target.amongClients)"
+        case .pauseClients(let target): "pause \(target.amongClients)"
+        case .isolateClients(let target): "cut \(target.amongClients) off"
+        case .delayClients(let target): "slow responses to \(target.amongClients), then none"
         case .drift(let target, let drift): "clock of \(target): \(Self.text(drift))"
         case .suspend(let target): "suspend \(target)"
         case .flushFails(let target): "failing flush of \(target)"
@@ -66,4 +66,8 @@ extension FaultKind: CustomStringConvertible {
             "\(first) and \(second) ppm in turns of \(milliseconds(UInt64(halfPeriod)))"
         }
     }
+}
+
+extension Target {
+    fileprivate var amongClients: String { self == .anyone ? "a client" : "\(self) of the clients" }
 }

@@ -85,7 +85,10 @@ package final class WholeWorld: @unchecked Sendable {
             for member in members { member.start() }
             countOutages()
             _ = kernel.run { isOver || !kernel.violations.isEmpty || kernel.now > deadline ?? kernel.now }
-            if !isOver { kernel.violate(.v2, "the test has not ended after \(Self.patience) without faults") }
+            if !isOver {
+                kernel.violate(
+                    .v2, "the test has not ended after \(Self.patience) without faults; let time pass with run(for:)")
+            }
             (end, hash, counters) = (kernel.now, kernel.trace.hash, kernel.counters)
             shutDown()
         }
@@ -182,6 +185,8 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// Whether the calling task belongs to a process that has been killed.
     package var isCallerDead: Bool { kernel.process?.isDead ?? false }
+
+    package var isInjectingFaults: Bool { deadline == nil }
 
     package var pausesOfCaller: Int { kernel.process?.timesPaused ?? 0 }
 

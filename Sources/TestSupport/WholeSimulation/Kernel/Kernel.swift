@@ -141,9 +141,7 @@ final class Kernel: @unchecked Sendable {
         process = ready.process
         _ = csimulation_take_escape()
         ready.job.runSynchronously(on: ready.process.asUnownedTaskExecutor())
-        if let escape = Escape(csimulation_take_escape()) {
-            violate(.h6, "\(ready.process.machine.name): \(escape.advice)")
-        }
+        if let escape = Escape(csimulation_take_escape()) { ready.process.abandon(for: escape) }
         process = nil
     }
 

@@ -2,14 +2,11 @@
 #if compiler(>=6.3) && compiler(<6.4)
     @_spi(ExperimentalScheduling) internal import _Concurrency
     internal import LinuxSystem
-    internal import Simulation
 
     extension SimulatedProcess: SchedulingExecutor {
         func enqueue<C: Clock>(_ job: consuming ExecutorJob, after delay: C.Duration, tolerance: C.Duration?, clock: C)
         {
-            if CurrentSimulation.system === kernel {
-                kernel.violate(.h6, "\(machine.name): \(Escape.realTimer.advice)")
-            }
+            if CurrentSimulation.system === kernel { abandon(for: .realTimer) }
             enqueue(job)
         }
     }

@@ -22,10 +22,16 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
     var parkedJobs: [Kernel.ReadyJob] = []
     private var pauses = 0
     private(set) var timesPaused = 0
+    private var isAbandoned = false
+    /// How often cancelled tasks have tried to sleep at one instant.
+    private var cancelledSleeps = (at: Instant(nanoseconds: 0), count: 0)
+
+    /// More mean that a loop ignores its cancellation. It never suspends, so the kernel cannot stop it.
+    private static let cancelledSleepsMax = 100_000
 
     init(on machine: Machine, of kernel: Kernel) { (self.kernel, self.machine, id) = (kernel, machine, kernel.newID()) }
 
-    var isPaused: Bool { pauses > 0 }
+    var isPaused: Bool { pauses > 0 || isAbandoned }
 
     /// Whether a thread or the task has not ended.
     var isRunning: Bool { task != nil || !threads.isEmpty }
@@ -48,6 +54,12 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
             return
         }
         kernel.enqueue(Kernel.ReadyJob(job: job, process: self))
+    }
+
+    /// Fails the run, and never runs this process again, because it might not end. Its memory is lost.
+    func abandon(for escape: Escape) {
+        kernel.violate(.h6, "\(machine.name): \(escape.advice)")
+        isAbandoned = true
     }
 
     // MARK: Faults
@@ -91,6 +103,13 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
     /// Suspends the calling task for a time by the clock of this machine.
     func sleep(for duration: Duration) async throws {
         let end = machine.clock.boottime(at: kernel.now) + min(max(duration, .zero), .seconds(1 << 30))
+        if Task.isCancelled {
+            cancelledSleeps = (kernel.now, cancelledSleeps.at == kernel.now ? cancelledSleeps.count + 1 : 1)
+            if cancelledSleeps.count > Self.cancelledSleepsMax {
+                abandon(for: .ignoredCancellation)
+                await Task.yield()
+            }
+        }
         repeat {
             try Task.checkCancellation()
             let sleeper = Sleeper()
