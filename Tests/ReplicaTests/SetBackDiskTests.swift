@@ -218,6 +218,21 @@ import Testing
         #expect(isInUse)
     }
 
+    @Test(
+        "a member that was taken for a copy after a power loss stays up when a peer talks to it, also without a leader")
+    func inUseWithoutLeader() throws {
+        var (cluster, leader, followers) = try SimulatedCluster.led()
+        let id = followers[0]
+        cluster.isolate(id)
+        cluster.run(milliseconds: 3_000)
+        cluster.step(id, .rejectedByPeer(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
+        let term = try #require(cluster[id]?.raft.term)
+        let question = Message(term: term, body: .preVote(lastIndex: LogIndex(9), lastTerm: term))
+        cluster.step(id, .received([.raft(question)], from: cluster.sender(followers[1])))
+        cluster.run(milliseconds: 12_000)
+        #expect(cluster.isUp(id))
+    }
+
     @Test("a member is let in again after a copy of it was seen that promised nothing")
     func seenCopy() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()

@@ -33,6 +33,8 @@ extension ReplicaNode {
             effects.rejectedPeers.append(PeerRejection(sender, because: rejectionReason))
             return false
         }
+        // No member sends anything to a copy.
+        inUseSince = nil
         // Store nothing about unknown members, because any process can claim any ID.
         if incarnations[sender.member] != sender.incarnation, raft.configuration.contains(sender.member) {
             if incarnations[sender.member]?.storeID != sender.incarnation.storeID {
@@ -71,7 +73,7 @@ extension ReplicaNode {
     /// Stops a process that was started from a copy of a running member's directory.
     ///
     /// No member sends anything to the copy, because the others are connected to the original. A member that restarts after a power failure gets the
-    /// same rejection until the others' connections to its previous process have timed out. Then it receives messages from a leader.
+    /// same rejection until the others' connections to its previous process have timed out. Then it receives messages, also if there is no leader.
     private mutating func stopIfInUse(_ effects: inout Effects) {
         guard let since = inUseSince else { return }
         if raft.facts.leader != nil {
