@@ -6,8 +6,9 @@ internal import HoldfastAPI
 package final class LockWorkload: Workload {
     package static let survivesRecovery = true
     private let holders: Holders
-    /// When a body of the third lock last began or ended.
-    private let lastUse = Guarded(Duration.zero)
+    /// How many clients ask for the third lock or have it, how many bodies run, and when one last began or ended.
+    private let third = Guarded((clients: 0, bodies: 0, lastUse: Duration.zero))
+    private static let handOverMax = Duration.seconds(3)
 
     package init(_ host: any WorkloadHost) { holders = Holders(host) }
 
@@ -20,22 +21,33 @@ package final class LockWorkload: Workload {
     private func lockOnBeat(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(1)) {
             try await worker.withSession { [self] session in
-                try await worker.waitForBeat()
+                // A further request would wake a waiter that was overlooked.
+                repeat { try await worker.waitForBeat() } while isHandOverLate(at: worker.host.now)
                 let askedAt = worker.host.now
+                third.change { $0.clients += 1 }
+                defer { third.change { $0.clients -= 1 } }
                 try await session.withLock("lock-2") { _ in
-                    checkHandedOn(freeSince: max(askedAt, lastUse.value), worker)
-                    lastUse.change { $0 = worker.host.now }
-                    defer { lastUse.change { $0 = worker.host.now } }
+                    checkHandedOn(freeSince: max(askedAt, third.value.lastUse), worker)
+                    third.change { ($0.bodies, $0.lastUse) = ($0.bodies + 1, worker.host.now) }
+                    defer { third.change { ($0.bodies, $0.lastUse) = ($0.bodies - 1, worker.host.now) } }
                     try await worker.waitForBeat()
                 }
             }
         }
     }
 
+    private func isHandOverLate(at now: Duration) -> Bool {
+        let (clients, bodies, lastUse) = third.value
+        return clients > 0 && bodies == 0
+            && (Duration.milliseconds(250)...Self.handOverMax + .seconds(1)).contains(now - lastUse)
+    }
+
     /// Without faults, a waiter gets a free lock at once. The sessions of dead clients have ended after eight seconds.
     private func checkHandedOn(freeSince: Duration, _ worker: Worker) {
         let waited = worker.host.now - freeSince
-        guard waited > .seconds(3), let calm = worker.host.calmSince, calm + .seconds(8) < freeSince else { return }
+        guard waited > Self.handOverMax, let calm = worker.host.calmSince, calm + .seconds(8) < freeSince else {
+            return
+        }
         worker.host.violate(.goesOn, "\(worker.name) waited \(waited) for a lock that was free")
     }
 

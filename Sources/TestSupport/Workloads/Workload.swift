@@ -130,7 +130,10 @@ package enum Promise: String, CaseIterable, Sendable {
 
 extension HoldfastError {
     /// An outage, a lost session, a full disk, a quota, or a compaction between two requests.
-    package var isExplainedByFaults: Bool { [.unavailable, .lost, .limit, .cancelled, .historyGone].contains(kind) }
+    package var isExplainedByFaults: Bool {
+        // `APPLIED`: the member had no memory for the response.
+        [.unavailable, .lost, .limit, .cancelled, .historyGone].contains(kind) || code == Code("APPLIED")
+    }
 }
 
 /// Runs the parts at the same time, until all have ended or one throws.
