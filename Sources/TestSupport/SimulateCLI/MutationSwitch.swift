@@ -3,6 +3,7 @@ internal import Simulation
 #if Mutations
     internal import Bytes
     internal import Mutations
+    internal import WholeSimulation
 #endif
 
 /// Activates mutations, in builds that contain them.
@@ -62,7 +63,10 @@ enum MutationSwitch {
     /// Has no effect in builds without mutations: there the process aborts, as a member would.
     static func onInvariant(_ end: @escaping @Sendable (_ finding: String) -> Never) {
         #if Mutations
-            invariantFailed = { line in end(line.hasSuffix("\n") ? String(line.dropLast()) : line) }
+            invariantFailed = { line in
+                returnToRealSystem()
+                end(line.hasSuffix("\n") ? String(line.dropLast()) : line)
+            }
         #endif
     }
 }
