@@ -19,7 +19,8 @@ struct WorkloadContext: Sendable {
             for number in numbers {
                 group.addTask {
                     var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
-                    configuration.waitsForMembers = false
+                    // The checks of `features` require that watches outlast an outage, as they do in applications.
+                    configuration.waitsForMembers = options.workload == .features
                     configuration.usesIdempotentWrites = options.injectedBug != .ids
                     try await HoldfastClient.connected(with: configuration) { try await body(number, $0) }
                 }
