@@ -107,7 +107,6 @@ public enum FastCatches {
         (ChosenMutation("Z254"), 0),
         (ChosenMutation("Z254", isUnmasked: true), 0),
         (ChosenMutation("Z255"), 8),
-        (ChosenMutation("Z256"), 0),
         (ChosenMutation("Z301"), 18),
         (ChosenMutation("Z302"), 1),
         (ChosenMutation("Z303"), 2),

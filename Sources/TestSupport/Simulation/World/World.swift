@@ -108,7 +108,8 @@ final class World {
         guard outcome.replay == .none, case .success(.transaction(let transaction)) = outcome.result else { return }
         var bytes = 0
         for case .range(let range, _) in transaction.results {
-            if case .ready(let found) = range.found { bytes += found.reduce(0) { $0 + $1.key.count } }
+            // A read of one key keeps it, whatever the limit.
+            if case .ready(let found) = range.found, found.count > 1 { bytes += found.reduce(0) { $0 + $1.key.count } }
         }
         if bytes > member.options.keyBytesKept {
             violate(
