@@ -106,11 +106,13 @@ final class World {
     /// V6: every member builds the result of a write, so it may hold only few of the keys that the write has read.
     private func checkKeysKept(by outcome: Outcome, of member: SimulatedMember) {
         guard outcome.replay == .none, case .success(.transaction(let transaction)) = outcome.result else { return }
-        var bytes = 0
+        var (keys, bytes) = (0, 0)
         for case .range(let range, _) in transaction.results {
-            // A read of one key keeps it, whatever the limit.
-            if case .ready(let found) = range.found, found.count > 1 { bytes += found.reduce(0) { $0 + $1.key.count } }
+            guard case .ready(let found) = range.found else { continue }
+            (keys, bytes) = (keys + found.count, found.reduce(bytes) { $0 + $1.key.count })
         }
+        // The store executes a compare-and-set in one step, and keeps the one key that it reads.
+        if transaction.results.count == 1, keys == 1 { return }
         if bytes > member.options.keyBytesKept {
             violate(
                 .v6, "a result of m\(member.index + 1) keeps \(bytes) bytes of keys, of \(member.options.keyBytesKept)")
