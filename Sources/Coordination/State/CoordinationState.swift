@@ -88,7 +88,7 @@ public struct CoordinationState: Sendable {
         set { operations.resultsKept = newValue }
     }
 
-    /// How many clients may have an ID. The same holds for this number.
+    /// The maximum number of client IDs. This is not part of the state: all members must use the same number.
     public var clientIDsMax: Int {
         get { operations.clientsMax }
         set { operations.clientsMax = newValue }

@@ -158,7 +158,8 @@ package final class PartitionWorkload: Workload {
         }
         for number in 0..<Self.count where !holders.isRunning("partition-\(number)", token: table[number].epoch) {
             return (
-                .partitionsRun, "no work runs for partition \(number), which \(table[number].owner ?? "nobody") owns"
+                .partitionsRun,
+                "partition \(number) is not being processed; its owner: \(table[number].owner ?? "none")"
             )
         }
         return nil
