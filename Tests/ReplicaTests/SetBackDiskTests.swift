@@ -203,17 +203,21 @@ import Testing
         #expect(cluster.violations == [])
     }
 
-    @Test("a process that learns that its member runs elsewhere stops, unless a leader talks to it")
+    @Test("a process stops if it is told for ten seconds that its member runs elsewhere, and receives no message")
     func inUse() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
         let id = followers[0]
-        cluster.step(id, .rejectedByPeer(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
+        let rejection = Replica.Input.rejectedByPeer(
+            PeerRejection(cluster.sender(id), because: .memberInUse), by: leader)
+        cluster.step(id, rejection)
         cluster.run(milliseconds: 12_000)
-        #expect(cluster.isUp(id))
         cluster.isolate(id)
         cluster.run(milliseconds: 1_000)
-        cluster.step(id, .rejectedByPeer(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
-        #expect(cluster.run(milliseconds: 12_000) { !$0.isUp(id) })
+        cluster.step(id, rejection)
+        cluster.run(milliseconds: 12_000)
+        #expect(cluster.isUp(id), "a member that is cut off after one rejection is no copy")
+        cluster.step(id, rejection)
+        #expect(!cluster.isUp(id))
         let isInUse = if case .memberInUse = cluster.machine(id).failure { true } else { false }
         #expect(isInUse)
     }
@@ -230,6 +234,7 @@ import Testing
         let question = Message(term: term, body: .preVote(lastIndex: LogIndex(9), lastTerm: term))
         cluster.step(id, .received([.raft(question)], from: cluster.sender(followers[1])))
         cluster.run(milliseconds: 12_000)
+        cluster.step(id, .rejectedByPeer(PeerRejection(cluster.sender(id), because: .memberInUse), by: leader))
         #expect(cluster.isUp(id))
     }
 

@@ -50,7 +50,6 @@ extension ReplicaNode {
     /// Checks what the log says about this member.
     mutating func checkOwnRecord(_ effects: inout Effects) {
         if state.members.isRemoved(id.rawValue) { beRemoved(&effects) }
-        stopIfInUse(&effects)
         guard let recorded = state.members[id.rawValue]?.incarnation else { return }
         if recorded == attributes.incarnation, !isRegistered {
             isRegistered = true
@@ -66,23 +65,19 @@ extension ReplicaNode {
         case .removed: beRemoved(&effects)
         case .otherStore: fail(.diskLost, &effects)
         case .staleIncarnation: fail(.directoryOutdated, &effects)
-        case .memberInUse: inUseSince = inUseSince ?? ticks
+        case .memberInUse: stopIfInUse(&effects)
         }
     }
 
     /// Stops a process that was started from a copy of a running member's directory.
     ///
     /// No member sends anything to the copy, because the others are connected to the original. A member that restarts after a power failure gets the
-    /// same rejection until the others' connections to its previous process have timed out. Then it receives messages, also if there is no leader.
+    /// same rejection until the others' connections to its previous process have timed out, so only a rejection that is repeated after that time counts.
     private mutating func stopIfInUse(_ effects: inout Effects) {
-        guard let since = inUseSince else { return }
-        if raft.facts.leader != nil {
-            inUseSince = nil
-        } else if ticks - since
-            >= max(3 * UInt64(options.electionTicks), Self.inUseNanoseconds / options.tickNanoseconds)
-        {
-            fail(.memberInUse, &effects)
-        }
+        let since = inUseSince ?? ticks
+        inUseSince = since
+        let patience = max(3 * UInt64(options.electionTicks), Self.inUseNanoseconds / options.tickNanoseconds)
+        if ticks - since >= patience { fail(.memberInUse, &effects) }
     }
 
     /// Longer than it takes to detect a broken connection to a machine without power.
