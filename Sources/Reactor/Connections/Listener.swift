@@ -59,6 +59,8 @@ public final class Listener {
         let peer = arrived.peer
         let socket = arrived.socket
         try socket.setNoDelay()
+        // A client that vanishes would keep its watches and waits for hours. Unix sockets reject the options.
+        try? socket.setKeepAlive(idleSeconds: 30, intervalSeconds: 15, count: 4)
         let connection = try Connection(
             socket, peer: peer, on: loop, limits, tls: tls?.accept(), mayBePlain: tls != nil && allowsPlain)
         loop.statistics.accepted += 1
