@@ -16,7 +16,7 @@ struct Login {
     private enum State {
         case unknown
         case requested
-        case known(String)
+        case known
         /// The cluster does not use authentication.
         case unneeded
     }
@@ -27,10 +27,8 @@ struct Login {
     private var state = State.unknown
     private var waiting: [PendingCall] = []
 
-    var token: String? {
-        if case .known(let token) = state { return token }
-        return nil
-    }
+    /// It is kept until there is a new one: a call that is repeated without a token would run as the user of the client's certificate.
+    private(set) var token: String?
 
     mutating func admit(_ call: PendingCall) -> Admission {
         switch state {
@@ -51,10 +49,10 @@ struct Login {
         switch result {
         case .success(let response):
             let token = (try? AuthenticateResponse(decoding: response.message))?.token ?? ""
-            state = token.isEmpty ? .unneeded : .known(token)
+            (state, self.token) = token.isEmpty ? (.unneeded, nil) : (.known, token)
             return waiting.map { ($0, nil) }
         case .failure(let error) where error.message == EtcdError.authNotEnabled.message:
-            state = .unneeded
+            (state, token) = (.unneeded, nil)
             return waiting.map { ($0, nil) }
         case .failure(let error):
             state = .unknown
