@@ -73,8 +73,8 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 #if Mutations
                     if error.code == .timedOut, hasMutation(.loginTimeoutEndsStream) { throw error }
                 #endif
-                // The login for a new attempt can time out.
-                guard error.kind == .unavailable, end.map({ HoldfastClock().now < $0 }) ?? true else { throw error }
+                // The login for a new attempt can time out, or find the disk full.
+                guard error.isOutage, end.map({ HoldfastClock().now < $0 }) ?? true else { throw error }
                 try await beginAgain()
             }
         }

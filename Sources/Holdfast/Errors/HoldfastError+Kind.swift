@@ -48,16 +48,20 @@ extension HoldfastError {
 extension HoldfastError {
     /// Whether calls that go on until they are cancelled wait for its end: an outage, an overload, a quota or a lack of space.
     package var isPassing: Bool {
-        let shortages = [
-            EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
-            "holdfast: no space left on this member's disk",
-        ]
         #if Mutations
             if code == .resourceExhausted, hasMutation(.fullDiskEndsCampaign) { return false }
         #endif
         // The cluster has made room for other clients while a write was repeated. The next one gets a new client ID.
         if code == .requestForgotten { return request?.isNamed == false }
-        return kind == .unavailable
-            || (kind == .limit && (shortages.contains(message) || message.contains("the quota of ")))
+        return isOutage || (kind == .limit && message.contains("the quota of "))
+    }
+
+    /// Whether the cluster is unavailable, overloaded or out of space. As with etcd, only the message tells these from other limits.
+    var isOutage: Bool {
+        let shortages = [
+            EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
+            "holdfast: no space left on this member's disk",
+        ]
+        return kind == .unavailable || (kind == .limit && shortages.contains(message))
     }
 }
