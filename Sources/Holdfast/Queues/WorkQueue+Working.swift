@@ -228,12 +228,22 @@ public final class QueueItem: Sendable {
                 guard error.kind == .limit else { throw error }
                 try await moveToFailed(reason.utf8.prefix(Self.reasonBytesBeyondLimits))
             }
-        } else if retries.delay > .zero {
-            // No client renews this lease, so the item comes back when it expires.
-            let lease = try await client.grantLease(timeToLive: retries.delay).id
-            _ = try await Self.change(keys, mark, client) { $0.put(keys.taken, "retry", lease: lease) }
-        } else {
+        } else if try await !delay(by: retries.delay) {
             _ = try await Self.change(keys, mark, client) { $0.delete(.key(keys.taken)) }
+        }
+    }
+
+    /// Keeps the item taken for this time. Returns false if the time has passed already.
+    private func delay(by time: Duration) async throws(HoldfastError) -> Bool {
+        guard time > .zero else { return false }
+        // No client renews this lease, so the item comes back when it expires.
+        let lease = try await client.grantLease(timeToLive: time).id
+        do throws(HoldfastError) {
+            _ = try await Self.change(keys, mark, client) { $0.put(keys.taken, "retry", lease: lease) }
+            return true
+        } catch {
+            guard error.code == .notFound else { throw error }
+            return false
         }
     }
 
