@@ -190,8 +190,9 @@ package final class WholeWorld: @unchecked Sendable {
 
     package var pausesOfCaller: Int { kernel.process?.timesPaused ?? 0 }
 
-    /// Since when no fault has been active, and every member has been up.
-    package var calmSince: Duration? { faults?.isAnyActive == false ? calm : nil }
+    /// Since when no fault has been active, and every member has been up. Nil on a network that always loses packets: each loss stalls a
+    /// connection for 200 ms or more.
+    package var calmSince: Duration? { faults?.isAnyActive == false && options.baseline.isLossless ? calm : nil }
 
     package var timeWithoutQuorum: Duration { outages.total }
 
