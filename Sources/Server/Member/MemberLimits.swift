@@ -8,6 +8,8 @@ package struct MemberLimits: Sendable {
     package var storage: @Sendable (inout StorageOptions) -> Void = { _ in }
     /// Gets what is counted for calls, once a second.
     package var observeUsage: (@Sendable ([TableUsage]) -> Void)?
+    /// Gets the services at the end of each turn.
+    package var observeTurn: (@Sendable (ServiceHost) -> Void)?
 
     package init() {}
 }

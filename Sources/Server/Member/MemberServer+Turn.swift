@@ -18,6 +18,7 @@ extension MemberServer {
         followTimeOfDay()
         host.drainInputs { step($0) }
         host.endTurn()
+        limitChanges.observeTurn?(host)
         backups?.collect()
         flushSessions()
         advanceGateways()

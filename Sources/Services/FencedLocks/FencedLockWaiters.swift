@@ -45,6 +45,8 @@ struct FencedLockWaiters {
     /// Sorted, so that the order is the same in every run.
     var ordered: [Wait] { places.keys.sorted().compactMap { places[$0]?.wait } }
 
+    var entries: [(queue: FencedLockQueue, token: Int64)] { places.values.map { ($0.queue, $0.wait.token) } }
+
     /// `view` is the state in which the entry was found to be waiting.
     mutating func enter(_ wait: Wait, for queue: FencedLockQueue, at view: StoreView) {
         if isEmpty { seen = view.revision }

@@ -118,6 +118,15 @@ final class FencedLocksService: Service {
         for decision in waiters.advance(state.view, at: state.time) { decide(decision) }
     }
 
+    /// The token of a queue entry for which a call waits although the entry holds its lock or is gone.
+    fileprivate var overlookedToken: Int64? {
+        guard !waiters.isEmpty, let state = member.node?.state else { return nil }
+        let decided = waiters.entries.filter { queue, token in
+            if case .waits = queue.standing(of: token, in: state.view, at: state.time) { false } else { true }
+        }
+        return decided.map(\.token).min()
+    }
+
     private func decide(_ decision: FencedLockWaiters.Decision) {
         let wait = decision.wait
         guard decision.isHeld else {
@@ -152,4 +161,9 @@ final class FencedLocksService: Service {
         response.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
         call.respond(response.encoded())
     }
+}
+
+extension ServiceHost {
+    /// For the simulation: nil at the end of each turn, unless a call that waits for a lock was overlooked.
+    package var overlookedLockToken: Int64? { services.fencedLocks.overlookedToken }
 }

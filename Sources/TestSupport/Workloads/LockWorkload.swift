@@ -6,8 +6,8 @@ internal import HoldfastAPI
 package final class LockWorkload: Workload {
     package static let survivesRecovery = true
     private let holders: Holders
-    /// How many clients ask for the third lock or have it, how many bodies run, and when one last began or ended.
-    private let third = Guarded((clients: 0, bodies: 0, lastUse: Duration.zero))
+    /// When a holder of the third lock last began or ended.
+    private let lastUse = Guarded(Duration.zero)
     private static let handOverMax = Duration.seconds(3)
 
     package init(_ host: any WorkloadHost) { holders = Holders(host) }
@@ -21,25 +21,18 @@ package final class LockWorkload: Workload {
     private func lockOnBeat(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(1)) {
             try await worker.withSession { [self] session in
-                // A further request would wake a waiter that was overlooked.
-                repeat { try await worker.waitForBeat() } while isHandOverLate(at: worker.host.now)
+                try await worker.waitForBeat()
                 let askedAt = worker.host.now
-                third.change { $0.clients += 1 }
-                defer { third.change { $0.clients -= 1 } }
                 try await session.withLock("lock-2") { _ in
-                    checkHandedOn(freeSince: max(askedAt, third.value.lastUse), worker)
-                    third.change { ($0.bodies, $0.lastUse) = ($0.bodies + 1, worker.host.now) }
-                    defer { third.change { ($0.bodies, $0.lastUse) = ($0.bodies - 1, worker.host.now) } }
+                    checkHandedOn(freeSince: max(askedAt, lastUse.value), worker)
+                    lastUse.change { $0 = worker.host.now }
+                    defer { lastUse.change { $0 = worker.host.now } }
                     try await worker.waitForBeat()
+                    // Others begin to wait one write after the beat.
+                    if worker.draw(below: 2) == 0 { try await worker.client.put("beat", "") }
                 }
             }
         }
-    }
-
-    private func isHandOverLate(at now: Duration) -> Bool {
-        let (clients, bodies, lastUse) = third.value
-        return clients > 0 && bodies == 0
-            && (Duration.milliseconds(250)...Self.handOverMax + .seconds(1)).contains(now - lastUse)
     }
 
     /// Without faults, a waiter gets a free lock at once. The sessions of dead clients have ended after eight seconds.

@@ -25,6 +25,7 @@ package struct MemberFeatures: Sendable {
         if random.draw(below: 4) == 0 { flags.append("--log-verify-interval=20s") }
         if options.replica.pledgesVote { flags.append("--leader-lease-reads") }
         drawSnapshotLimits(&random)
+        if random.draw(below: 2) == 0 { flags.append("--auth-token-ttl=\(random.pick([2, 5]))") }
     }
 
     mutating func drawSnapshotLimits(_ random: inout SplitMix64) {

@@ -90,6 +90,11 @@ final class MemberService: Service, @unchecked Sendable {
         process.startThread { [self] in
             var limits = features.limits
             limits.observeUsage = { [unowned self] in usage = $0 }
+            limits.observeTurn = { [unowned self] services in
+                guard !process.isDead, let token = services.overlookedLockToken else { return }
+                self.kernel.violate(
+                    .l10, "\(name) lets a call wait for token \(token), which holds its lock or is gone")
+            }
             let failure = ServeProgram.serve(settings, log: log, limits: limits)
             guard !process.isDead else { return }
             if let failure {
