@@ -8,7 +8,7 @@ public import Raft
 ///     body:   wall clock (8) · cluster time (8) · last index (8) · revision (8) · hash (8) · number of entries (4) · entries
 ///     entry:  term (8) · stamp (8) · kind (1) · payload, with its length as a varint
 ///
-/// A chunk without entries shows that nothing happened up to its time.
+/// A chunk without entries shows that nothing else was committed up to its time.
 public struct LogChunk: Hashable, Sendable {
     public static let fileStart = Array("HOLDFAST LOG 1\n\0".utf8)
     public static let headerBytes = 8

@@ -59,14 +59,13 @@ public struct RecoveryPoint: Sendable {
         guard !replay.isPast(start.state.history.unixNanoseconds(at: start.state.time) ?? 0) else {
             throw ArchiveError("\(range.path): it has writes from after this moment")
         }
-        if !replay.isAtRevision {
-            try range.folder.chunks(after: start.state.appliedIndex) { chunk throws(ArchiveError) in
-                do throws(ArchiveError) { return try replay.apply(chunk) } catch {
-                    throw ArchiveError("\(range.folder.path): \(error.message)")
-                }
-            }
+        do throws(ArchiveError) {
+            if !replay.isAtRevision { try replay.applyLog(of: range.folder) }
+        } catch {
+            guard replay.idle != nil else { throw error }
+            replay.found = nil
         }
-        guard let found = replay.isAtRevision ? replay.found ?? replay.state : replay.found else {
+        guard let found = replay.found ?? (replay.isAtRevision ? replay.state : replay.idle) else {
             throw ArchiveError("\(range.path): the log after it ends before this moment, or is damaged")
         }
         (state, clusterID, backup) = (found, start.header.clusterID, range.path)
@@ -80,11 +79,22 @@ private struct Replay {
     let target: RecoveryPoint.Target
     /// The state at the target. It counts once the rest of its chunk has given the right hash.
     @Indirect var found: CoordinationState?
+    /// The latest state after the member saw that nothing else was committed at the target. It is the result unless the log goes on: an entry
+    /// from before the target may be committed after it.
+    @Indirect var idle: CoordinationState?
 
     var isAtRevision: Bool { target == .revision(state.revision.number) }
 
+    mutating func applyLog(of folder: ArchiveFolder) throws(ArchiveError) {
+        try folder.chunks(after: state.appliedIndex) { chunk throws(ArchiveError) in
+            do throws(ArchiveError) { return try apply(chunk) } catch {
+                throw ArchiveError("\(folder.path): \(error.message)")
+            }
+        }
+    }
+
     /// Returns whether further chunks are needed.
-    mutating func apply(_ chunk: LogChunk) throws(ArchiveError) -> Bool {
+    private mutating func apply(_ chunk: LogChunk) throws(ArchiveError) -> Bool {
         for entry in chunk.entries where entry.index.position > state.appliedIndex {
             if found == nil, isPast(date(of: entry, in: chunk)) { found = state }
             try apply(entry)
@@ -94,7 +104,7 @@ private struct Replay {
             throw ArchiveError("the log up to index \(chunk.lastIndex) does not give the state that the member had")
         }
         // A member that catches up writes chunks long after the time of their entries.
-        if found == nil, chunk.entries.isEmpty, isPast(chunk.unixNanoseconds) { found = state }
+        if idle != nil || (chunk.entries.isEmpty && isPast(chunk.unixNanoseconds)) { idle = state }
         while !state.sweep(budget: 1 << 16) {}
         return found == nil
     }

@@ -107,6 +107,23 @@ private final class Archiver {
         #expect(try member.folder.end() == 20)
     }
 
+    @Test func `a write from before the moment counts although it was committed after it`() throws {
+        try member.put(2, isLogged: false)
+        try member.save()
+        try member.put(1)
+        let last = member.states[3]
+        try member.put(0) { chunk in
+            (chunk.lastIndex, chunk.revision, chunk.hash) = (3, last.revision.number, last.hash)
+            chunk.unixNanoseconds = UInt64(Archiver.start + 9) * 1_000_000_000
+        }
+        let moment = RecoveryPoint.Target.time((Archiver.start + 5) * 1_000 + 250)
+        #expect(member.rebuild(moment) == 3)
+        try member.put(1)
+        #expect(member.rebuild(moment) == 4)
+        try member.put(3)
+        #expect(member.rebuild(moment) == 5)
+    }
+
     @Test func `a gap in the log ends at the next backup`() throws {
         try member.put(2, isLogged: false)
         try member.save()
