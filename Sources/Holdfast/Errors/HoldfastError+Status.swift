@@ -19,6 +19,8 @@ extension HoldfastError.Code {
             case .unavailable, .aborted: .unavailable
             case .deadlineExceeded: .timedOut
             case .cancelled: .cancelled
+            // Users or roles have changed during each attempt.
+            case .invalidArgument where status.message == EtcdError.authOldRevision.message: .unavailable
             case .invalidArgument, .alreadyExists: .invalidArgument
             case .permissionDenied, .unauthenticated: .permissionDenied
             case .resourceExhausted: .resourceExhausted
