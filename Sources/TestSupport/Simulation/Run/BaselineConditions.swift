@@ -10,8 +10,6 @@ package struct BaselineConditions: Sendable {
     var isOrdered: Bool
     package var disk: DiskLatency
 
-    package var isLossless: Bool { loss == .never }
-
     /// The options for the network.
     package var network: NetworkOptions {
         var options = NetworkOptions()

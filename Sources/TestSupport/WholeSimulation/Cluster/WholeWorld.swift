@@ -190,9 +190,11 @@ package final class WholeWorld: @unchecked Sendable {
 
     package var pausesOfCaller: Int { kernel.process?.timesPaused ?? 0 }
 
-    /// Since when no fault has been active, and every member has been up. Nil on a network that always loses packets: each loss stalls a
-    /// connection for 200 ms or more.
-    package var calmSince: Duration? { faults?.isAnyActive == false && options.baseline.isLossless ? calm : nil }
+    /// Since when no fault has been active, every member has been up, and no connection has waited for a retransmission.
+    package var calmSince: Duration? {
+        guard faults?.isAnyActive == false, kernel.stalledUntil <= kernel.now, let calm else { return nil }
+        return max(calm, elapsed - (kernel.now - kernel.stalledUntil))
+    }
 
     package var timeWithoutQuorum: Duration { outages.total }
 

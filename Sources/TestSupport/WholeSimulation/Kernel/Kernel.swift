@@ -33,6 +33,8 @@ final class Kernel: @unchecked Sendable {
     let wakeDelay: DelayDistribution
     /// The send and receive buffers of one direction of a connection together.
     let socketBufferBytes: Int
+    /// Until when some connection waits for a retransmission.
+    var stalledUntil = Instant(nanoseconds: 0)
     private(set) var machines: [Machine] = []
     /// The process whose thread or task runs.
     private(set) var process: SimulatedProcess?

@@ -216,6 +216,7 @@ final class SimulatedSocket: Descriptor {
     private func awaitFirstSegment() {
         guard let first = output.first else { return }
         let due = first.due ?? kernel.now + Self.retransmission.data * (1 << min(failures, 6))
+        if first.due == nil { kernel.stalledUntil = max(kernel.stalledUntil, due) }
         kernel.schedule(at: due) { [self] in deliverFirstSegment() }
     }
 
