@@ -31,6 +31,26 @@ import TimeTestKit
         #expect(loop.statistics.accepted == 20)
     }
 
+    @Test("an accepted connection is probed when it is idle")
+    func keepAlive() throws {
+        let loop = try EventLoop()
+        let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = Recorder() }
+        loop.connect(to: listener.address, within: .forever) { outcome in
+            if case .connected(let connection) = outcome { connection.handler = Recorder() }
+        }
+        #expect(try loop.turn { loop.statistics.accepted == 1 })
+        let probed = (Int32(0)..<65_536).filter { descriptor in
+            var (address, length) = (sockaddr_in(), socklen_t(MemoryLayout<sockaddr_in>.size))
+            let isSocket = withUnsafeMutablePointer(to: &address) { pointer in
+                pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { getsockname(descriptor, $0, &length) == 0 }
+            }
+            guard isSocket, UInt16(bigEndian: address.sin_port) == listener.address.port else { return false }
+            var (isOn, size) = (Int32(0), socklen_t(4))
+            return getsockopt(descriptor, SOL_SOCKET, SO_KEEPALIVE, &isOn, &size) == 0 && isOn != 0
+        }
+        #expect(probed.count == 1)
+    }
+
     @Test("a listener works on IPv6 where the machine has it")
     func ipv6() throws {
         let loop = try EventLoop()

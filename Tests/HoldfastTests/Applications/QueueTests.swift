@@ -30,6 +30,25 @@ import TimeTestKit
         }
     }
 
+    @Test func `an item comes back at once if its delay has passed before the failure is recorded`() async throws {
+        try await TestServer.run { server in
+            let line = try Line(to: server.endpoint)
+            defer { line.stop() }
+            try await HoldfastClient.connected(with: .forTests(line.endpoint)) { client in
+                let queue = client.queue("mail")
+                try await queue.put("1")
+                try await client.withSession(timeToLive: .seconds(3_600)) { session in
+                    try await queue.workOnce(in: session, .init(delay: .seconds(5))) { _ in
+                        // The next call grants the lease of the delay.
+                        line.plan(.precede { server.beginAdvancing(by: .seconds(10)) }, at: await line.countCalls() + 2)
+                        throw Broken()
+                    }
+                    try await queue.workOnce(in: session) { #expect($0.attempt == 2) }
+                }
+            }
+        }
+    }
+
     @Test func `a queue does not reach the keys of another whose name continues its own`() async throws {
         try await withTestServer { client in
             let queue = client.queue("mail")

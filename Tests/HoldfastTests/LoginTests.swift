@@ -1,0 +1,33 @@
+import ClientCore
+import EtcdAPI
+import GRPC
+import Protobuf
+import Testing
+
+@testable import Holdfast
+
+@Suite struct LoginTests {
+    private func error(_ code: StatusCode, _ error: EtcdError) -> HoldfastError {
+        HoldfastError(Status(code, error.message), trailers: Metadata(), mayBeApplied: false)
+    }
+
+    @Test func `calls that are repeated during a new login still carry a token`() {
+        var login = Login()
+        let call = PendingCall(.init(number: 1), CallRequest(method: .kvPut, message: [], timeout: .seconds(1))) { _ in
+        }
+        var response = AuthenticateResponse()
+        response.token = "old"
+        _ = login.admit(call)
+        _ = login.responded(.success(CallResponse(message: response.encoded(), sentAt: 0)))
+        call.token = login.token
+        login.forgetToken(of: call)
+        #expect(login.admit(call) == .mustRequest)
+        #expect(login.token == "old")
+    }
+
+    @Test func `a login that fails by a full disk or by changing users is an outage`() {
+        #expect(error(.resourceExhausted, .noSpace).isOutage)
+        #expect(error(.invalidArgument, .authOldRevision).isOutage)
+        #expect(!error(.invalidArgument, .authenticationFailed).isOutage)
+    }
+}
