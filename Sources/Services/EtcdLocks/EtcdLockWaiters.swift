@@ -18,8 +18,15 @@ struct EtcdLockWaiters {
 
     /// A queue entry to delete, because the call that created it has ended without success.
     struct Release {
-        var place: EtcdLockEntry
-        var user: UserName?
+        let place: EtcdLockEntry
+        let user: UserName?
+        let transaction: Transaction
+
+        /// Gives up the entry of a call that has ended without the lock.
+        init(_ place: EtcdLockEntry, of call: QueueCall) {
+            (self.place, user) = (place, call.user)
+            transaction = call.hasOwnLease ? place.release : place.withdrawal(from: call.queue)
+        }
     }
 
     /// Watches the keys for which calls wait. Nil while no call waits, so that nothing needs to be checked.

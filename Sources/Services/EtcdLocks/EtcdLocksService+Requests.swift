@@ -38,7 +38,7 @@ extension EtcdLocksService {
 
     /// The user's token may expire before the call ends. The release is therefore checked against the user's present permissions.
     private func command(of release: EtcdLockWaiters.Release) -> Command {
-        let command = Command.transaction(release.place.release)
+        let command = Command.transaction(release.transaction)
         guard let auth = member.node?.state.auth, auth.isEnabled else { return command }
         return .authorised(Principal(release.user ?? UserName(""), at: auth.revision), command)
     }
@@ -84,7 +84,7 @@ extension EtcdLocksService {
         }
         guard !waiting.hasEnded else {
             // An entry that existed before may be needed by another call with the same lease.
-            if standing.isNew { send(.release(EtcdLockWaiters.Release(place: standing.place, user: waiting.user))) }
+            if standing.isNew { send(.release(EtcdLockWaiters.Release(standing.place, of: waiting))) }
             return
         }
         waiting.command = []

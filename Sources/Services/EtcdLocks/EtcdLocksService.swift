@@ -155,7 +155,7 @@ final class EtcdLocksService: Service {
 
     private func giveUp(_ waiting: QueueCall) {
         forget(waiting)
-        if let place = waiting.place { send(.release(EtcdLockWaiters.Release(place: place, user: waiting.user))) }
+        if let place = waiting.place { send(.release(EtcdLockWaiters.Release(place, of: waiting))) }
     }
 
     func forget(_ waiting: QueueCall) {

@@ -46,6 +46,8 @@ final class QueueCall {
     let requiresLeader: Bool
     /// The caller, while authentication is enabled.
     let user: UserName?
+    /// Whether the member grants a lease for this call, which no other call can know.
+    let hasOwnLease: Bool
     var phase: Phase
     /// The command in progress, which is proposed again if the leader is lost.
     var command: [UInt8] = []
@@ -82,7 +84,7 @@ final class QueueCall {
         id = call.requestID
         self.user = user
         requiresLeader = call.requiresLeader
-        self.phase = phase
+        (self.phase, hasOwnLease) = (phase, phase == .granting)
         switch task {
         case .acquire(let acquisition): queue = acquisition.queue
         case .leader(let queue), .observe(let queue): self.queue = queue
