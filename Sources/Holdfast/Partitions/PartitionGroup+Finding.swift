@@ -12,7 +12,8 @@ extension PartitionGroup {
         return response.places.first?.explanation ?? ""
     }
 
-    /// Returns the owners of all partitions at an earlier revision. Fails with ``HoldfastError/Code/compacted`` if that is no longer available.
+    /// Returns the owners of all partitions at an earlier revision. Fails with ``HoldfastError/Code/compacted`` if that is no longer available,
+    /// and with ``HoldfastError/Code/notFound`` once the group is removed.
     public func table(at revision: Revision) async throws(HoldfastError) -> PartitionTable {
         let prefix = try await table().routes.prefix
         let found = try await client.list(.prefix(Key(prefix)), at: revision)
