@@ -31,17 +31,20 @@ package final class WholeRun: WorkloadHost {
     private func drawKinds(for plan: OperatorPlan) -> [any Workload.Type] {
         // Tokens and names begin again in a cluster that was rebuilt, and etcd has no registries.
         guard plan != .mirrorOfRebuiltSite, plan != .migration else { return [JournalWorkload.self] }
-        let fitting = WorkloadMix.kinds.filter {
-            ($0.survivesRecovery || !plan.replacesCluster) && !($0.needsNewestLevel && plan == .upgrade)
+        func fits(_ kind: any Workload.Type) -> Bool {
+            (kind.survivesRecovery || !plan.replacesCluster) && !(kind.needsNewestLevel && plan == .upgrade)
                 // A tiny store has no room for an audit log.
-                && !($0 == AuditWorkload.self && plan == .fullStore)
+                && !(kind == AuditWorkload.self && plan == .fullStore)
         }
+        let fitting = WorkloadMix.kinds.filter(fits)
         let drawn = random.change {
             Array($0.shuffled(fitting).prefix($0.within(plan.replacesCluster ? 1...3 : 2...8)))
         }
         // Everything that clients hold rests on leases, and their workload costs little.
         let always: any Workload.Type = plan.replacesCluster ? JournalWorkload.self : LeaseWorkload.self
-        return drawn.filter { $0 != always } + [always]
+        var choice = SplitMix64.stream(.features, of: ~world.options.seed)
+        let light = choice.draw(below: 3) == 0 ? WorkloadMix.lightKinds.filter(fits) : []
+        return drawn.filter { $0 != always } + [always] + light
     }
 
     private func play(_ plan: OperatorPlan) async throws {

@@ -125,6 +125,7 @@ package enum Promise: String, CaseIterable, Sendable {
     case itemsDone = "Q1"
     case itemsOnce = "Q2"
     case ownAttempts = "Q3"
+    case withinLimits = "V6"
     case goesOn = "V10"
 }
 

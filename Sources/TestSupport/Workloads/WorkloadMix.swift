@@ -11,6 +11,11 @@ package struct WorkloadMix: Sendable {
         ConsumerGroupWorkload.self, RenameWorkload.self, RevocationWorkload.self, TableWorkload.self,
     ]
 
+    /// These make few requests, and can run beside any number of others.
+    package static let lightKinds: [any Workload.Type] = [
+        ComparisonWorkload.self, RemovalWorkload.self, InspectionWorkload.self,
+    ]
+
     private let host: any WorkloadHost
     private let workloads: [any Workload]
 
@@ -21,7 +26,7 @@ package struct WorkloadMix: Sendable {
     /// Those that leave the data readable for a checker from outside, and need no simulated program.
     package init(forRealProcesses host: any WorkloadHost) {
         self.init(
-            of: Self.kinds.filter {
+            of: (Self.kinds + Self.lightKinds).filter {
                 !$0.needsAuthentication && $0 != CompactionWorkload.self && $0 != ProgramWorkload.self
             }, host)
     }
