@@ -59,10 +59,13 @@ struct ClusterClock: Sendable {
     /// Stores the stamp of a leader of `term`. Ignores stamps that arrive late or twice.
     mutating func observe(_ stamp: ClusterTime, in term: Term, at now: Instant) {
         guard term >= self.term, !(leads && term == self.term) else { return }
-        if term == self.term, stamp <= value { return }
         #if Mutations
-            if term == self.term, stamp <= reading(at: now), hasMutation(.clusterTimeNeverCorrects) { return }
+            if term == self.term, stamp <= reading(at: now), hasMutation(.clusterTimeNeverCorrects) {
+                (value, received) = (reading(at: now), now)
+                return
+            }
         #endif
+        if term == self.term, stamp <= value { return }
         self.term = term
         value = stamp
         received = now
