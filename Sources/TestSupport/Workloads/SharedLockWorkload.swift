@@ -1,5 +1,6 @@
 internal import EtcdAPI
 package import Holdfast
+internal import Protobuf
 
 /// Takes the other kinds of locks: shared ones, semaphores, several at once, and those of etcd's clients. Old tokens go to fences.
 package final class SharedLockWorkload: Workload {
@@ -42,10 +43,26 @@ package final class SharedLockWorkload: Workload {
         case 6:
             var (request, unlock) = (EtcdAPI.LockRequest(), UnlockRequest())
             (request.name, request.lease) = (Array("mutex".utf8), session.lease.number)
-            unlock.key = (try await worker.client.change(.lock, request) as LockResponse).key
+            guard let response: LockResponse = try await wait(.lock, request, worker) else { return }
+            unlock.key = response.key
             try await occupy("mutex")
             let _: UnlockResponse = try await worker.client.change(.unlock, unlock)
         default: try await lead(in: session, worker) { try await occupy("office") }
+        }
+    }
+
+    /// Nil if the call has lost its key while it waited: its lease has ended, or a member has ended an earlier attempt with the same key.
+    private func wait<Response: ProtobufMessage>(
+        _ method: EtcdMethod, _ request: some ProtobufMessage, _ worker: Worker
+    ) async throws(HoldfastError) -> Response? {
+        do {
+            return try await worker.client.change(method, request) as Response
+        } catch {
+            guard [EtcdError.electionNotLeader, .sessionExpired].map(\.message).contains(error.message) else {
+                throw error
+            }
+            host.logFailure(error)
+            return nil
         }
     }
 
@@ -55,8 +72,9 @@ package final class SharedLockWorkload: Workload {
         var (question, resign) = (LeaderRequest(), ResignRequest())
         (campaign.name, campaign.lease) = (Array("office".utf8), session.lease.number)
         (proclaim.value, question.name) = (Array(worker.name.utf8), campaign.name)
+        guard let elected: CampaignResponse = try await wait(.electionCampaign, campaign, worker) else { return }
+        proclaim.leader = elected.leader
         do throws(HoldfastError) {
-            proclaim.leader = (try await worker.client.change(.electionCampaign, campaign) as CampaignResponse).leader
             let _: ProclaimResponse = try await worker.client.change(.electionProclaim, proclaim)
             let found: LeaderResponse = try await worker.client.ask(.electionLeader, question)
             if found.kv?.value != proclaim.value, session.remaining > .zero {
