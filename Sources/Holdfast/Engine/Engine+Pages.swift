@@ -42,9 +42,9 @@ extension Engine {
 extension HoldfastClient {
     /// Reads a page such as `/metrics` from the member at the first endpoint.
     package func page(_ path: String) async throws(HoldfastError) -> [UInt8] {
-        let result = await withCheckedContinuation { continuation in
-            runtime.readPage(path) { continuation.resume(returning: $0) }
-        }
-        return try result.get()
+        let (results, continuation) = AsyncStream.makeStream(of: Result<[UInt8], HoldfastError>.self)
+        runtime.readPage(path) { continuation.yield($0) }
+        for await result in results { return try result.get() }
+        throw HoldfastError(.cancelled, .notApplied, "the task was cancelled")
     }
 }
