@@ -77,6 +77,22 @@ import Testing
         #expect(cluster.ids.allSatisfy { cluster.machine($0).failure == nil })
     }
 
+    @Test("a member whose state lacks its own upgrade holds a request until it has caught up")
+    func catchingUp() throws {
+        var (cluster, leader, followers) = try SimulatedCluster.led(options: options(.olderInRehearsal))
+        cluster.run(milliseconds: 500)
+        upgrade(followers[0], &cluster)
+        upgrade(leader, &cluster)
+        #expect(cluster.run(milliseconds: 3_000) { $0.isLed })
+        let late = followers[1]
+        upgrade(late, &cluster)
+        #expect(cluster.run(milliseconds: 1_000) { $0[late]?.raft.leader != nil })
+        #expect(cluster[late]?.state.featureLevel != needed)
+        let requested = cluster.operate(grant, at: late, deadline: 3_000)
+        _ = cluster.settle(requested)
+        #expect(cluster.isApplied(requested))
+    }
+
     @Test(
         "a member that is older than its cluster stops with an error, and comes back with the newer release",
         arguments: [0, 60])
