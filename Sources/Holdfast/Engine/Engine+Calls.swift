@@ -121,7 +121,8 @@ extension Engine {
             if error.outcome == .unknown { call.mayHaveBeenApplied = true }
             return begin(call)
         }
-        if error.code == .requestForgotten, call.attempts == 1, let id = call.id {
+        let isFirstExecution = call.attempts == 1 + call.staleTokens && !call.mayHaveBeenApplied
+        if error.code == .requestForgotten, isFirstExecution, let id = call.id {
             // The cluster has deleted this client's ID, because it sent nothing for a long time or the table is full.
             // The write was not executed, so retry it with a new ID.
             numbering.forget(id)
