@@ -151,11 +151,27 @@ struct PartitionWorker {
         request.epochs = [partition.token.number]
         let (client, sent) = (client, request)
         children.addTask {
-            do throws(HoldfastError) {
-                let _: PartitionsResponse = try await client.write(.partitionsRelease, sent)
+            do {
+                try await Self.send(sent, by: client)
             } catch {
                 reported.yield(.failed(error))
             }
+        }
+    }
+
+    /// Repeats the release until the session ends. It names its epoch, so a second execution changes nothing.
+    private static func send(_ release: ReleasePartitionsRequest, by client: HoldfastClient) async throws {
+        var mayBeApplied = false
+        while true {
+            do throws(HoldfastError) {
+                let _: PartitionsResponse = try await client.write(.partitionsRelease, release)
+                return
+            } catch {
+                if mayBeApplied, error.code == .notOwner { return }
+                guard error.isPassing else { throw error }
+                mayBeApplied = mayBeApplied || error.outcome == .unknown
+            }
+            try await client.pauseBeforeRestart()
         }
     }
 }
