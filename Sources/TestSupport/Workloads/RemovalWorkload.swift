@@ -43,7 +43,7 @@ package final class RemovalWorkload: Workload {
         let table = try await group.table()
         expect(try await client.partitionGroups().contains(name), .noLostWrite, "group \(name) is not listed")
         let old = try await group.table(at: table.revision)
-        expect(old.count == 3 && old.owner(of: Key(name)) == nil, .oneRevision, "group \(name) has another past")
+        expect(old.count == 3 && old.owner(of: Key(name)) == nil, .oneRevision, "an old table of \(name) differs")
         try await group.remove()
         expect(try await !client.partitionGroups().contains(name), .noLostWrite, "group \(name) is still listed")
     }
@@ -70,7 +70,7 @@ package final class RemovalWorkload: Workload {
         request.changes = [change]
         let response: ClaimsResponse = try await client.change(.uniqueChange, request)
         let owner = try await names.find(response.claims.first?.value ?? "none")?.owner
-        expect(owner == "drawn", .oneOwner, "a random code of \(name) belongs to \(owner ?? "nobody")")
+        expect(owner == "drawn", .oneOwner, "a random code in \(name) has the owner \(owner ?? "none")")
     }
 
     private func useQueue(_ name: String, _ client: HoldfastClient) async throws {
@@ -82,7 +82,7 @@ package final class RemovalWorkload: Workload {
         expect(items.sorted() == [name + "-1", name + "-2"], .itemsOnce, "queue \(name) has handed out \(items)")
     }
 
-    /// Uses the calls that bring their own session.
+    /// Uses the calls that create their own session. It checks only that they fail with no unexpected error.
     private func useElection(_ name: String, _ worker: Worker) async throws {
         let client = worker.client
         do {
