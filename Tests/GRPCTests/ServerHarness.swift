@@ -23,7 +23,8 @@ final class ServerHarness {
         servesPlainHTTP: Bool = false
     ) {
         connection = ServerConnection(
-            methods: Self.methods, limits: limits, decompression: decompression, rejectionTrailers: rejectionTrailers,
+            methods: Self.methods, limits: limits, decompression: decompression,
+            rejectionTrailers: { _ in rejectionTrailers },
             servesPlainHTTP: servesPlainHTTP, now: now)
     }
 

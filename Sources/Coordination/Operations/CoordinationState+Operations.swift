@@ -52,13 +52,12 @@ extension CoordinationState {
             return .decided(record.outcome)
         case .unknown: break
         }
-        if let rejection = operations.storedTokenError(id) { return .decided(rejected(rejection)) }
+        if let rejection = operations.storedTokenError(id) { return .decided(rejected(rejection).provisional) }
         let operation = PendingClientRequest(id: id, user: user, digest: conditions.digest)
         guard let rejection = rejection(of: conditions.fences, at: time) else { return .open(operation) }
         let outcome = rejected(rejection)
-        if stores(outcome, under: id) {
-            operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
-        }
+        guard stores(outcome, under: id) else { return .decided(outcome.provisional) }
+        operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
         return .decided(outcome)
     }
 

@@ -139,12 +139,12 @@ public struct CoordinationState: Sendable {
         }
         let user = decoded.user
         if let rejection = auth.admit(&decoded, leases.attached) {
-            return finish(.denied(rejection), at: place, about: payload)
+            return provisional(finish(.denied(rejection), at: place, about: payload))
         }
         let isPolicy = if case .success(.policy) = decoded { true } else { false }
         if audit.isRecording || isPolicy { audit.author = WriteRecord.Author(user: user.utf8, origin: origin) }
         if isMigrating, case .success(let command) = decoded, command.isForbiddenDuringMigration {
-            return finish(.rejected(Self.closedForMigration), at: place, about: payload)
+            return provisional(finish(.rejected(Self.closedForMigration), at: place, about: payload))
         }
         if case .success(.conditional(let conditions, let command)) = decoded {
             switch settle(conditions, by: user, at: place) {
@@ -245,9 +245,13 @@ public struct CoordinationState: Sendable {
 
     /// Stores no result, so that the request can be sent again with the same ID.
     private mutating func forget(_ progress: ApplyProgress) -> ApplyProgress {
-        guard case .done(var outcome) = progress, underWay.take() != nil else { return progress }
-        outcome.isProvisional = true
-        return .done(outcome)
+        guard case .done = progress, underWay.take() != nil else { return progress }
+        return provisional(progress)
+    }
+
+    private func provisional(_ progress: ApplyProgress) -> ApplyProgress {
+        guard case .done(let outcome) = progress else { return progress }
+        return .done(outcome.provisional)
     }
 
     /// Counts an entry without a command: the no-op with which a term begins.

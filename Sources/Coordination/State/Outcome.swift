@@ -10,8 +10,14 @@ public struct Outcome: Hashable, Sendable {
     public var changes: [Change]
     /// Whether the result is the stored one of an earlier entry with the same request ID.
     public var replay = Replay.none
-    /// Whether the request has an ID, and this rejection was not stored under it: another attempt may still be applied.
+    /// Whether this rejection is not the stored result of a request ID: another attempt with the same ID may be applied, earlier or later.
     public var isProvisional = false
+
+    var provisional: Outcome {
+        var outcome = self
+        outcome.isProvisional = true
+        return outcome
+    }
 
     public enum Replay: Hashable, Sendable {
         case none

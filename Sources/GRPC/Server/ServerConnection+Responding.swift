@@ -128,16 +128,21 @@ extension ServerConnection {
             finish(call, status, trailing: Metadata(unchecked: trailing))
             return events.append(.cancelled(call))
         }
+        let request = calls[slot].fields
         removeCall(slot)
-        reject(call.stream, status, trailing)
+        reject(call.stream, status, trailing, request: request)
     }
 
     /// Ends a call with an error before the owner has received its request.
-    mutating func reject(_ stream: StreamID, _ status: Status, _ trailing: HeaderList = HeaderList()) {
+    ///
+    /// - Parameter request: the fields of the request, unless they are the last ones that were read.
+    mutating func reject(
+        _ stream: StreamID, _ status: Status, _ trailing: HeaderList = HeaderList(), request: HeaderList? = nil
+    ) {
         var fields = Self.responseFields
         fields.append(status)
         fields.append(Metadata(unchecked: trailing))
-        fields.append(rejectionTrailers)
+        fields.append(rejectionTrailers(request ?? http.fields))
         http.sendHeaders(stream, fields, endStream: true)
     }
 }

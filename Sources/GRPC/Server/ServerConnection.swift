@@ -14,7 +14,7 @@ internal import HTTP2
 public struct ServerConnection: ~Copyable {
     public let methods: MethodTable
     public let limits: Limits
-    let rejectionTrailers: Metadata
+    let rejectionTrailers: (_ request: HeaderList) -> Metadata
     let decompression: Decompression
     /// Whether requests that are not gRPC are passed to the owner instead of rejected here.
     let servesPlainHTTP: Bool
@@ -56,7 +56,8 @@ public struct ServerConnection: ~Copyable {
     ///   - servesPlainHTTP: whether requests that are not gRPC are passed to the owner as ``ServerEvent/plainRequest(_:endStream:)``.
     public init(
         methods: MethodTable, limits: Limits = Limits(), decompression: Decompression = .none,
-        rejectionTrailers: Metadata = Metadata(), servesPlainHTTP: Bool = false, now: UInt64
+        rejectionTrailers: @escaping (_ request: HeaderList) -> Metadata = { _ in Metadata() },
+        servesPlainHTTP: Bool = false, now: UInt64
     ) {
         self.decompression = decompression
         self.servesPlainHTTP = servesPlainHTTP

@@ -22,12 +22,14 @@ final class DirectTransport: CallTransport {
         var limits = limits
         (rejectsMessages, limits.transport.rejectsData) = (limits.transport.rejectsData, false)
         server = ServerConnection(
-            methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.notApplied,
+            methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.outcome,
             servesPlainHTTP: true, now: now)
     }
 
-    /// Trailers for errors of requests that never arrived completely.
-    private static let notApplied = Metadata(outcome: .notApplied)
+    /// Trailers for errors of requests that never arrived completely. Another attempt with the same request ID may have.
+    private static func outcome(of request: HeaderList) -> Metadata {
+        Metadata(outcome: request.conditions.operation == nil ? .notApplied : .unknown)
+    }
 
     var peer: SocketAddress { carrier.peer }
 

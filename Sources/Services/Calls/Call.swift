@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import Determinism
@@ -64,8 +68,24 @@ public struct Call: Hashable {
     /// The same. If the response is the stored result of an earlier attempt, a trailer says so.
     func respond(_ message: [UInt8], again replay: Outcome.Replay) { connection.respond(id, message, again: replay) }
 
-    /// Ends the call with an error.
-    func fail(_ error: RequestError) { connection.reject(id, error) }
+    /// Ends the call with an error. With a request ID its outcome is unknown, because another attempt may be applied.
+    ///
+    /// That holds for `INVALID_ARGUMENT` too: tokens expire, and members have different limits.
+    func fail(_ error: RequestError) {
+        var error = error
+        if conditions.operation.flatMap(ConditionsText.operation) != nil {
+            #if Mutations
+                if error.code == .invalidArgument, hasMutation(.staleTokenDecidesAllAttempts) {
+                    return failAllAttempts(error)
+                }
+            #endif
+            error.outcome = .unknown
+        }
+        connection.reject(id, error)
+    }
+
+    /// Ends the call with an error that the log has stored for its request ID, if it has one.
+    func failAllAttempts(_ error: RequestError) { connection.reject(id, error) }
 
     /// The client must read more of its earlier responses before it gets this one.
     var hasUnreadResponses: Bool { connection.hasUnreadResponses }

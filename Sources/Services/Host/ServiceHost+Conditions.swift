@@ -72,16 +72,6 @@ extension ServiceHost {
         }
         return conditions
     }
-
-    /// Ends a call with an error that the log has not decided. If the call has a request ID, an earlier attempt may have been applied.
-    /// Only for a request that no attempt can execute is the outcome certain: not applied.
-    func rejectUndecided(_ call: Call, _ rejection: RequestError) {
-        var rejection = rejection
-        if rejection.code != .invalidArgument, call.conditions.operation != nil {
-            rejection.outcome = .unknown
-        }
-        call.fail(rejection)
-    }
 }
 
 extension RequestError {

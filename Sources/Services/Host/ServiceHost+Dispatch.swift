@@ -28,7 +28,7 @@ extension ServiceHost {
             if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
         } catch {
-            rejectUndecided(call, error)
+            call.fail(error)
         }
     }
 

@@ -122,9 +122,9 @@ extension ServiceHost {
             } catch {
                 // An error that was applied is the result of the entry, and certain unless another attempt may follow it.
                 if case .applied(let outcome) = completed.result, !outcome.isProvisional {
-                    call.fail(error)
+                    call.failAllAttempts(error)
                 } else {
-                    rejectUndecided(call, error)
+                    call.fail(error)
                 }
             }
         }

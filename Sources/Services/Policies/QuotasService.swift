@@ -146,7 +146,7 @@ final class QuotasService: Service {
     private func releaseDue() {
         for (call, quota, due) in held[released...].prefix(Self.rejectionsPerTurn) where due <= member.loop.now {
             released += 1
-            member.rejectUndecided(call, Self.rateError(quota))
+            call.fail(Self.rateError(quota))
         }
         if released > held.count / 2 {
             held.removeFirst(released)

@@ -163,6 +163,8 @@ extension Mutation {
             "each write that finds its client ID removed gets a new one, which removes that of the others"
         case .judgesLevelByOldState: "a member that catches up rejects requests for the feature level of its old state"
         case .loginTimeoutEndsStream: "a watch ends when its new login times out in an outage"
+        case .staleTokenDecidesAllAttempts:
+            "the rejection of a stale token says that no attempt of the write was applied"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -189,6 +189,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case eachWriteOpensClientID = 337
     case judgesLevelByOldState = 338
     case loginTimeoutEndsStream = 339
+    case staleTokenDecidesAllAttempts = 340
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

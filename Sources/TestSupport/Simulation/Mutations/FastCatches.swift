@@ -146,5 +146,6 @@ public enum FastCatches {
         (ChosenMutation("Z336"), 0),
         (ChosenMutation("Z337"), 86),
         (ChosenMutation("Z339"), 2),
+        (ChosenMutation("Z340"), 7188),
     ]
 }

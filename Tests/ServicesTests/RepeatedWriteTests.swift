@@ -1,0 +1,64 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import Protobuf
+import Replica
+import Testing
+
+@testable import Services
+
+@Suite("The outcome of a write with a request ID covers all its attempts") struct RepeatedWriteTests {
+    private let member: MemberInMemory
+    private let root: [UInt8]
+    private let ann: [UInt8]
+
+    init() throws {
+        member = try MemberInMemory()
+        try SampleRequests.prepare(member)
+        (root, ann) = (try member.logIn("root"), try member.logIn("ann"))
+        #expect(try send(.roleAdd, #"{"name":"x"}"#, as: root).status == .ok)
+        let permission = #"{"name":"x","perm":{"permType":"WRITE","key":"eA=="}}"#
+        #expect(try send(.roleGrantPermission, permission, as: root).status == .ok)
+        #expect(try send(.userGrantRole, #"{"user":"ann","role":"x"}"#, as: root).status == .ok)
+    }
+
+    private func send(_ method: EtcdMethod, _ json: String, as token: [UInt8]?, id: String? = nil) throws
+        -> RecordedCall
+    {
+        try SampleRequests.send(method, json, to: member) {
+            ($0.token, $0.requestID) = (token, id.map { Array($0.utf8) })
+        }
+    }
+
+    private func put(as token: [UInt8]?, id: String?) throws -> RecordedCall {
+        try send(.kvPut, #"{"key":"eA=="}"#, as: token, id: id)
+    }
+
+    private func newID() throws -> String {
+        "u/1;expires=\(try #require(member.host.node?.state.time) / 1_000_000 + 30_000)"
+    }
+
+    @Test("a repetition with an invalid token, or with none, does not say that the write was not applied")
+    func invalidToken() throws {
+        let id = try newID()
+        #expect(try put(as: ann, id: id).status == .ok)
+        for token in [nil, Array("wrong.1".utf8)] {
+            #expect(try put(as: token, id: id).error?.outcome == .unknown)
+            #expect(try put(as: token, id: nil).error?.outcome == .notApplied)
+        }
+    }
+
+    @Test("nor does a repetition whose permission is revoked while it waits for the log")
+    func revokedPermission() throws {
+        let id = try newID()
+        #expect(try put(as: ann, id: id).status == .ok)
+        let revocation = try member.connection.begin(.userRevokeRole)
+        revocation.token = root
+        let message = AuthUserRevokeRoleRequest(name: "ann", role: "x").encoded()
+        let repetition = try SampleRequests.send(.kvPut, #"{"key":"eA=="}"#, to: member) { call in
+            (call.token, call.requestID) = (ann, Array(id.utf8))
+            message.withUnsafeBytes { member.host.request(revocation.method, $0, revocation.call) }
+        }
+        #expect(revocation.status == .ok && repetition.error?.outcome == .unknown)
+    }
+}
