@@ -54,7 +54,7 @@ struct TopicSubscribeCommand: ClientCommand {
             }
             try await topic.withCommits(of: name) { commits in
                 do {
-                    try await report(topic, until: end, context) { try commits.processed($0) }
+                    try await report(topic, until: end, context) { commits.processed($0) }
                 } catch is OutputClosed {
                     // Not an error here: the offsets of the printed messages must still be committed.
                 }

@@ -59,16 +59,17 @@ extension Topic {
                     // Messages that have arrived already are delivered after a cancellation too.
                     try Task.checkCancellation()
                     #if Mutations
-                        if hasMutation(.commitsMessageBeforeProcessing) { try commits.processed(message) }
+                        if hasMutation(.commitsMessageBeforeProcessing) { commits.processed(message) }
                     #endif
                     try await process(message)
-                    try commits.processed(message)
+                    commits.processed(message)
                 }
             }
         }
     }
 
     /// Commits the messages that `body` reports while it continues. One commit runs at a time, and covers all messages until then.
+    /// A commit is repeated after errors that pass. Any other error cancels `body`, and is thrown.
     ///
     /// Not inlined, because the optimiser of Swift 6.3.1 then crashes on its caller.
     @inline(never)
@@ -77,10 +78,8 @@ extension Topic {
         _ body: (OffsetCommitter) async throws -> Void
     ) async throws {
         let committer = OffsetCommitter(self, consumer)
-        do {
-            async let _ = committer.run()
-            try await body(committer)
-        } catch {
+        let result = await client.run({ try await body(committer) }, until: { await committer.run() })
+        if case .failure(let error) = result {
             try? await committer.finish()
             throw error
         }
@@ -93,37 +92,39 @@ package final class OffsetCommitter: Sendable {
     private struct State {
         var processed: Int64 = 0
         var committed: Int64 = 0
-        var failure: HoldfastError?
     }
 
     private let topic: Topic
     private let consumer: String
     private let state = Mutex(State())
-    private let offsets = AsyncStream.makeStream(of: Int64.self, bufferingPolicy: .bufferingNewest(1))
+    /// Has an element while a commit is due.
+    private let due = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
     fileprivate init(_ topic: Topic, _ consumer: String) { (self.topic, self.consumer) = (topic, consumer) }
 
-    /// - Throws: the error of an earlier commit.
-    package func processed(_ message: Message) throws(HoldfastError) {
-        let failure = state.withLock { state in
-            state.processed = message.offset + 1
-            return state.failure
-        }
-        if let failure { throw failure }
-        offsets.continuation.yield(message.offset + 1)
+    package func processed(_ message: Message) {
+        state.withLock { $0.processed = message.offset + 1 }
+        due.continuation.yield()
     }
 
-    fileprivate func run() async {
-        for await offset in offsets.stream {
+    /// Returns the error of a commit; nil if the task is cancelled.
+    fileprivate func run() async -> HoldfastError? {
+        for await _ in due.stream {
+            let offset = state.withLock { $0.processed }
             do throws(HoldfastError) {
-                try await topic.client.whenAvailable { () throws(HoldfastError) in
-                    try await topic.commit(offset, of: consumer)
-                }
+                try await topic.commit(offset, of: consumer)
                 state.withLock { $0.committed = offset }
             } catch {
-                return state.withLock { $0.failure = error }
+                if Task.isCancelled { break }
+                #if Mutations
+                    if hasMutation(.failedCommitWaitsForMessage) { continue }
+                #endif
+                guard error.isPassing, topic.client.configuration.waitsForMembers else { return error }
+                due.continuation.yield()
+                try? await topic.client.pauseBeforeRestart()
             }
         }
+        return nil
     }
 
     /// Commits the rest, even if the task is cancelled.

@@ -165,6 +165,7 @@ extension Mutation {
         case .loginTimeoutEndsStream: "a watch ends when its new login times out in an outage"
         case .staleTokenDecidesAllAttempts:
             "the rejection of a stale token says that no attempt of the write was applied"
+        case .failedCommitWaitsForMessage: "a consumer repeats a failed commit only after the next message"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -190,6 +190,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case judgesLevelByOldState = 338
     case loginTimeoutEndsStream = 339
     case staleTokenDecidesAllAttempts = 340
+    case failedCommitWaitsForMessage = 341
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -1,3 +1,4 @@
+import EtcdAPI
 import Holdfast
 import HoldfastTestKit
 import Testing
@@ -135,6 +136,48 @@ import TimeTestKit
                 try await eventually { try await client.count(.prefix("done/")).content == 30 }
             }
             #expect(try await client.list(.all).content.map(\.version) == Array(repeating: 1, count: 30))
+        }
+    }
+
+    @Test func `a commit that fails ends its consumer without a further message`() async throws {
+        try await withTestServer { client in
+            let (topic, seen) = (client.topic("events"), Record<Message>())
+            try await topic.configure()
+            try await topic.publish("only")
+            try await during({ try await topic.consume(as: "one") { seen.add($0) } }) {
+                try await eventually { seen.all.count == 1 }
+            }
+            try await topic.delete()
+            let error = try await failure {
+                try await topic.withCommits(of: "one") { commits in
+                    commits.processed(seen.all[0])
+                    for await _ in AsyncStream<Never>(Never.self, { _ in }) {}
+                }
+            }
+            #expect(error?.kind == .notFound)
+        }
+    }
+
+    @Test func `a commit that meets a full store is repeated without a further message`() async throws {
+        try await TestServer.run { server in
+            let rejected = Record<String>()
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
+            configuration.hooks.measure = { if $0.error?.kind == .limit { rejected.add($0.method) } }
+            try await HoldfastClient.connected(with: configuration) { client in
+                let (topic, member) = (client.topic("events"), try await client.status().id)
+                try await topic.configure()
+                try await topic.publish("only")
+                try await during({
+                    try await topic.consume(as: "one") { _ in
+                        let alarm = AlarmRequest(action: .activate, memberID: member.number, alarm: .noSpace)
+                        let _: AlarmResponse = try await client.changeWithoutID(.alarm, alarm)
+                    }
+                }) {
+                    try await eventually { rejected.all.contains { $0.hasSuffix("/Commit") } }
+                    try await client.disarm(Alarm(.noSpace, of: member))
+                    try await eventually { try await topic.status().consumers["one"] == 2 }
+                }
+            }
         }
     }
 
