@@ -134,7 +134,7 @@ let shells: [Target] = [
             "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1", "HTTP2",
             "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
             "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
-            "WebPage", "BackupArchive",
+            "WebPage", "BackupArchive", mutations,
         ]),
     module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
     module(

@@ -237,6 +237,20 @@ import TimeTestKit
         #expect(responses == 100)
     }
 
+    @Test("a worker that is abandoned is not waited for, and still runs all it was given")
+    func workerIsAbandoned() throws {
+        let loop = try EventLoop()
+        let worker = try WorkerThread(name: "test-worker", for: loop)
+        let gate = try EventCounter(.blocking)
+        var responses = 0
+        worker.submit({ _ = gate.take() }, then: { responses += 1 })
+        worker.submit({}, then: { responses += 1 })
+        worker.abandon()
+        worker.stop()
+        gate.ring()
+        #expect(try loop.turn { responses == 2 })
+    }
+
     @Test("a signal arrives as a call on the loop")
     func signals() throws {
         let loop = try EventLoop()

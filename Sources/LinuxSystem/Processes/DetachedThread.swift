@@ -5,7 +5,7 @@ public enum DetachedThread {
     /// Runs the closure on a new thread. The name has at most 15 bytes. The process may exit before the closure returns.
     public static func start(name: String, _ body: @escaping @Sendable () -> Void) throws(SystemError) {
         _ = try SystemThread(name: name) {
-            clinux_thread_detach()
+            SystemThread.detachCurrent()
             body()
         }
     }
@@ -45,7 +45,10 @@ public struct SystemThread: ~Copyable {
         self.id = id
     }
 
-    /// Waits until the closure has returned. Every thread must be joined.
+    /// Makes the calling thread free its resources when it ends. It must not be joined then.
+    public static func detachCurrent() { clinux_thread_detach() }
+
+    /// Waits until the closure has returned. Every thread must be joined or detached.
     public consuming func join() {
         _ = clinux_thread_join(id)
     }

@@ -49,6 +49,13 @@ public final class WorkerThread {
         ended.join()
     }
 
+    /// Returns at once. The thread ends when all submitted work has run.
+    public func abandon() {
+        guard thread.take() != nil else { return }
+        inbox.add { SystemThread.detachCurrent() }
+        inbox.close()
+    }
+
     private struct Weak {
         weak var worker: WorkerThread?
         init(_ worker: WorkerThread) { self.worker = worker }

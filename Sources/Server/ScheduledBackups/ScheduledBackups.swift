@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import BackupArchive
 internal import Coordination
 internal import Determinism
@@ -110,8 +114,13 @@ final class ScheduledBackups {
         shared.isStopping.store(true, ordering: .relaxed)
         for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
         guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
-            // Releasing a thread would wait for it.
+            // The loop may still run the completions of their work.
             _ = Unmanaged.passRetained(self)
+            #if Mutations
+                if hasMutation(.slowBackupLeavesThreads) { return }
+            #endif
+            backupThread.abandon()
+            logThread.abandon()
             return
         }
         backupThread.stop()

@@ -191,6 +191,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case loginTimeoutEndsStream = 339
     case staleTokenDecidesAllAttempts = 340
     case failedCommitWaitsForMessage = 341
+    case slowBackupLeavesThreads = 345
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -147,5 +147,6 @@ public enum FastCatches {
         (ChosenMutation("Z337"), 86),
         (ChosenMutation("Z339"), 2),
         (ChosenMutation("Z340"), 7188),
+        (ChosenMutation("Z345"), 7167),
     ]
 }
