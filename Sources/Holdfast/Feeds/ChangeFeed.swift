@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import HoldfastAPI
 
@@ -111,7 +115,12 @@ public struct ChangeFeed: Sendable {
     }
 
     /// Deletes the position. No more history is kept for the feed.
-    public func delete() async throws(HoldfastError) { try await client.withoutPrefix.delete(.key(key)) }
+    public func delete() async throws(HoldfastError) {
+        #if Mutations
+            if hasMutation(.deletedFeedKeepsPosition) { return }
+        #endif
+        try await client.withoutPrefix.delete(.key(key))
+    }
 
     /// The position, and the revision at which its key was written.
     struct Stored {

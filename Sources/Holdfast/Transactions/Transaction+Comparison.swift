@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 
 extension Transaction {
@@ -35,6 +39,11 @@ extension Transaction {
                 case .modified(let revision): (.mod, .modRevision(revision.number))
                 case .lease(let lease): (.lease, .lease(lease?.number ?? 0))
                 }
+            #if Mutations
+                if relation == .less, hasMutation(.swapsOperandsOfComparison) {
+                    return Compare(result: .greater, target: target, key: key.bytes, operand: operand)
+                }
+            #endif
             return Compare(result: relation.message, target: target, key: key.bytes, operand: operand)
         }
     }

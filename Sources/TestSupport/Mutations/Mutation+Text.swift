@@ -166,6 +166,9 @@ extension Mutation {
         case .staleTokenDecidesAllAttempts:
             "the rejection of a stale token says that no attempt of the write was applied"
         case .failedCommitWaitsForMessage: "a consumer repeats a failed commit only after the next message"
+        case .swapsOperandsOfComparison: "a comparison with `less` is sent with `greater`"
+        case .deletedFeedKeepsPosition: "a deleted change feed keeps its position"
+        case .endsSpanOfFailedCallTwice: "the trace span of a failed call is ended twice"
         case .slowBackupLeavesThreads: "a member that stops during a slow backup leaves its backup threads waiting"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }

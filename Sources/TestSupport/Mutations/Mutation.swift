@@ -191,6 +191,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case loginTimeoutEndsStream = 339
     case staleTokenDecidesAllAttempts = 340
     case failedCommitWaitsForMessage = 341
+    case swapsOperandsOfComparison = 342
+    case deletedFeedKeepsPosition = 343
+    case endsSpanOfFailedCallTwice = 344
     case slowBackupLeavesThreads = 345
 
     public var needsWholeRuns: Bool { rawValue > 300 }

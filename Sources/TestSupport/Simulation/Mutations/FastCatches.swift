@@ -147,6 +147,9 @@ public enum FastCatches {
         (ChosenMutation("Z337"), 86),
         (ChosenMutation("Z339"), 2),
         (ChosenMutation("Z340"), 7188),
+        (ChosenMutation("Z342"), 6),
+        (ChosenMutation("Z343"), 6),
+        (ChosenMutation("Z344"), 19),
         (ChosenMutation("Z345"), 7167),
     ]
 }
