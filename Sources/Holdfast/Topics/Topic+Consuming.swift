@@ -119,7 +119,8 @@ package final class OffsetCommitter: Sendable {
                 #if Mutations
                     if hasMutation(.failedCommitWaitsForMessage) { continue }
                 #endif
-                guard error.isPassing, topic.client.configuration.waitsForMembers else { return error }
+                let givesUp = error.kind == .unavailable && !topic.client.configuration.waitsForMembers
+                guard error.isPassing, !givesUp else { return error }
                 due.continuation.yield()
                 try? await topic.client.pauseBeforeRestart()
             }

@@ -162,6 +162,8 @@ import TimeTestKit
         try await TestServer.run { server in
             let rejected = Record<String>()
             var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
+            // As the commands do.
+            configuration.waitsForMembers = false
             configuration.hooks.measure = { if $0.error?.kind == .limit { rejected.add($0.method) } }
             try await HoldfastClient.connected(with: configuration) { client in
                 let (topic, member) = (client.topic("events"), try await client.status().id)
