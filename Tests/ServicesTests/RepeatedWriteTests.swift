@@ -34,8 +34,8 @@ import Testing
         try send(.kvPut, #"{"key":"eA=="}"#, as: token, id: id)
     }
 
-    private func newID() throws -> String {
-        "u/1;expires=\(try #require(member.host.node?.state.time) / 1_000_000 + 30_000)"
+    private func newID(validForMilliseconds time: UInt64 = 30_000) throws -> String {
+        "u/1;expires=\(try #require(member.host.node?.state.time) / 1_000_000 + time)"
     }
 
     @Test("a repetition with an invalid token, or with none, does not say that the write was not applied")
@@ -46,6 +46,13 @@ import Testing
             #expect(try put(as: token, id: id).error?.outcome == .unknown)
             #expect(try put(as: token, id: nil).error?.outcome == .notApplied)
         }
+    }
+
+    @Test("nor does a rejection of the ID's expiry, which passes with time")
+    func expiry() throws {
+        #expect(try put(as: ann, id: newID(validForMilliseconds: 86_500_000)).error?.outcome == .unknown)
+        #expect(try put(as: ann, id: newID()).status == .ok)
+        #expect(try put(as: ann, id: newID(validForMilliseconds: 600_000)).error?.outcome == .unknown)
     }
 
     @Test("nor does a repetition whose permission is revoked while it waits for the log")

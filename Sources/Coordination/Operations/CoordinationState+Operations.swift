@@ -33,7 +33,7 @@ extension CoordinationState {
             operations.touch(client, of: user, acknowledged: conditions.acknowledged, at: time, isExact: mayReclaim)
         }
         switch operations.recall(id, of: user, at: time) {
-        case .rejected(let rejection): return .decided(rejected(rejection))
+        case .rejected(let rejection): return .decided(rejected(rejection).provisional)
         case .executed(let record) where record.result == .abandoned:
             return .decided(
                 rejected(
