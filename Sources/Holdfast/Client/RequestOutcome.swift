@@ -52,20 +52,27 @@ extension HoldfastClient {
         var failure = HoldfastError(
             .requestForgotten, .unknown, "request ID \(id) is older than 12 hours: the cluster may have forgotten it")
         if !id.isTooOld {
-            let response = try await withEachExpiry(of: id, orElse: nil) {
-                text throws(HoldfastError) -> CallResponse?? in
-                var request = request
-                request.namedID = text
-                do throws(HoldfastError) {
-                    return try await runtime.perform(request)
-                } catch {
-                    failure = error
-                    return error.code == .requestMismatch ? nil : .some(nil)
+            do throws(HoldfastError) {
+                let response = try await withEachExpiry(of: id, orElse: nil) {
+                    text throws(HoldfastError) -> CallResponse?? in
+                    var request = request
+                    request.namedID = text
+                    do throws(HoldfastError) {
+                        return try await runtime.perform(request)
+                    } catch {
+                        failure = error
+                        return error.code == .requestMismatch ? nil : .some(nil)
+                    }
                 }
+                if let response { return response }
+            } catch {
+                // This call has written nothing, but another one with the ID may have.
+                failure = error
+                failure.outcome = .unknown
             }
-            if let response { return response }
         }
         if failure.code == .requestMismatch {
+            failure.outcome = .notApplied
             failure.message = "request ID \(id) was used before, for a write with other contents"
         }
         failure.request = id

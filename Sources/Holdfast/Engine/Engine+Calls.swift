@@ -121,6 +121,9 @@ extension Engine {
             if error.outcome == .unknown { call.mayHaveBeenApplied = true }
             return begin(call)
         }
+        if call.request.namedID != nil, CallEnd.reportsNotApplied(last.trailers) == true {
+            call.mayHaveBeenApplied = false
+        }
         let isFirstExecution = call.attempts == 1 + call.staleTokens && !call.mayHaveBeenApplied
         if error.code == .requestForgotten, isFirstExecution, let id = call.id {
             // The cluster has deleted this client's ID, because it sent nothing for a long time or the table is full.

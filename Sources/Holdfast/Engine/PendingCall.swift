@@ -22,8 +22,9 @@ final class PendingCall {
     var token: String?
     /// How often the call was rejected because of its token.
     var staleTokens = 0
-    /// Whether an attempt before the last such rejection may have been applied. The router does not know these attempts.
-    var mayHaveBeenApplied = false
+    /// Whether an attempt that the router does not know may have been applied: one before the last such rejection,
+    /// or one of another call with the same ID of the application.
+    var mayHaveBeenApplied: Bool
     let deliver: (CallResult) -> Void
 
     init(
@@ -34,6 +35,7 @@ final class PendingCall {
         self.request = request
         self.inbox = inbox
         self.deliver = deliver
+        mayHaveBeenApplied = request.namedID != nil
     }
 
     var hasID: Bool { id != nil || request.namedID != nil }

@@ -75,4 +75,19 @@ import TimeTestKit
             #expect(RequestID(description: RequestID("a b").description) == RequestID("a b"))
         }
     }
+
+    @Test func `a write with an ID of the application is not applied only if the cluster has stored that`() async throws
+    {
+        let stopped = Record<HoldfastClient>()
+        try await withTestServer { client in
+            stopped.add(client)
+            try await client.put("a", "1", id: RequestID("paid"))
+            let open = try await failure { try await client.put("b", "1", lease: LeaseID(9), id: RequestID("open")) }
+            #expect(open?.kind == .notFound && open?.outcome == .unknown)
+            #expect(try await client.outcome(of: RequestID("open")) == .notApplied)
+            #expect(try await failure { try await client.put("b", "1", id: RequestID("open")) }?.outcome == .notApplied)
+        }
+        #expect(
+            try await failure { try await stopped.all[0].put("a", "1", id: RequestID("paid")) }?.outcome == .unknown)
+    }
 }
