@@ -114,7 +114,7 @@ final class ScheduledBackups {
         shared.isStopping.store(true, ordering: .relaxed)
         for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
         guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
-            // The loop may still run the completions of their work.
+            // The unfinished jobs hold unowned references to this object.
             _ = Unmanaged.passRetained(self)
             #if Mutations
                 if hasMutation(.slowBackupLeavesThreads) { return }
