@@ -42,6 +42,10 @@ protocol Service: AnyObject, SendableMetatype {
     /// There has been no leader for too long: ends the open calls of clients that require one.
     func endCallsThatRequireLeader()
 
+    /// Users or roles have changed, and authentication is on: ends the open calls whose users may no longer read their keys.
+    /// Called before ``endTurn()``.
+    func endCallsWithoutPermission(in auth: AuthStore)
+
     /// Ends the calls that wait in a table with a limit: those of one user, or all.
     func endWaitingCalls(of user: UserName?, _ error: RequestError)
 }
@@ -62,5 +66,6 @@ extension Service {
     func endTurn() {}
     func everySecond() {}
     func endCallsThatRequireLeader() {}
+    func endCallsWithoutPermission(in auth: AuthStore) {}
     func endWaitingCalls(of user: UserName?, _ error: RequestError) {}
 }

@@ -90,8 +90,9 @@ final class MemberInMemory {
     }
 
     /// Begins a call with one request.
-    func request(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
+    func request(_ method: EtcdMethod, _ request: some ProtobufMessage, token: [UInt8]? = nil) throws -> RecordedCall {
         let call = try connection.begin(method)
+        call.token = token
         request.encoded().withUnsafeBytes { host.request(call.method, $0, call.call) }
         return call
     }

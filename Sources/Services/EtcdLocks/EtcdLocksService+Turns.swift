@@ -163,9 +163,7 @@ extension EtcdLocksService {
     /// Checks the caller's present permissions.
     private func checkReadable(_ range: KeyRange, _ waiting: QueueCall) throws(RequestError) {
         try member.checkReliable()
-        guard let auth = member.node?.state.auth, auth.isEnabled else { return }
-        let principal = waiting.user.map { Principal($0, at: auth.revision) }
-        if let rejection = auth.readError(range, principal) { throw RequestError(rejection) }
+        if let error = member.node?.state.auth.openCallError(range, of: waiting.user) { throw error }
     }
 
     private func leaderResponse(_ keyValue: MVCC.KeyValue) -> [UInt8] {

@@ -145,6 +145,11 @@ final class EtcdLocksService: Service {
     func end(_ waiting: QueueCall, _ rejection: RequestError) {
         guard !waiting.hasEnded else { return }
         giveUp(waiting)
+        var rejection = rejection
+        // The release may fail, for example for lack of a permission, and it leaves a key that has become the oldest.
+        if let place = waiting.place, let view = member.node?.state.view, place.exists(in: view) {
+            rejection.outcome = .unknown
+        }
         waiting.call.fail(rejection)
     }
 
@@ -170,6 +175,13 @@ final class EtcdLocksService: Service {
             // Its entry may be on its way to the log.
             if case .acquire = waiting.task, waiting.place == nil { error.outcome = .unknown }
             end(waiting, error)
+        }
+    }
+
+    /// Other calls are checked when their entry is applied, or their read has succeeded.
+    func endCallsWithoutPermission(in auth: AuthStore) {
+        for waiting in waiters.ordered where waiting.place != nil || waiting.stream != nil {
+            if let error = auth.openCallError(waiting.queue.range, of: waiting.user) { end(waiting, error) }
         }
     }
 

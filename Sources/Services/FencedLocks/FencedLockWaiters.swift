@@ -47,6 +47,8 @@ struct FencedLockWaiters {
 
     var entries: [(queue: FencedLockQueue, token: Int64)] { places.values.map { ($0.queue, $0.wait.token) } }
 
+    func queue(of wait: Wait) -> FencedLockQueue? { places[wait.id]?.queue }
+
     /// `view` is the state in which the entry was found to be waiting.
     mutating func enter(_ wait: Wait, for queue: FencedLockQueue, at view: StoreView) {
         if isEmpty { seen = view.revision }

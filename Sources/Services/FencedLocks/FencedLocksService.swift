@@ -47,6 +47,16 @@ final class FencedLocksService: Service {
         }
     }
 
+    func endCallsWithoutPermission(in auth: AuthStore) {
+        for wait in waiters.ordered {
+            guard let queue = waiters.queue(of: wait), let error = auth.openCallError(queue.range, of: wait.user) else {
+                continue
+            }
+            waiters.remove(wait.call)
+            wait.call.fail(error)
+        }
+    }
+
     private func write(_ command: FencedLockCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {
         try member.write(.registry(.hold(command), member.attachedTransaction(transaction)), call)
     }

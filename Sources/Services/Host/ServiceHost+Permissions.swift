@@ -19,8 +19,13 @@ extension ServiceHost {
         var revision = AuthRevision.initial
     }
 
-    var permissionsVersion: PermissionsVersion? {
-        (node?.state.auth).map { PermissionsVersion(isEnabled: $0.isEnabled, revision: $0.revision) }
+    /// Lets the services check their open calls, if users or roles have changed since the last turn.
+    func checkOpenCalls() {
+        guard isAuthEnabled || permissionsVersion.isEnabled, let auth = node?.state.auth else { return }
+        let version = PermissionsVersion(isEnabled: auth.isEnabled, revision: auth.revision)
+        guard version != permissionsVersion else { return }
+        permissionsVersion = version
+        if auth.isEnabled { for service in services.all { service.endCallsWithoutPermission(in: auth) } }
     }
 
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
@@ -80,5 +85,12 @@ extension ServiceHost {
     ) throws(RequestError) {
         guard isAuthEnabled, let auth = node?.state.auth else { return }
         if let rejection = rule(auth, try principal(of: call)) { throw RequestError(rejection) }
+    }
+}
+
+extension AuthStore {
+    /// The error if the user of an open call may not read these keys now. Such a call may outlive its token.
+    func openCallError(_ range: KeyRange, of user: UserName?) -> RequestError? {
+        readError(range, user.map { Principal($0, at: revision) }).map { RequestError($0) }
     }
 }

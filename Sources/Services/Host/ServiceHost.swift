@@ -38,6 +38,8 @@ public final class ServiceHost {
     var revisionWaits: [RevisionWait] = []
     var revisionWaitShare = FairShare(limit: 65_536)
     var revisionWaitsSeen = Revision.zero
+    /// Users and roles at the last check of the open calls.
+    var permissionsVersion = PermissionsVersion()
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
     public internal(set) var metrics = RequestMetrics()
@@ -86,6 +88,7 @@ public final class ServiceHost {
     /// Call this in each turn, after everything that the turn has applied.
     public func endTurn() {
         resumeRevisionWaits()
+        checkOpenCalls()
         for service in services.all { service.endTurn() }
         largeResponses.advance()
     }

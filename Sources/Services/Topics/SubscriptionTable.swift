@@ -36,8 +36,6 @@ struct SubscriptionTable {
     private var seen = Revision.zero
     /// The last response, which also fits the next subscriber at the same offsets.
     var lastPiece: TopicPiece?
-    /// Users and roles at the last check of the subscribers' permissions.
-    var permissionsVersion = ServiceHost.PermissionsVersion()
 
     var isEmpty: Bool { subscriptions.isEmpty }
     var hasWoken: Bool { !woken.isEmpty }

@@ -79,22 +79,17 @@ extension TopicsService {
     /// Wakes the subscribers with new messages, after everything that the turn has applied.
     func endTurn() {
         guard !subscriptions.isEmpty, let view = member.node?.state.view else { return }
-        checkPermissions()
         subscriptions.look(at: view)
         for subscription in subscriptions.takeWoken() { subscription.call.wake() }
         if subscriptions.hasWoken { member.loop.requestTurn() }
     }
 
-    /// After a change of users or roles: ends the subscriptions of users who no longer have permission to read their topics.
-    private func checkPermissions() {
-        guard let version = member.permissionsVersion, version != subscriptions.permissionsVersion else { return }
-        subscriptions.permissionsVersion = version
-        guard version.isEnabled, let auth = member.node?.state.auth else { return }
+    func endCallsWithoutPermission(in auth: AuthStore) {
         for subscription in subscriptions.ordered {
-            let principal = subscription.user.map { Principal($0, at: auth.revision) }
-            let rejection = subscription.reader.topics.lazy.compactMap { auth.readError($0.messages, principal) }
-                .first
-            if let rejection { end(subscription, RequestError(rejection)) }
+            let errors = subscription.reader.topics.compactMap {
+                auth.openCallError($0.messages, of: subscription.user)
+            }
+            if let error = errors.first { end(subscription, error) }
         }
     }
 

@@ -11,7 +11,6 @@ internal import Replica
 extension WatchService {
     func endTurn() {
         guard watchers != nil, let view = member.node?.state.view else { return }
-        checkPermissions()
         writer.beginTurn(member.header())
         let turn = watchers?.advance(on: view, to: writer)
         for (id, revision) in turn?.overwhelmed ?? [] {

@@ -16,8 +16,6 @@ final class WatchService: Service {
     /// Nil until the member has read its log.
     var watchers: WatchStreams?
     let writer: WatchResponseWriter
-    /// Users and roles at the last check of the watchers' permissions.
-    var permissionsVersion = ServiceHost.PermissionsVersion()
 
     init(_ member: ServiceHost) {
         self.member = member
@@ -194,19 +192,13 @@ extension WatchService {
         }
     }
 
-    /// Ends watchers whose users have lost the permission to read their keys, before further events are sent. A watcher may outlive its user's token.
-    func checkPermissions() {
-        guard let version = member.permissionsVersion, version != permissionsVersion else { return }
-        permissionsVersion = version
-        guard version.isEnabled, let auth = member.node?.state.auth else { return }
+    func endCallsWithoutPermission(in auth: AuthStore) {
         for stream in writer.ordered {
-            let principal = stream.user.map { Principal($0, at: auth.revision) }
             for number in watchers?.numbers(of: stream.id) ?? [] {
                 guard let range = watchers?.interest(of: number, of: stream.id)?.range,
-                    let rejection = auth.readError(range, principal)
+                    let reason = auth.openCallError(range, of: stream.user)?.rpcText
                 else { continue }
                 watchers?.remove(number, of: stream.id)
-                let reason = RequestError(rejection).rpcText
                 stream.respond(
                     WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
                         .encoded())

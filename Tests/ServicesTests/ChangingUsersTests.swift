@@ -1,0 +1,70 @@
+import Coordination
+import EtcdAPI
+import Foundation
+import GRPC
+import HoldfastAPI
+import LinuxSystem
+import MVCC
+import Protobuf
+import Raft
+import Replica
+import Security
+import Testing
+
+@testable import Services
+
+/// Calls that meet a change of users or roles.
+@Suite struct ChangingUsersTests {
+    private let ann = UserName("ann")
+    private let key = Array("a".utf8)
+
+    /// Creates root, and a second user with its role.
+    private func prepare(_ member: MemberInMemory) throws {
+        let (root, rootRole) = (UserName("root"), RoleName("root"))
+        let commands: [AuthCommand] = [
+            .addUser(root, .password(hash: [1])), .addRole(rootRole), .grantRole(rootRole, to: root),
+            .addUser(ann, .password(hash: [1])), .grantRole(rootRole, to: ann),
+        ]
+        for command in commands { try member.apply(.auth(command)) }
+    }
+
+    private func asRoot(_ command: AuthCommand, _ member: MemberInMemory) throws -> Command {
+        .authorised(Principal(UserName("root"), at: try #require(member.host.node).state.auth.revision), .auth(command))
+    }
+
+    /// Proposes a login, and returns its token. The login is in the log and not applied yet, as on a follower that lags.
+    private func beginLogin(_ member: MemberInMemory) throws -> [UInt8] {
+        let letters = [UInt8](repeating: UInt8(ascii: "a"), count: CallToken.letterCount)
+        let token = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: 60_000_000_000)
+        let revision = try #require(member.host.node).state.auth.revision
+        member.host.propose(.auth(.authenticate(ann, checkedAt: revision, token)))
+        member.stepInputs()
+        return CallToken.text(letters, index: try #require(member.host.node).raft.lastIndex.position)
+    }
+
+    @Test func `calls that wait for a lock end with their permission, and one whose key stays says unknown`() throws {
+        let member = try MemberInMemory()
+        try prepare(member)
+        try member.apply(.auth(.enable))
+        let token = try beginLogin(member)
+        func call(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
+            let call = try member.request(method, request, token: token)
+            member.finish(call, turns: 10)
+            return call
+        }
+        var (waits, place) = ([RecordedCall](), PlaceRequest())
+        for lease: Int64 in [1, 2] {
+            _ = try call(.leaseGrant, LeaseGrantRequest(ttl: 60, id: lease))
+            var request = AcquireRequest()
+            (request.name, request.lease, place.name) = ("a", lease, "a")
+            place.token = try AcquireResponse(decoding: #require(call(.locksAcquire, request).responses.first)).token
+            waits = [try call(.locksWait, place), try call(.lock, LockRequest(name: key, lease: lease))]
+        }
+        waits.append(try call(.electionObserve, LeaderRequest(name: key)))
+        try member.apply(asRoot(.changePassword(ann, hash: [2]), member))
+        #expect(waits.allSatisfy { $0.status == nil })
+        try member.apply(asRoot(.revokeRole(RoleName("root"), from: ann), member))
+        #expect(waits.allSatisfy { $0.status == .permissionDenied })
+        #expect(waits[1].error?.outcome == .unknown)
+    }
+}
