@@ -67,4 +67,50 @@ import Testing
         #expect(waits.allSatisfy { $0.status == .permissionDenied })
         #expect(waits[1].error?.outcome == .unknown)
     }
+
+    private func watch(_ member: MemberInMemory, token: [UInt8]?) throws -> RecordedCall {
+        try member.stream(.watch, [WatchRequest(request: .create(WatchCreateRequest(key: key)))], token: token)
+    }
+
+    /// Whether a watcher was created, and has got nothing else.
+    private func isWatching(_ call: RecordedCall) throws -> Bool {
+        try call.responses.map { try WatchResponse(decoding: $0) }.map { $0.created && !$0.canceled } == [true]
+    }
+
+    @Test func `a watch keeps its user at a member that has not applied the start of authentication`() throws {
+        let member = try MemberInMemory()
+        try prepare(member)
+        member.host.propose(.auth(.enable))
+        let token = try beginLogin(member)
+        try #require(!member.host.isAuthEnabled)
+        let call = try watch(member, token: token)
+        member.settle()
+        #expect(try member.host.isAuthEnabled && isWatching(call))
+    }
+
+    @Test(arguments: [false, true])
+    func `a signed token waits for the users that it was issued for`(isEnabledBefore: Bool) throws {
+        let secret = [UInt8](repeating: 7, count: 32)
+        let path = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
+        try #require(
+            FileManager.default.createFile(atPath: path, contents: Data(secret), attributes: [.posixPermissions: 0o600])
+        )
+        defer { try? FileManager.default.removeItem(atPath: path) }
+        let member = try MemberInMemory(flags: ["--auth-token=jwt,sign-method=HS256,priv-key=\(path)"])
+        try prepare(member)
+        var (user, revision) = ("ann", try #require(member.host.node).state.auth.revision.number)
+        if isEnabledBefore {
+            try member.apply(.auth(.enable))
+            try member.apply(asRoot(.addUser(UserName("bob"), .password(hash: [1])), member))
+            member.host.propose(try asRoot(.grantRole(RoleName("root"), to: UserName("bob")), member))
+            (user, revision) = ("bob", revision + 2)
+        } else {
+            member.host.propose(.auth(.enable))
+        }
+        member.stepInputs()
+        let token = JSONWebToken(username: user, revision: revision, expiry: 1 << 40).text(sealedWith: secret)
+        let call = try watch(member, token: token)
+        member.settle()
+        #expect(try isWatching(call))
+    }
 }

@@ -98,10 +98,16 @@ extension AuthService {
     /// The call has ended.
     func forget(_ call: Call) { _ = tokenWaiters.remove(call.requestID) }
 
+    /// Also while authentication is off here: the entry that turns it on may be among those that are not applied yet.
     private func hasTokenFromAhead(_ call: Call) -> Bool {
-        guard case .simple = tokens, let text = call.token, let token = CallToken(text: text),
-            let applied = member.node?.appliedIndex.position
-        else { return false }
-        return token.index > applied
+        guard let text = call.token else { return false }
+        if case .simple = tokens {
+            return CallToken(text: text).map { $0.index > member.node?.appliedIndex.position ?? .max } ?? false
+        }
+        guard let revision = tokens.unverifiedRevision(of: text), let auth = member.node?.state.auth else {
+            return false
+        }
+        // Turning authentication off raises the revision, turning it on does not.
+        return auth.isEnabled ? AuthRevision(revision) > auth.revision : AuthRevision(revision) >= auth.revision
     }
 }

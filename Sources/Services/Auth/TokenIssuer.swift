@@ -45,6 +45,13 @@ enum TokenIssuer {
         }
     }
 
+    /// The revision that a signed token claims, without the cost of verifying it.
+    func unverifiedRevision(of text: [UInt8]) -> UInt64? {
+        let algorithm: JSONWebToken.Algorithm =
+            if case .signed(_, let algorithm, _) = self { algorithm } else { .hs256 }
+        return JSONWebToken(text: text, algorithm, now: 0) { _, _ in true }?.revision
+    }
+
     @_optimize(none)
     private static func key(of signing: TokenSettings.Signing) throws(StartError) -> SignatureKey {
         let (kind, digest): (SignatureKey.Kind, SignatureKey.Digest) =

@@ -21,10 +21,8 @@ extension ServiceHost {
         do throws(RequestError) {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
-            if isAuthEnabled {
-                if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
-                try admit(method, call)
-            }
+            if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
+            if isAuthEnabled { try admit(method, call) }
             if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
         } catch {
@@ -47,10 +45,8 @@ extension ServiceHost {
         do throws(RequestError) {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
-            if isAuthEnabled {
-                if mayWait, services.auth.waitsForToken(call, methodIndex) { return }
-                try admit(method, call)
-            }
+            if mayWait, services.auth.waitsForToken(call, methodIndex) { return }
+            if isAuthEnabled { try admit(method, call) }
             try services[methodIndex].open(method, call)
         } catch {
             call.fail(error)
@@ -59,13 +55,13 @@ extension ServiceHost {
 
     /// A request of an open call.
     public func message(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call) {
-        if isAuthEnabled, services.auth.keeps(message, call) { return }
+        if services.auth.keeps(message, call) { return }
         services[methodIndex].message(message, call)
     }
 
     /// The client of an open call sends no more requests.
     public func halfClosed(_ methodIndex: Int, _ call: Call) {
-        if isAuthEnabled, services.auth.keepsHalfClose(of: call) { return }
+        if services.auth.keepsHalfClose(of: call) { return }
         services[methodIndex].halfClosed(call)
     }
 

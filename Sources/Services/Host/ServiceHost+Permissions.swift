@@ -9,7 +9,7 @@ internal import Reactor
 internal import Replica
 internal import Security
 
-/// Checks the permissions of callers. While authentication is disabled, this costs only the check of a flag.
+/// Checks the permissions of callers.
 extension ServiceHost {
     var isAuthEnabled: Bool { node?.state.auth.isEnabled == true }
 
