@@ -113,4 +113,27 @@ import Testing
         member.settle()
         #expect(try isWatching(call))
     }
+
+    @Test(arguments: [false, true])
+    func `a member that starts serves no keys until it has applied the restrictions in its log`(revokes: Bool) throws {
+        let earlier = try MemberInMemory()
+        try prepare(earlier)
+        try earlier.apply(.auth(.enable))
+        if revokes { try earlier.apply(asRoot(.revokeRole(RoleName("root"), from: ann), earlier)) }
+        let member = try MemberInMemory(after: earlier, settles: false)
+        #expect(member.host.awaitedRestriction?.index == earlier.host.node?.raft.lastIndex)
+        let read = RangeRequest(key: key, serializable: true)
+        #expect(try member.request(.kvRange, read).status == .unavailable)
+        #expect(try watch(member, token: nil).status == .unavailable)
+        #expect(try member.request(.status, StatusRequest()).status == .ok)
+        for _ in 0..<100 { try member.pass(.milliseconds(100)) }
+        #expect(try member.request(.kvRange, read).error?.message == "etcdserver: user name is empty")
+    }
+
+    @Test func `a log without restrictions holds no call back`() throws {
+        let earlier = try MemberInMemory()
+        try prepare(earlier)
+        let member = try MemberInMemory(after: earlier, settles: false)
+        #expect(try member.request(.kvRange, RangeRequest(key: key, serializable: true)).status == .ok)
+    }
 }

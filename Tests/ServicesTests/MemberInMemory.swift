@@ -43,15 +43,16 @@ final class MemberInMemory {
     convenience init(copying other: MemberInMemory, flags: [String]? = nil) throws {
         try self.init(flags: flags ?? other.flags, at: other.clock.now)
         (disk, operations) = (other.disk, other.operations)
-        host.start(try #require(other.host.node), clusterID: 7)
+        host.start(try #require(other.host.node), entries: [], clusterID: 7)
     }
 
     /// - Parameters:
     ///   - voters: with more than one there is never a leader.
     ///   - earlier: a member of another release, from whose disk this one starts.
+    ///   - settles: if not, it has not applied its log yet.
     convenience init(
         flags: [String] = [], voters: UInt64 = 1, commandSet: CommandSet = .current,
-        after earlier: MemberInMemory? = nil
+        after earlier: MemberInMemory? = nil, settles: Bool = true
     ) throws {
         try self.init(flags: flags, at: Instant(nanoseconds: 1_000_000_000))
         if let earlier { disk = earlier.disk }
@@ -70,9 +71,10 @@ final class MemberInMemory {
         while case .working(let operations) = progress, !operations.isEmpty {
             progress = recovery.completed(operations.map { disk.perform($0) }, now: host.loop.now)
         }
-        guard case .ready(let node, _, let operations) = progress else { throw NotStarted() }
+        guard case .ready(let node, let recovered, let operations) = progress else { throw NotStarted() }
         self.operations = operations
-        host.start(node, clusterID: 7)
+        host.start(node, entries: recovered.entries, clusterID: 7)
+        guard settles else { return }
         for _ in 0..<100 {
             host.enqueueTick()
             settle()

@@ -49,6 +49,25 @@ extension Command {
         return level
     }
 
+    /// Whether an encoded command can take a permission or a login away. Only its kind and its principal are read.
+    public static func mayRestrictAccess(_ command: ArraySlice<UInt8>) -> Bool {
+        command.withUnsafeBytes { buffer in
+            var reader = CommandReader(cursor: ByteCursor(buffer))
+            var kind = try? reader.byte()
+            if kind == CommandFormat.Kind.authorised.rawValue {
+                guard (try? reader.byte()) != nil, (try? reader.principal()) != nil else { return false }
+                kind = try? reader.byte()
+            }
+            switch kind.flatMap(CommandFormat.Kind.init) {
+            // A grant replaces the permission for the same range.
+            case .authEnable, .authDeleteUser, .authChangePassword, .authRevokeRole, .authDeleteRole,
+                .authGrantPermission, .authRevokePermission:
+                return true
+            default: return false
+            }
+        }
+    }
+
     /// Reads a command that ends where the bytes end.
     private static func read(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
         guard let number = try? reader.byte() else { return .failure(.empty) }

@@ -285,7 +285,7 @@ final class MemberServer {
         case .failed(let failure): stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
         case .ready(let node, let recovered, let operations):
             recovery = nil
-            host.start(node, clusterID: clusterID)
+            host.start(node, entries: recovered.entries, clusterID: clusterID)
             disk?.submit(operations)
             log.info(
                 "log recovered",

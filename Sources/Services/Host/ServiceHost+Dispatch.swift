@@ -21,6 +21,7 @@ extension ServiceHost {
         do throws(RequestError) {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
+            try checkRestrictionsAreApplied(for: method)
             if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
             if isAuthEnabled { try admit(method, call) }
             if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
@@ -45,6 +46,7 @@ extension ServiceHost {
         do throws(RequestError) {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
+            try checkRestrictionsAreApplied(for: method)
             if mayWait, services.auth.waitsForToken(call, methodIndex) { return }
             if isAuthEnabled { try admit(method, call) }
             try services[methodIndex].open(method, call)

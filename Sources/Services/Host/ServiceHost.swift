@@ -5,7 +5,7 @@ internal import EtcdAPI
 internal import LinuxSystem
 internal import MVCC
 public import Observability
-internal import Raft
+public import Raft
 public import Reactor
 public import Replica
 public import ServerConfiguration
@@ -40,6 +40,8 @@ public final class ServiceHost {
     var revisionWaitsSeen = Revision.zero
     /// Users and roles at the last check of the open calls.
     var permissionsVersion = PermissionsVersion()
+    /// The last entry in the log at the start that may restrict access; nil once it is applied or replaced.
+    var awaitedRestriction: (index: LogIndex, term: Term)?
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
     public internal(set) var metrics = RequestMetrics()
@@ -75,7 +77,12 @@ public final class ServiceHost {
     }
 
     /// Begins to serve from a replica that has read its log.
-    public func start(_ node: ReplicaNode, clusterID: UInt64) {
+    ///
+    /// - Parameter entries: those that it has read after its snapshot.
+    public func start(_ node: ReplicaNode, entries: [Entry], clusterID: UInt64) {
+        awaitedRestriction = entries.last {
+            $0.kind == .command && Command.mayRestrictAccess($0.payload.dropFirst(ProposalHeader.byteCount))
+        }.map { ($0.index, $0.term) }
         (id, self.clusterID) = (node.id, clusterID)
         services.watch.watchers = WatchStreams(after: node.state.view)
         self.node = node
