@@ -8,7 +8,7 @@ final class WorkerPool {
     /// How a pool's work ended.
     enum Ending { case finished, timeIsOver, interrupted }
 
-    /// Time limit without output. A worker that exceeds it is killed, and its run counts as failed.
+    /// Limit for ``WorkerProcess/silence()``. A worker that exceeds it is killed, and its run counts as failed.
     private static let secondsPerRunMax: UInt64 = 120
     private static let nanosecondsPerSecond: UInt64 = 1_000_000_000
 
@@ -60,8 +60,7 @@ final class WorkerPool {
     private func attend(_ number: UInt64, _ scheduler: inout some WorkScheduler) throws(SystemError) {
         guard let worker = workers[number] else { return }
         try receive(try worker.listen(), from: worker, &scheduler)
-        let silence = Clocks.monotonic() - worker.lastOutput
-        if silence > Self.secondsPerRunMax * Self.nanosecondsPerSecond {
+        if worker.silence() > Self.secondsPerRunMax * Self.nanosecondsPerSecond {
             try worker.end(.hung(seconds: Int(Self.secondsPerRunMax)))
         }
         guard let end = try worker.poll() else { return }

@@ -10,14 +10,13 @@ final class WorkerProcess {
     private var lines = LineBuffer()
     private var errorLines = LineBuffer()
     private var lastError = ""
-    /// When the worker last wrote a line.
-    private(set) var lastOutput: UInt64
+    /// The worker's processor time at the first look after its last line and now, and when that last rose.
+    private var sinceOutput: (first: UInt64, last: UInt64, roseAt: UInt64)?
     /// Why this process killed the worker; nil if it did not.
     private var forcedEnding: WorkerEnding?
 
     init(_ order: WorkerOrder) throws(SystemError) {
         assignment = Assignment(order)
-        lastOutput = Clocks.monotonic()
         var output = try Pipe()
         var error = try Pipe()
         let nothing = try File.open("/dev/null", .read)
@@ -58,7 +57,7 @@ final class WorkerProcess {
         for line in errorLines.take(try Self.read(error)) where !line.isEmpty { lastError = line }
         var received: [WorkerLine] = []
         for text in lines.take(try Self.read(output)) {
-            lastOutput = Clocks.monotonic()
+            sinceOutput = nil
             do throws(WorkerLine.Malformed) {
                 let line = try WorkerLine(text)
                 assignment.received(line)
@@ -68,6 +67,17 @@ final class WorkerProcess {
             }
         }
         return received
+    }
+
+    /// Nanoseconds that the worker has computed since its last line, or for which it has not computed at all.
+    /// The time in which other processes have the processors does not count.
+    func silence() -> UInt64 {
+        let now = Clocks.monotonic()
+        let used = (try? ProcessStatistics(pid: child.pid))?.processorNanoseconds ?? 0
+        var seen = sinceOutput ?? (used, used, now)
+        if used > seen.last { (seen.last, seen.roseAt) = (used, now) }
+        sinceOutput = seen
+        return max(seen.last - seen.first, now - seen.roseAt)
     }
 
     private static func read(_ pipe: borrowing Pipe) throws(SystemError) -> [UInt8] {
