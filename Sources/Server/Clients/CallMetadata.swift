@@ -24,7 +24,8 @@ extension HeaderList {
 
     /// The auth token, from gRPC metadata or from a gateway's header field.
     var token: [UInt8]? {
-        guard let value = tokenIndex.map(value(at:)) else { return nil }
+        guard let index = tokenIndex else { return nil }
+        let value = value(at: index)
         return value.starts(with: Self.bearer) ? Array(value.dropFirst(Self.bearer.count)) : value
     }
 

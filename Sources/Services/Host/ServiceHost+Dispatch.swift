@@ -22,7 +22,7 @@ extension ServiceHost {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             try checkRestrictionsAreApplied(for: method)
-            if mayWait, services.auth.waitsForToken(call, methodIndex, message) { return }
+            if mayWait, mayBeBehindToken, services.auth.waitsForToken(call, methodIndex, message) { return }
             if isAuthEnabled { try admit(method, call) }
             if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
@@ -47,7 +47,7 @@ extension ServiceHost {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             try checkRestrictionsAreApplied(for: method)
-            if mayWait, services.auth.waitsForToken(call, methodIndex) { return }
+            if mayWait, mayBeBehindToken, services.auth.waitsForToken(call, methodIndex) { return }
             if isAuthEnabled { try admit(method, call) }
             try services[methodIndex].open(method, call)
         } catch {

@@ -13,6 +13,9 @@ internal import Security
 extension ServiceHost {
     var isAuthEnabled: Bool { node?.state.auth.isEnabled == true }
 
+    /// No token was issued in a cluster whose leader has never had a user, so that leader need not look for one in each call.
+    var mayBeBehindToken: Bool { node?.state.auth.revision != .initial || node?.raft.isLeader != true }
+
     /// Changes whenever the permissions of a user may have changed. Open streams are then checked again.
     struct PermissionsVersion: Hashable {
         var isEnabled = false
