@@ -145,7 +145,7 @@ public enum FastCatches {
         (ChosenMutation("Z335"), 3),
         (ChosenMutation("Z336"), 0),
         (ChosenMutation("Z337"), 86),
-        (ChosenMutation("Z339"), 2),
+        (ChosenMutation("Z339"), 136),
         (ChosenMutation("Z340"), 7188),
         (ChosenMutation("Z342"), 6),
         (ChosenMutation("Z343"), 6),
