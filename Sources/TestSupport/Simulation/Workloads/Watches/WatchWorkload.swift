@@ -322,7 +322,7 @@ final class WatchWorkload: Workload {
             guard let connection = clients[client].connection else { continue }
             takeResponses(connection, isArrival: false)
         }
-        let bound = Self.catchUpNanosecondsMax + 100 * options.paceNanoseconds
+        let bound = Self.catchUpNanosecondsMax + 100 * options.paceNanoseconds + timeOfTurns(until: last)
         let isDelivered = world.run(nanoseconds: bound) {
             clients.allSatisfy { client in client.watches.allSatisfy { $0.next > last } }
         }
@@ -340,6 +340,12 @@ final class WatchWorkload: Workload {
     }
 
     private static let catchUpNanosecondsMax: UInt64 = 20_000_000_000
+
+    /// Twice the expected time of the turns that the missing history needs. A quarter of the turns is delayed, by half the maximum on average.
+    private func timeOfTurns(until last: Int64) -> UInt64 {
+        let missing = clients.flatMap(\.watches).reduce(0) { $0 + max(0, last + 1 - $1.next) }
+        return UInt64(missing) * options.turnNanosecondsMax / 8 * 2 / UInt64(options.limits.historyPerTurn)
+    }
 
     /// Checks W1 to W4 and W6 to W10 for every watch. W5 means that they hold wherever a watch was resumed, and from any revision.
     func check(against reference: ReferenceState) {
