@@ -5,7 +5,7 @@
 package import Holdfast
 internal import Synchronization
 
-/// Stops a program before another process can get what its session holds.
+/// Stops a program, and the processes that it has started, before another process can get what its session holds.
 ///
 ///     last successful renewal ─────────────► a quarter of the TTL is left ───► the session may have expired
 ///     the program runs                       SIGTERM                           SIGKILL
@@ -17,14 +17,20 @@ package struct Supervisor: Sendable {
         case stopped
     }
 
-    private let session: Session
+    package static let defaultGrace = Duration.seconds(10)
+    /// How long children may outlive their program before they get SIGTERM. One that writes its output to a file ends by itself.
+    private static let lingering = Duration.seconds(1)
+
+    private let session: Session?
     private let grace: Duration?
 
-    /// - Parameter grace: the longest time between SIGTERM and SIGKILL. With nil a cancellation kills at once.
-    package init(_ session: Session, grace: Duration?) { (self.session, self.grace) = (session, grace) }
+    /// - Parameters:
+    ///   - session: nil for a program that goes on through an outage.
+    ///   - grace: the longest time between SIGTERM and SIGKILL. With nil it is ``defaultGrace``, and in an outage all that the session has left.
+    package init(_ session: Session?, grace: Duration?) { (self.session, self.grace) = (session, grace) }
 
     /// Whether the session has enough time left to start a program.
-    package var mayStart: Bool { session.remaining > session.timeToLive / 4 }
+    package var mayStart: Bool { session.map { $0.remaining > $0.timeToLive / 4 } ?? true }
 
     /// The error of a command whose program has ``Ending/stopped``.
     package static var interruption: any Error {
@@ -33,7 +39,7 @@ package struct Supervisor: Sendable {
             : HoldfastError(.sessionExpired, .notApplied, "no response from the cluster for too long")
     }
 
-    /// Returns when the program has ended. A cancellation stops it.
+    /// Returns when the program and its children have ended. A cancellation stops them, without a grace period if the resource is lost.
     ///
     /// - Parameter onOutage: is called before the program is stopped for a lack of renewals.
     package func supervise(_ process: some SupervisedProcess, onOutage: @escaping @Sendable () -> Void = {})
@@ -43,14 +49,18 @@ package struct Supervisor: Sendable {
         return try await withThrowingTaskGroup(of: Ending?.self) { group in
             group.addTask {
                 defer { end.report() }
-                return .exited(try await process.exitCode())
+                let code = try await process.exitCode()
+                end.hasExited.store(true, ordering: .releasing)
+                await withoutCancellation { await endChildren(of: process, end) }
+                return .exited(code)
             }
             group.addTask {
-                let isOutage = (try? await wait(untilLeft: session.timeToLive / 4)) != nil
+                let isOutage = (try? await wait(untilLeft: (session?.timeToLive ?? .zero) / 4)) != nil
                 guard !end.hasHappened else { return nil }
-                if isOutage { onOutage() }
-                await stop(process, end)
-                return .stopped
+                let isStopped = !end.hasExited.load(ordering: .acquiring)
+                if isOutage, isStopped { onOutage() }
+                await stop(process, within: grace ?? (isOutage ? nil : Self.defaultGrace), end)
+                return isStopped ? .stopped : nil
             }
             var ending = Ending.stopped
             var wasStopped = false
@@ -62,7 +72,8 @@ package struct Supervisor: Sendable {
         }
     }
 
-    private func stop(_ process: some SupervisedProcess, _ end: End) async {
+    private func stop(_ process: some SupervisedProcess, within grace: Duration?, _ end: End) async {
+        let holding = Holding.current
         await withTaskCancellationHandler {
             process.dismiss()
             await withoutCancellation {
@@ -76,7 +87,26 @@ package struct Supervisor: Sendable {
             }
             kill(process, end)
         } onCancel: {
-            if grace == nil || session.remaining == .zero { kill(process, end) }
+            if holding?.isLost == true { kill(process, end) }
+        }
+    }
+
+    /// The kernel reports the end of a group to no process, so this polls.
+    private func endChildren(of process: some SupervisedProcess, _ end: End) async {
+        let (clock, grace) = (HoldfastClock(), grace ?? Self.defaultGrace)
+        let dismissal = clock.now + min(Self.lingering, grace)
+        var pause = Duration.milliseconds(1)
+        while process.hasChildren {
+            #if Mutations
+                if hasMutation(.childrenOutliveProgram) { return }
+            #endif
+            if end.wasKilled.load(ordering: .acquiring) || clock.now >= dismissal + grace {
+                kill(process, end)
+            } else if clock.now >= dismissal {
+                process.dismiss()
+            }
+            try? await clock.sleep(for: pause)
+            pause = min(pause * 2, .milliseconds(50))
         }
     }
 
@@ -85,18 +115,23 @@ package struct Supervisor: Sendable {
         #if Mutations
             if hasMutation(.supervisorNeverKills) { return }
         #endif
+        end.wasKilled.store(true, ordering: .releasing)
         process.kill()
     }
 
     /// Renewals move the end of this wait.
     private func wait(untilLeft time: Duration) async throws {
+        var remaining: Duration { session?.remaining ?? .seconds(86_400) }
         repeat {
-            try await HoldfastClock().sleep(for: max(session.remaining - time, .zero))
-        } while session.remaining > time
+            try await HoldfastClock().sleep(for: max(remaining - time, .zero))
+        } while remaining > time
     }
 
-    /// The end of the program.
+    /// The end of the program and its children.
     private final class End: Sendable {
+        /// Whether the program itself has ended.
+        let hasExited = Atomic(false)
+        let wasKilled = Atomic(false)
         private let channel = AsyncStream.makeStream(of: Void.self)
         private let isReported = Atomic(false)
 

@@ -49,6 +49,36 @@ extension ServedCommands {
             }
         }
 
+        @Test func `the label of a lock has no arguments, and a lock of etcd with its name is reported`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                try await server.withClient { client in
+                    try await client.withLock("l") { _ in
+                        let long = String(repeating: "a", count: 1_100)
+                        for (flags, label) in [([], " pid \(ThisProcess.id) true"), (["--label", "mine"], "mine")] {
+                            let waiter = Task.detachedOnOwnThread {
+                                await shell.run(["lock", "l"] + flags + ["--", "/bin/true", long])
+                            }
+                            try await eventually {
+                                try await client.lockStatus("l").waiters.last?.label.hasSuffix(label) == true
+                            }
+                            waiter.cancel()
+                            _ = await waiter.result
+                        }
+                    }
+                    try await client.put("l/data", "")
+                    #expect(await shell.run("lock", "l", "--", "true") == .init(code: 0, output: ""))
+                    try await client.withSession { session in
+                        try await session.withKeyLock("l") { _, _ in
+                            let run = try await Task.detachedOnOwnThread { await shell.run("lock", "l", "--", "true") }
+                                .value
+                            #expect(run.code == 0 && run.errors.contains("a client of etcd holds a lock l too"))
+                        }
+                    }
+                }
+            }
+        }
+
         @Test func `what a program writes under a lock is rejected once the lock is lost`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
@@ -108,12 +138,11 @@ extension ServedCommands {
             async throws
         {
             try await TestServer.run { server in
+                let file = "holdfast-test-\(String(SystemRandom.seed(), radix: 36))"
                 let shell = TestShell(endpoint: server.endpoint)
-                let script = "trap 'exit 0' TERM; while :; do sleep 0.05; done"
+                let script = "trap 'exit 0' TERM; touch /tmp/\(file); while :; do sleep 0.05; done"
                 async let run = shell.run(command + ["--ttl", "4s", "--", "sh", "-c", script])
-                try await server.withClient { client in
-                    try await eventually { try await client.get("any").revision.number > 1 }
-                }
+                try await eventually { (try? Directory.open("/tmp").remove(file)) != nil }
                 server.delayResponses(by: .seconds(4))
                 let result = await run
                 #expect(result.code == 1 && result.errors.contains("the program was stopped"))

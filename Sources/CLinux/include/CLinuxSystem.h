@@ -177,7 +177,10 @@ int64_t clinux_read(int descriptor, void *bytes, size_t count);
 // 1 when the child has ended (with its exit code or, if that is -1, its signal), 0 while it runs, -1 on failure.
 int clinux_wait(int32_t pid, int block, int *exit_code, int *signal);
 // Waits until the child has exited, without reaping it: its PID is not reused until clinux_wait is called.
-int clinux_await_end(int32_t pid);
+// With `reaps_others`, other children that exit meanwhile are reaped.
+int clinux_await_end(int32_t pid, int reaps_others);
+// Descendants whose parent ends become children of this process.
+int clinux_adopt_orphans(void);
 int clinux_kill(int32_t pid, int signal);
 // Any I/O event on the descriptor sends SIGKILL to `owner`: a process, a process group if it is negative, or none if it is 0.
 void clinux_kill_on_event(int descriptor, int32_t owner);

@@ -5,17 +5,26 @@ internal import Synchronization
 
 /// A user's program that a command has started. It shares the standard streams.
 final class RunningChild: SupervisedProcess {
-    let pid: Int32
-    private let process: Mutex<ChildProcess>
-    /// Whether signals are sent to the whole process group.
+    /// The file descriptors that this process needs for each program.
+    static let descriptors = 2
+
+    private struct State {
+        let process: ChildProcess
+        /// Nil if the program is not supervised, and once all its processes have ended: their IDs may be reused then.
+        var family: ProcessFamily?
+        var wasDismissed = false
+    }
+
+    private let pid: Int32
+    private let state: Mutex<State>
     private let hasGroup: Bool
+    private let adoptsOrphans: Bool
     private let killOnExit: KillOnExit
-    private let mustLeaveNothing = Atomic(false)
 
     /// - Parameters:
     ///   - command: the program, found as in a shell, and its arguments.
     ///   - additions: environment variables in addition to those of this process.
-    ///   - ownGroup: whether signals should also reach the processes that the program starts. It then cannot read from a terminal.
+    ///   - ownGroup: whether it gets a process group. It then cannot read from a terminal. Without one, only one supervised program may run.
     ///   - input: its standard input, instead of that of this process.
     ///   - isSupervised: whether it relies on something that this process holds. It is then killed if this process ends first, even by SIGKILL.
     init(
@@ -36,13 +45,15 @@ final class RunningChild: SupervisedProcess {
         let streams = ChildProcess.Streams(input: file.map { fileno($0) } ?? 0)
         do throws(SystemError) {
             let killOnExit = try KillOnExit()
+            adoptsOrphans = isSupervised && !ownGroup
+            let adopted = adoptsOrphans ? try ProcessFamily.ofNextChild() : nil
             let process = try ChildProcess(
                 path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
             if isSupervised { killOnExit.apply(to: process.pid, toGroup: ownGroup) }
             self.killOnExit = killOnExit
             pid = process.pid
             hasGroup = ownGroup
-            self.process = Mutex(process)
+            state = Mutex(State(process: process, family: ownGroup ? ProcessFamily(ofLeader: process.pid) : adopted))
         } catch {
             throw CommandError("cannot start \(name): \(error)")
         }
@@ -64,13 +75,28 @@ final class RunningChild: SupervisedProcess {
         return file
     }
 
-    /// Has no effect after the process has ended.
-    func send(_ signal: Signal) { process.withLock { try? $0.send(signal, toGroup: hasGroup) } }
+    /// Sends a signal to the program and its children.
+    func send(_ signal: Signal) {
+        state.withLock { state in
+            if signal == .terminate { state.wasDismissed = true }
+            state.family?.send(signal)
+            // It may have moved to another group, as an interactive shell does.
+            if (try? ProcessStatistics(pid: pid).group) != (hasGroup ? pid : getpgrp()) || state.family == nil {
+                try? state.process.send(signal)
+            }
+        }
+    }
 
-    /// Requests the process to exit. Once it has, the remaining processes of its group are killed.
-    func dismiss() {
-        mustLeaveNothing.store(true, ordering: .releasing)
-        send(.terminate)
+    /// Many programs take a second SIGTERM as the request to skip their clean-up.
+    func dismiss() { if !state.withLock({ $0.wasDismissed }) { send(.terminate) } }
+
+    var hasChildren: Bool {
+        state.withLock { state in
+            if state.family?.isRunning() == true { return true }
+            state.family = nil
+            killOnExit.cancel()
+            return false
+        }
     }
 
     func kill() { send(.kill) }
@@ -96,10 +122,8 @@ final class RunningChild: SupervisedProcess {
     private func waitForEnd() -> Result<ExitCode, SystemError> {
         do throws(SystemError) {
             // The process is reaped under the lock. So its PID is not reused before, and no signal can reach another process.
-            try ChildProcess.awaitEnd(of: pid)
-            if mustLeaveNothing.load(ordering: .acquiring) { send(.kill) }
-            killOnExit.cancel()
-            return .success(try process.withLock { process throws(SystemError) in Self.code(try process.wait()) })
+            try ChildProcess.awaitEnd(of: pid, reapsOthers: adoptsOrphans)
+            return .success(try state.withLock { state throws(SystemError) in Self.code(try state.process.wait()) })
         } catch {
             return .failure(error)
         }

@@ -2,7 +2,7 @@ internal import Holdfast
 internal import LinuxSystem
 internal import Supervision
 
-/// A user's program that a command runs again and again: for a partition, an item or a batch of changes.
+/// A user's program that a command runs while it holds something: once, or for each partition, item or batch of changes.
 struct SupervisedProgram: Sendable {
     static let graceFlag = Flag(
         "grace", .timeLimit, "time between SIGTERM and SIGKILL when the program has to stop (default: 10s)")
@@ -18,13 +18,14 @@ struct SupervisedProgram: Sendable {
 
     let command: [String]
     let timeToLive: Duration
-    private let grace: Duration
+    let grace: Duration?
 
-    init(_ line: ParsedArguments) throws(UsageError) {
-        guard !line.child.isEmpty else { throw line.problem("missing program: put it after --") }
+    /// - Parameter runsOnce: whether it is for ``hold(_:until:in:_:)``, which needs no program.
+    init(_ line: ParsedArguments, runsOnce: Bool = false) throws(UsageError) {
+        guard runsOnce || !line.child.isEmpty else { throw line.problem("missing program: put it after --") }
         command = line.child
         timeToLive = try line.value(of: Self.timeToLiveFlag) ?? .seconds(10)
-        grace = try line.value(of: Self.graceFlag) ?? .seconds(10)
+        grace = try line.value(of: Self.graceFlag) ?? (runsOnce ? nil : Supervisor.defaultGrace)
     }
 
     /// Runs a command that supervises this program until a signal arrives. It ends with the exit code of a program that has failed.
@@ -61,7 +62,7 @@ struct SupervisedProgram: Sendable {
 
 extension CommandContext {
     /// Runs `body` with a client for a command that runs for a long time. Its warnings go to standard error.
-    fileprivate func withLoggingClient(_ body: (HoldfastClient) async throws -> Void) async throws {
+    func withLoggingClient<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
         var configuration = try options.configuration
         configuration.hooks.log = { entry in
             guard entry.level == .warning else { return }
@@ -69,6 +70,6 @@ extension CommandContext {
                 ([entry.message] + entry.fields.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }).joined(
                     separator: "; "))
         }
-        try await HoldfastClient.connected(with: configuration, body)
+        return try await HoldfastClient.connected(with: configuration, body)
     }
 }

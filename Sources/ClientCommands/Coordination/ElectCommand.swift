@@ -16,7 +16,7 @@ struct ElectCommand: ClientCommand {
             The program's environment has HOLDFAST_ELECTION_NAME, HOLDFAST_ELECTION_TOKEN, HOLDFAST_FENCE and HOLDFAST_ENDPOINTS. It is stopped
             before another process can lead: see `holdfast help lock`. `etcdctl elect` takes part in the same elections.
             """,
-        flags: [isObserver, isListener, LockCommand.timeToLive],
+        flags: [isObserver, isListener, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
         examples: [
             .init(
                 "elect scheduler 10.0.0.7:8080 -- ./scheduler",
@@ -29,18 +29,16 @@ struct ElectCommand: ClientCommand {
     /// The value to announce as leader; nil for observing only.
     let value: Value?
     let isListener: Bool
-    let timeToLive: Duration
-    let child: [String]
+    let program: SupervisedProgram
 
     init(_ line: ParsedArguments) throws(UsageError) {
         election = Key(try line.bytes(0))
         guard !election.bytes.isEmpty else { throw line.problem("ELECTION is empty") }
-        timeToLive = try line.value(of: LockCommand.timeToLive) ?? .seconds(10)
-        child = line.child
+        program = try SupervisedProgram(line, runsOnce: true)
         isListener = try line.has(Self.isListener)
         let isObserver = try line.has(Self.isObserver)
         if isListener || isObserver {
-            guard line.words.count == 1, child.isEmpty else {
+            guard line.words.count == 1, line.child.isEmpty else {
                 throw line.problem("--\(isListener ? "listen" : "observe") cannot be used with VALUE or a program")
             }
             value = nil
@@ -56,26 +54,18 @@ struct ElectCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         guard let value else { return try await observe(context) }
-        do {
-            return try await context.interruption.cancelling {
-                try await context.withClient { client in
-                    try await client.withSession(timeToLive: timeToLive) { session in
-                        try await session.withLeadership(of: election, announcing: value) {
-                            try await work($0, session, context)
-                        }
-                    }
-                }
+        return try await program.hold("leadership of \(election)", in: context) { attempt in
+            try await attempt.session.withLeadership(of: election, announcing: value) {
+                try await work($0, attempt, context)
             }
-        } catch let error as HoldfastError where error.code == .sessionExpired {
-            throw CommandError(
-                "lost leadership of \(election)\(child.isEmpty ? "" : "; the program was stopped"): \(error.message)")
         }
     }
 
-    private func work(_ leadership: Leadership, _ session: Session, _ context: CommandContext) async throws -> ExitCode
-    {
-        let token = leadership.token
-        if child.isEmpty {
+    private func work(
+        _ leadership: Leadership, _ attempt: SupervisedProgram.Attempt, _ context: CommandContext
+    ) async throws -> ExitCode {
+        let (token, session) = (leadership.token, attempt.session)
+        if program.command.isEmpty {
             if context.dialect == .etcdctl {
                 try await context.showKey(leadership.key, session)
             } else {
@@ -94,7 +84,7 @@ struct ElectCommand: ClientCommand {
             "HOLDFAST_ELECTION_TOKEN": "\(token.number)",
             CommandContext.fenceVariable: context.fenceText(adding: token),
         ]
-        return try await LockedProcessRunner(session: session, command: child, variables: variables, context: context)()
+        return try await attempt.run(variables: variables)
     }
 
     private func observe(_ context: CommandContext) async throws -> ExitCode {

@@ -1,15 +1,15 @@
 internal import EtcdAPI
 internal import Holdfast
 internal import JSON
+internal import LinuxSystem
 
 /// `lock`: holds a lock while a program runs.
 struct LockCommand: ClientCommand {
     private static let isShared = Flag("shared", "share the lock with others that use --shared")
     private static let permits = Flag(
         "permits", .number(in: 1...Int(UInt32.max)), "use the lock as a semaphore with N permits")
-    static let timeToLive = Flag(
-        "ttl", .durationOrSeconds,
-        "time after which a process that cannot reach the cluster loses the lock or the leadership (default: 10s)")
+    private static let label = Flag(
+        "label", .text("TEXT"), "what --who shows for this process (default: host, process ID and the program's name)")
     private static let timeLimit = Flag(
         "wait", .timeLimit, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
     private static let isCompatible = Flag(
@@ -30,9 +30,13 @@ struct LockCommand: ClientCommand {
             Without a program, prints the token and holds the lock until Ctrl-C. Put -- before a program that has flags.
             The exit code is the program's, or 75 if --wait ended without the lock. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
             It is killed before another process can get the lock, and the exit code is then 1.
+            The lock is released when the program's whole process group has ended. Processes that outlive the program get SIGTERM after a second.
             `etcdctl lock NAME` takes a different lock, without fencing tokens. --etcd uses that one, and sets ETCD_LOCK_KEY and ETCD_LOCK_REV.
             """,
-        flags: [isShared, permits, timeToLive, timeLimit, isCompatible, showsHolders],
+        flags: [
+            isShared, permits, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag, timeLimit, label,
+            isCompatible, showsHolders,
+        ],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
             .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
@@ -42,16 +46,16 @@ struct LockCommand: ClientCommand {
     ) { line throws(UsageError) in
         let command = try LockCommand(line)
         guard try line.has(showsHolders) else { return command }
-        guard command.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }
+        guard line.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }
         return LockHoldersCommand(name: command.name)
     }
 
     let name: String
     let mode: LockMode
-    let timeToLive: Duration
+    let label: String
     let timeLimit: Duration?
     let isCompatible: Bool
-    let child: [String]
+    let program: SupervisedProgram
 
     init(_ line: ParsedArguments) throws(UsageError) {
         try line.reject([Self.isShared, Self.permits, Self.isCompatible])
@@ -63,23 +67,21 @@ struct LockCommand: ClientCommand {
             } else {
                 try line.has(Self.isShared) ? .shared : .exclusive
             }
-        timeToLive = try line.value(of: Self.timeToLive) ?? .seconds(10)
+        try line.reject([Self.label, Self.isCompatible])
+        // Not the arguments, which may contain passwords.
+        let programName = line.child.first?.split(separator: "/").last.map { " \($0)" } ?? ""
+        label = try line.value(of: Self.label) ?? "\(ThisProcess.hostName) pid \(ThisProcess.id)\(programName)"
         timeLimit = try line.value(of: Self.timeLimit)
         isCompatible = try line.has(Self.isCompatible)
-        child = line.child
+        program = try SupervisedProgram(line, runsOnce: true)
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
+        let deadline = timeLimit.map { HoldfastClock().now + $0 }
         do {
-            return try await context.interruption.cancelling {
-                try await context.withClient { client in
-                    try await client.withSession(timeToLive: timeToLive) { session in
-                        try await hold(in: session, context)
-                    }
-                }
+            return try await program.hold("lock \(name)", until: deadline, in: context) { attempt in
+                try await acquire(attempt, within: deadline.map { max($0 - .now, .milliseconds(100)) }, context)
             }
-        } catch let error as HoldfastError where error.code == .sessionExpired {
-            throw CommandError("lost lock \(name)\(child.isEmpty ? "" : "; the program was stopped"): \(error.message)")
         } catch let error as HoldfastError where error.code == .timedOut && timeLimit != nil {
             throw busy
         }
@@ -87,31 +89,39 @@ struct LockCommand: ClientCommand {
 
     private var busy: CommandError { CommandError("lock \(name) is held by another process", code: .busy) }
 
-    private func hold(in session: Session, _ context: CommandContext) async throws -> ExitCode {
+    private func acquire(
+        _ attempt: SupervisedProgram.Attempt, within time: Duration?, _ context: CommandContext
+    ) async throws -> ExitCode {
+        let session = attempt.session
         if isCompatible || context.dialect == .etcdctl {
             // etcd's lock service cannot try without waiting, so `--wait 0s` waits for 100 ms.
-            return try await session.withKeyLock(name, waitAtMost: timeLimit.map { max($0, .milliseconds(100)) }) {
-                try await work($0, key: $1, session, context)
+            return try await session.withKeyLock(name, waitAtMost: time) {
+                try await work($0, key: $1, attempt, context)
             }
         }
-        let label = child.joined(separator: " ")
         guard timeLimit != .zero else {
             let code = try await session.tryLock(name, mode, label: label) {
-                try await work($0, key: nil, session, context)
+                try await work($0, key: nil, attempt, context)
             }
             guard let code else { throw busy }
             return code
         }
-        return try await session.withLock(name, mode, waitAtMost: timeLimit, label: label) {
-            try await work($0, key: nil, session, context)
+        return try await session.withLock(name, mode, waitAtMost: time, label: label) {
+            try await work($0, key: nil, attempt, context)
         }
     }
 
     /// - Parameter key: the key that shows etcd's clients who holds the lock.
     private func work(
-        _ lock: HeldLock, key: Key?, _ session: Session, _ context: CommandContext
+        _ lock: HeldLock, key: Key?, _ attempt: SupervisedProgram.Attempt, _ context: CommandContext
     ) async throws -> ExitCode {
-        if child.isEmpty {
+        let session = attempt.session
+        if await session.client.isHeldByEtcdClientToo(lock) {
+            context.note(
+                "warning: a client of etcd holds a lock \(name) too. The two do not exclude each other: use --etcd to wait for it."
+            )
+        }
+        if program.command.isEmpty {
             if let key, context.dialect == .etcdctl {
                 try await context.showKey(key, session)
             } else {
@@ -129,7 +139,7 @@ struct LockCommand: ClientCommand {
             CommandContext.fenceVariable: context.fenceText(adding: lock.token),
         ]
         if let key { variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(lock.token.number)"]) { $1 } }
-        return try await LockedProcessRunner(session: session, command: child, variables: variables, context: context)()
+        return try await attempt.run(variables: variables)
     }
 }
 

@@ -4,6 +4,8 @@ internal import JSON
 /// `service`: the addresses of running programs, as the keys `services/NAME/ADDRESS`.
 enum ServiceCommands {
     private static let metadata = Flag("metadata", .text("TEXT"), "the value of the key, such as a version")
+    private static let keepsRunning = Flag(
+        "keep-running", "never stop the program: write the key again after an outage, or when it is deleted")
 
     static let group = CommandEntry(
         group: "service", "register the address of a program while it runs",
@@ -14,15 +16,16 @@ enum ServiceCommands {
                 details: """
                     The key is deleted when the program ends, and after --ttl if this process fails. The exit code is the program's. Without a program, the key stays
                     until Ctrl-C. If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before the key can expire; the
-                    exit code is then 1. Clients find the addresses with `holdfast service list`, or follow them with `holdfast watch services/NAME/ --prefix`.
+                    exit code is then 1. It is also killed when the key is deleted. Use --keep-running for a server that does not depend on its key.
+                    Clients find the addresses with `holdfast service list`, or follow them with `holdfast watch services/NAME/ --prefix`.
                     """,
-                flags: [metadata, SupervisedProgram.timeToLiveFlag],
+                flags: [metadata, keepsRunning, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
                 examples: [.init("service register web 10.0.0.7:8080 -- ./server", "listed as long as the server runs")]
             ) { line throws(UsageError) in
                 guard !line.words[1].isEmpty else { throw line.problem("ADDRESS is empty") }
                 return ServiceRegisterCommand(
                     key: Key(try folder(line) + line.words[1]), value: Value(try line.value(of: metadata) ?? ""),
-                    timeToLive: try line.value(of: SupervisedProgram.timeToLiveFlag) ?? .seconds(10), child: line.child)
+                    keepsRunning: try line.has(keepsRunning), program: try SupervisedProgram(line, runsOnce: true))
             },
             CommandEntry(
                 "list", ["NAME"], "print the addresses of a service",
@@ -31,8 +34,11 @@ enum ServiceCommands {
                 line throws(UsageError) in
                 let folder = Key(try folder(line))
                 return NamesCommand("addresses") { client in
-                    try await client.list(.prefix(folder), withValues: false).content.map {
-                        String(decoding: $0.key.bytes.dropFirst(folder.bytes.count), as: UTF8.self)
+                    try await client.list(.prefix(folder), withValues: false).content.compactMap { found in
+                        let address = String(decoding: found.key.bytes.dropFirst(folder.bytes.count), as: UTF8.self)
+                        // Such a key is a candidate of an election with this name.
+                        return address.split(separator: "/").last.map(String.init) == found.lease?.description
+                            ? nil : address
                     }
                 }
             },
@@ -49,26 +55,21 @@ enum ServiceCommands {
 private struct ServiceRegisterCommand: ClientCommand {
     let key: Key
     let value: Value
-    let timeToLive: Duration
-    let child: [String]
+    let keepsRunning: Bool
+    let program: SupervisedProgram
 
     var formats: [OutputFormat] { [.simple] }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        do {
-            return try await context.withClient { client in
-                try await context.interruption.cancelling {
-                    try await client.withSession(timeToLive: timeToLive) { session in
-                        try await client.put(key, value, lease: session.lease)
-                        return try await LockedProcessRunner(
-                            session: session, command: child, variables: [:], context: context)()
-                    }
-                }
+        guard keepsRunning else {
+            return try await program.hold("the registration", in: context) { attempt in
+                try await attempt.session.withKey(key, as: value) { try await attempt.run(variables: [:]) }
             }
-        } catch let error as HoldfastError {
-            guard error.code == .sessionExpired else { throw error }
-            throw CommandError(
-                "lost the registration\(child.isEmpty ? "" : "; the program was stopped"): \(error.message)")
+        }
+        return try await context.withLoggingClient { client in
+            try await client.withRegistration(of: key, as: value, timeToLive: program.timeToLive) {
+                try await program.runOnce(in: nil, context, variables: [:])
+            }
         }
     }
 }

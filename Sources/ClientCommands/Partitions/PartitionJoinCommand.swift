@@ -1,4 +1,6 @@
 internal import Holdfast
+internal import LinuxSystem
+internal import Synchronization
 
 /// `partition join`: runs a program for each partition that this member gets.
 struct PartitionJoinCommand: ClientCommand {
@@ -19,6 +21,7 @@ struct PartitionJoinCommand: ClientCommand {
             When a partition has to move, its program gets SIGTERM, and the next owner starts after it has ended. If the cluster does not respond for three quarters
             of --ttl, all programs get SIGTERM, and are killed before others can get their partitions; the member joins again when the cluster is back.
             A program that exits with 0 is not started again while the partition stays. Any other code ends this command, with that code.
+            Each running program needs two of this command's open files (ulimit -n).
             """,
         flags: [zone, weight, metadata, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
         examples: [
@@ -41,19 +44,12 @@ struct PartitionJoinCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await program.serve(in: context) { client in
-            try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
-                while try await !work(in: client.partitions(of: group), session, context) {
-                    context.note("waiting until the other member with the name \(member.name) has left")
-                }
-            }
-        }
-    }
-
-    /// Returns false if the name is taken. After a crash the old session can last longer than its TTL, because a new leader extends leases.
-    private func work(in group: PartitionGroup, _ session: Session, _ context: CommandContext) async throws -> Bool {
-        do {
-            try await session.withPartitions(of: group, as: member) { partition in
+        let slots = ProgramSlots()
+        return try await program.serve(in: context) { client in
+            let group = client.partitions(of: group)
+            try await group.joinWithSessions(as: member, timeToLive: program.timeToLive) { partition, session in
+                guard try slots.take() else { throw slots.shortage(partitions: try await group.table().count) }
+                defer { slots.release() }
                 let variables = [
                     "HOLDFAST_PARTITION": "\(partition.number)",
                     "HOLDFAST_PARTITION_EPOCH": "\(partition.token.number)",
@@ -61,10 +57,34 @@ struct PartitionJoinCommand: ClientCommand {
                 ]
                 try await program.run(in: session, context, variables: variables)
             }
-            return true
-        } catch let error as HoldfastError {
-            guard error.code == .taken else { throw error }
-            return false
         }
+    }
+}
+
+/// Counts the running programs against the limit on open files.
+private final class ProgramSlots: Sendable {
+    /// For connections, and for the programs that are being started: one on each thread.
+    private let reserve = 48 + 4 * ThisProcess.processorCount
+    private let running = Mutex(0)
+
+    private func descriptors(for programs: Int) -> UInt64 { UInt64(reserve + programs * RunningChild.descriptors) }
+
+    /// Raises the limit only as far as necessary, because the programs inherit it.
+    func take() throws -> Bool {
+        try running.withLock { running in
+            let needed = descriptors(for: running + 1)
+            guard try ThisProcess.raiseDescriptorLimit(to: needed) >= needed else { return false }
+            running += 1
+            return true
+        }
+    }
+
+    func release() { running.withLock { $0 -= 1 } }
+
+    func shortage(partitions: Int) -> CommandError {
+        CommandError(
+            "the limit on open files is too low for the programs of this member's partitions. "
+                + "All \(partitions) need `ulimit -n \(descriptors(for: partitions))`: raise it, or start more members."
+        )
     }
 }

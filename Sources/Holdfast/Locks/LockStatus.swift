@@ -40,6 +40,15 @@ extension HoldfastClient {
         return LockStatus(holders: requests(held: true), waiters: requests(held: false))
     }
 
+    /// Whether a lock of etcd's clients has the name of this fenced lock. False if that cannot be read.
+    package func isHeldByEtcdClientToo(_ lock: HeldLock) async -> Bool {
+        guard lock.token.resource.hasPrefix("held/") else { return false }
+        // The keys of such a lock are named after their leases, in hexadecimal digits.
+        let digits = KeyRange.range(Key("\(lock.name)/0")..<Key("\(lock.name)/g"))
+        let keys = (try? await list(digits, limit: 1_000, withValues: false).content) ?? []
+        return keys.contains { found in found.lease.map { Key("\(lock.name)/\($0)") } == found.key }
+    }
+
     private func statusOfKeyLock(_ name: String) async throws(HoldfastError) -> LockStatus {
         let queue = try await ElectionCandidate.queue(of: Key(name), limit: 1_000, self).compactMap { entry in
             entry.lease.map { LockRequest(label: entry.value.description, lease: $0, token: entry.created.number) }

@@ -18,7 +18,23 @@ extension Session {
         of group: PartitionGroup, as owner: PartitionMember,
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
-        let member = try await join(joining(group, owner), group)
+        try await self.work(in: group, as: try await join(joining(group, owner), group), work)
+    }
+
+    /// After a crash the old session can last longer than its TTL, because a new leader extends leases.
+    fileprivate func joinUnlessTaken(_ group: PartitionGroup, as owner: PartitionMember) async throws -> Int64? {
+        do {
+            return try await join(joining(group, owner), group)
+        } catch let error as HoldfastError {
+            guard error.code == .taken else { throw error }
+            client.configuration.log(.warning, "waiting until the other member with the name \(owner.name) has left")
+            return nil
+        }
+    }
+
+    fileprivate func work(
+        in group: PartitionGroup, as member: Int64, _ work: @escaping @Sendable (Partition) async throws -> Void
+    ) async throws {
         do {
             var shift = PartitionWorker(group: group, member: member, client: client, work: work)
             try await shift.run()
@@ -76,5 +92,30 @@ extension Session {
         request.member = member
         request.leave = true
         await giveUp(.partitionsRelease, request, respondedBy: PartitionsResponse.self)
+    }
+}
+
+extension PartitionGroup {
+    /// Works on every partition that this member gets, until the task is cancelled or `work` throws. It joins again after each lost session,
+    /// also through outages, and waits while another member has the name.
+    ///
+    /// See ``Session/withPartitions(of:as:_:)`` for when `work` runs.
+    public func join(
+        as member: PartitionMember, timeToLive: Duration = .seconds(10),
+        _ work: @escaping @Sendable (Partition) async throws -> Void
+    ) async throws {
+        try await joinWithSessions(as: member, timeToLive: timeToLive) { partition, _ in try await work(partition) }
+    }
+
+    /// The same for work that needs the session.
+    package func joinWithSessions(
+        as member: PartitionMember, timeToLive: Duration,
+        _ work: @escaping @Sendable (Partition, Session) async throws -> Void
+    ) async throws {
+        try await client.withRenewedSessions(timeToLive: timeToLive) { session in
+            var number: Int64?
+            while number == nil { number = try await session.joinUnlessTaken(self, as: member) }
+            if let number { try await session.work(in: self, as: number) { try await work($0, session) } }
+        }
     }
 }

@@ -2,6 +2,8 @@
     internal import Mutations
 #endif
 
+internal import Synchronization
+
 extension HoldfastClient {
     /// Runs `body` in the caller's isolation, and cancels it when `loss` returns an error. That error is then the result.
     ///
@@ -11,15 +13,18 @@ extension HoldfastClient {
         isolation: isolated (any Actor)? = #isolation
     ) async -> Result<Success, any Error> {
         await withoutActuallyEscaping(body) { body in
-            let (work, actor) = (CallerWork(body), isolation)
+            let (work, actor, holding) = (CallerWork(body), isolation, Holding())
             let lost = await withTaskGroup(of: (isBody: Bool, loss: HoldfastError?).self) { group in
                 group.addTask {
-                    await work.run(on: actor)
+                    await Holding.$current.withValue(holding) { await work.run(on: actor) }
                     return (true, nil)
                 }
                 group.addTask { (false, await loss()) }
                 defer { group.cancelAll() }
-                for await ended in group where ended.isBody || ended.loss != nil { return ended.loss }
+                for await ended in group where ended.isBody || ended.loss != nil {
+                    if ended.loss != nil { holding.lose() }
+                    return ended.loss
+                }
                 return nil as HoldfastError?
             }
             return lost.map { .failure($0) } ?? work.result
@@ -56,6 +61,19 @@ extension HoldfastClient {
         }
         return nil
     }
+}
+
+/// Shows cancelled code whether it may take its time, or another client may have its resource already.
+package final class Holding: Sendable {
+    @TaskLocal package static var current: Holding?
+
+    private let outer = Holding.current
+    private let wasLost = Atomic(false)
+
+    /// Whether this resource or that of an enclosing scope is lost.
+    package var isLost: Bool { wasLost.load(ordering: .acquiring) || outer?.isLost == true }
+
+    fileprivate func lose() { wasLost.store(true, ordering: .releasing) }
 }
 
 /// A closure of the caller that runs in a child task, and its result.

@@ -65,8 +65,10 @@ public final class ChildProcess {
     }
 
     /// Waits on any thread until a child has ended, without reaping it. Only the owner reaps it, so the owner can still send signals until then.
-    public static func awaitEnd(of pid: Int32) throws(SystemError) {
-        _ = try Syscall.perform("waitid", on: "\(pid)") { clinux_await_end(pid) }
+    ///
+    /// - Parameter reapsOthers: for a process with one child of its own, and orphans that it has adopted.
+    public static func awaitEnd(of pid: Int32, reapsOthers: Bool = false) throws(SystemError) {
+        _ = try Syscall.perform("waitid", on: "\(pid)") { clinux_await_end(pid, reapsOthers ? 1 : 0) }
     }
 
     private func wait(blocking: Bool) throws(SystemError) -> Ending? {

@@ -4,6 +4,8 @@ internal import CLinux
 public struct ProcessStatistics: Hashable, Sendable {
     /// R running, S sleeping, D waiting for a disk, T stopped, Z zombie.
     public var state: Character
+    public var parent: Int32
+    public var group: Int32
     public var userNanoseconds: UInt64
     public var systemNanoseconds: UInt64
     public var residentBytes: Int
@@ -12,6 +14,9 @@ public struct ProcessStatistics: Hashable, Sendable {
     public var startedAt: UInt64
 
     public var processorNanoseconds: UInt64 { userNanoseconds + systemNanoseconds }
+
+    /// False for a zombie. A process whose first thread has ended has that state too, while its other threads run.
+    public var isRunning: Bool { (state != "Z" && state != "X") || threads > 1 }
 
     public init(pid: Int32) throws(SystemError) {
         let path = "/proc/\(pid)/stat"
@@ -23,10 +28,11 @@ public struct ProcessStatistics: Hashable, Sendable {
     }
 
     private init(
-        state: Character, userNanoseconds: UInt64, systemNanoseconds: UInt64, residentBytes: Int, threads: Int,
+        state: Character, parent: Int32, group: Int32, userNanoseconds: UInt64, systemNanoseconds: UInt64,
+        residentBytes: Int, threads: Int,
         startedAt: UInt64
     ) {
-        self.state = state
+        (self.state, self.parent, self.group) = (state, parent, group)
         self.userNanoseconds = userNanoseconds
         self.systemNanoseconds = systemNanoseconds
         self.residentBytes = residentBytes
@@ -42,10 +48,11 @@ public struct ProcessStatistics: Hashable, Sendable {
         // proc(5) counts from 1 and the name is field 2, so field n is here at n - 3.
         guard fields.count > 21, let state = fields[0].first, let user = UInt64(fields[11]),
             let system = UInt64(fields[12]), let threads = Int(fields[17]), let start = UInt64(fields[19]),
-            let pages = Int(fields[21])
+            let pages = Int(fields[21]), let parent = Int32(fields[1]), let group = Int32(fields[2])
         else { return nil }
         return ProcessStatistics(
-            state: state, userNanoseconds: user &* tick, systemNanoseconds: system &* tick,
+            state: state, parent: parent, group: group, userNanoseconds: user &* tick,
+            systemNanoseconds: system &* tick,
             residentBytes: pages &* Int(clinux_page_size()), threads: threads, startedAt: start &* tick)
     }
 }

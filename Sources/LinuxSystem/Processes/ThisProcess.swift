@@ -39,13 +39,14 @@ public enum ThisProcess {
         clinux_signal_on_parent_death(Signal.kill.rawValue) == 0 && clinux_parent_pid() == parent
     }
 
-    /// Raises the limit on open descriptors as far as possible without privileges, and returns it.
-    public static func raiseDescriptorLimit() throws(SystemError) -> UInt64 {
+    /// Raises the limit on open descriptors, at most as far as is possible without privileges, and returns it.
+    public static func raiseDescriptorLimit(to wanted: UInt64 = .max) throws(SystemError) -> UInt64 {
         var soft: UInt64 = 0
         var hard: UInt64 = 0
         _ = try Syscall.perform("getrlimit") { clinux_descriptor_limit(&soft, &hard) }
-        guard soft < hard else { return soft }
-        _ = try Syscall.perform("setrlimit") { clinux_set_descriptor_limit(hard) }
-        return hard
+        let limit = min(hard, wanted)
+        guard soft < limit else { return soft }
+        _ = try Syscall.perform("setrlimit") { clinux_set_descriptor_limit(limit) }
+        return limit
     }
 }

@@ -170,6 +170,7 @@ extension Mutation {
         case .deletedFeedKeepsPosition: "a deleted change feed keeps its position"
         case .endsSpanOfFailedCallTwice: "the trace span of a failed call is ended twice"
         case .slowBackupLeavesThreads: "a member that stops during a slow backup leaves its backup threads waiting"
+        case .childrenOutliveProgram: "a lock is released while children of its program still run"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

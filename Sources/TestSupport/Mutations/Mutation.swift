@@ -195,6 +195,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case deletedFeedKeepsPosition = 343
     case endsSpanOfFailedCallTwice = 344
     case slowBackupLeavesThreads = 345
+    case childrenOutliveProgram = 346
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

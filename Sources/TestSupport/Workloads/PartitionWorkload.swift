@@ -98,6 +98,9 @@ package final class PartitionWorkload: Workload {
     private func takeShifts(_ worker: Worker) async throws {
         // Some members stay all the time.
         let shiftMax: Duration = [.seconds(1), .seconds(10), .seconds(1_000)][worker.draw(below: 3)]
+        if shiftMax > .seconds(100), worker.name.utf8.last?.isMultiple(of: 2) == true {
+            return try await worker.keep("a member of a group") { try await stay(worker) }
+        }
         while true {
             do {
                 try await worker.runShift(upTo: shiftMax) { try await self.join(worker) }
@@ -108,6 +111,14 @@ package final class PartitionWorkload: Workload {
             // A member that joins makes the others look at their partitions again, which would hide one that has no work.
             while worker.host.isStopping, await hasOwners(worker.client) { try await worker.pause(upTo: .seconds(4)) }
         }
+    }
+
+    private func stay(_ worker: Worker) async throws {
+        try await worker.client.partitions(of: "group")
+            .joinWithSessions(as: PartitionMember(worker.name), timeToLive: worker.timeToLive) {
+                [holders] partition, session in
+                try await holders.hold("partition-\(partition.number)", partition.token, in: session, worker)
+            }
     }
 
     private func hasOwners(_ client: HoldfastClient) async -> Bool {

@@ -1,7 +1,7 @@
 package import Holdfast
 internal import Supervision
 
-/// Runs programs under a lock, as `holdfast lock` and `queue work` do. Some exit with code 0 at SIGTERM, and some ignore it.
+/// Runs programs under a lock, as `holdfast lock` and `queue work` do. Some exit with code 0 at SIGTERM, and some ignore it. So do their children.
 package final class ProgramWorkload: Workload {
     package static let survivesRecovery = true
     private let host: any WorkloadHost
@@ -28,6 +28,10 @@ package final class ProgramWorkload: Workload {
         let ending = try await supervisor.supervise(program)
         if ending == .exited(0), !program.hasDoneItsWork {
             host.violate(.goesOn, "a program of \(worker.name) was stopped, and counts as a success")
+        }
+        if program.hasChildren {
+            host.violate(
+                .oneHolder, "a child of the program with token \(token.number) runs after the lock is released")
         }
         // A command that is paused cannot stop its program, as the manual says.
         if host.pausesOfCaller == pauses, case let later = latest.value, later > token.number {

@@ -1,21 +1,37 @@
 internal import Holdfast
 internal import Supervision
 
-/// Stands in for a child process, which a simulation does not have.
+/// Stands in for a child process, which a simulation does not have. It may have started another that outlives it.
 final class SimulatedProgram: SupervisedProcess {
     private enum Signal { case terminate, kill }
 
     private let worker: Worker
     private let signals = AsyncStream.makeStream(of: Signal.self)
     private let isDone = Guarded(false)
+    /// When its child ends.
+    private let childEnd: Guarded<Duration>
+    private let childIgnoresTerminate: Bool
 
-    init(_ worker: Worker) { self.worker = worker }
+    init(_ worker: Worker) {
+        (self.worker, childIgnoresTerminate) = (worker, worker.draw(below: 2) == 0)
+        childEnd = Guarded(worker.host.now + .seconds(worker.pick([0, 0, 5, 1_000])))
+    }
 
     var hasDoneItsWork: Bool { isDone.value }
 
-    func dismiss() { signals.continuation.yield(.terminate) }
+    var hasChildren: Bool { worker.host.now < childEnd.value }
 
-    func kill() { signals.continuation.yield(.kill) }
+    func dismiss() {
+        if !childIgnoresTerminate {
+            childEnd.change { [end = worker.host.now + .milliseconds(300)] in $0 = min($0, end) }
+        }
+        signals.continuation.yield(.terminate)
+    }
+
+    func kill() {
+        childEnd.change { $0 = .zero }
+        signals.continuation.yield(.kill)
+    }
 
     func exitCode() async -> Int32 {
         let ignoresTerminate = worker.draw(below: 2) == 0

@@ -210,9 +210,9 @@ def test_killed_commands(lab):
         finally:
             program.kill()
         expect(f"SIGKILL to `{words}` ends its program", program.process.returncode, -signal.SIGKILL)
-    holdfast(cluster, "lock", "daemon", "--", "sh", "-c", "(until [ -e ended ]; do sleep 0.1; done; echo done > daemon) >/dev/null 2>&1 &")
+    holdfast(cluster, "lock", "daemon", "--", "sh", "-c", "setsid sh -c 'until [ -e ended ]; do sleep 0.1; done; echo done > daemon' >/dev/null 2>&1 &")
     run("touch", "ended")
-    wait_until("what a program has left in the background goes on after a normal end", lambda: lines("daemon"))
+    wait_until("a daemon that has left the process group goes on", lambda: lines("daemon"))
 
 
 def check_takeover(lab, first, second, seed):

@@ -1,0 +1,163 @@
+"""How the commands that run a program end it, with real processes."""
+
+import fcntl
+import json
+import signal
+import sys
+from pathlib import Path
+
+from harness import Lab, attempt, expect, run, wait_until
+from harness.cluster import Member
+
+COMMANDS = [
+    "lock job",
+    "elect boss one",
+    "service register web one",
+    "queue work jobs",
+    "feed follow search none",
+    "partition join work one",
+]
+# Runs its arguments at a terminal, and writes their process ID to the file `pid`.
+AT_TERMINAL = """
+import os, pty, sys
+pid, terminal = pty.fork()
+if pid == 0:
+    os.execv(sys.argv[1], sys.argv[1:])
+open("pid", "w").write(str(pid))
+os.waitpid(pid, 0)
+"""
+
+
+def command(member: Member, words: str, *program: str) -> list[str]:
+    return [
+        member.cluster.lab.holdfast,
+        *words.split(),
+        "--endpoints",
+        member.endpoint,
+        "--timeout",
+        "60s",
+        *(["--", *program] if program else []),
+    ]
+
+
+def is_locked(path: str) -> bool:
+    with open(path, "a", encoding="utf-8") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+    return False
+
+
+def leaving_child(name: str, then: str) -> list[str]:
+    """A wrapper whose child ignores SIGTERM. The child locks a file while it runs."""
+    return [
+        "sh",
+        "-c",
+        f"(trap '' TERM; exec flock {name} sh -c 'touch {name}.runs; exec sleep 600') & "
+        f"until [ -e {name}.runs ]; do sleep 0.05; done; {then}",
+    ]
+
+
+def test_children_end_first(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 1"))
+    run(*command(member, "queue put jobs item"))
+    for words in COMMANDS:
+        for ending, then in [("SIGTERM", "wait"), ("its own end", "exit 3")]:
+            name = f"{words.split()[0]}-{then[0]}"
+            limit = " --limit 1" if words.startswith("queue") else ""
+            holder = lab.start(name, *command(member, f"{words}{limit} --grace 200ms", *leaving_child(name, then)))
+            wait_until("the child runs", Path(f"{name}.runs").exists)
+            if ending == "SIGTERM":
+                holder.send_signal(signal.SIGTERM)
+            holder.exit_code()
+            expect(f"after {ending}, `{words}` has left no child", not is_locked(name))
+
+
+def test_children_at_terminal(lab: Lab) -> None:
+    member = lab.member().start()
+    # Without SIGHUP, with which the terminal would end the child.
+    holder = lab.start(
+        "terminal",
+        sys.executable,
+        "-c",
+        AT_TERMINAL,
+        *command(member, "lock job --grace 200ms", "nohup", *leaving_child("child", "wait")),
+    )
+    wait_until("the child runs", Path("child.runs").exists)
+    run("kill", wait_until("the command has started", Path("pid").read_text))
+    expect(
+        "at a terminal the next holder runs after the child",
+        attempt(*command(member, "lock job", "flock", "-n", "child", "true")).returncode,
+        0,
+    )
+    holder.exit_code()
+
+
+def test_registration(lab: Lab) -> None:
+    member = lab.member().start()
+
+    def addresses() -> list[str]:
+        return attempt(*command(member, "service list web")).stdout.split()
+
+    strict = lab.start("strict", *command(member, "service register web one", "sleep", "600"))
+    kept = lab.start(
+        "kept",
+        *command(
+            member, "service register web two --keep-running --ttl 2s", "sh", "-c", "echo >> starts; exec sleep 600"
+        ),
+    )
+    wait_until("both are registered", lambda: addresses() == ["one", "two"])
+    run(*command(member, "del services/web/ --prefix"))
+    expect("a deleted registration stops its program", strict.exit_code(), 1)
+    wait_until("--keep-running registers again", lambda: addresses() == ["two"])
+    member.kill()
+    kept.wait_for_output("starting again with a new session")
+    member.start()
+    run(*command(member, "del services/web/ --prefix"))
+    wait_until("it registers again after an outage", lambda: addresses() == ["two"])
+    expect(
+        "its program ran all the time", (kept.is_running(), Path("starts").read_text(encoding="utf-8")), (True, "\n")
+    )
+
+
+def test_waiter_survives_outage(lab: Lab) -> None:
+    member = lab.member().start()
+    holder = lab.start("holder", *command(member, "lock job --ttl 1h", "sleep", "600"))
+
+    def entries() -> int:
+        return len(json.loads(run(*command(member, "lock --who job -w json")))["entries"])
+
+    wait_until("the lock is held", lambda: entries() == 1)
+    waiter = lab.start("waiter", *command(member, "lock job --ttl 2s", "true"))
+    wait_until("the other process waits", lambda: entries() == 2)
+    member.kill()
+    waiter.wait_for_output("waiting again for lock job")
+    member.start()
+    holder.stop()
+    expect("a process that waited during an outage gets the lock", waiter.exit_code(), 0)
+
+
+def test_open_files(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 600"))
+
+    def join(limit: str) -> list[str]:
+        return [
+            "sh",
+            "-c",
+            f'ulimit {limit}; exec "$@"',
+            "sh",
+            *command(member, "partition join work one --ttl 60s", "sh", "-c", "echo >> started; exec sleep 600"),
+        ]
+
+    ended = attempt(*join("-n 1024"))
+    expect(
+        "a member without enough open files names the limit that it needs",
+        (ended.returncode, "ulimit -n 1" in ended.stderr),
+        (1, True),
+    )
+    Path("started").write_text("", encoding="utf-8")
+    lab.start("member", *join("-S -n 1024"))
+    wait_until("with a higher hard limit all programs run", lambda: Path("started").stat().st_size >= 600)
