@@ -26,20 +26,14 @@ enum QueueCommands {
                 examples: [.init("queue retry mail", "after the cause is fixed")]
             ) {
                 line throws(UsageError) in
-                let queue = try name(line)
-                return ChangeCommand("The failed items of \(queue) are back in the queue") {
-                    try await removeFailed($0.queue(queue), retrying: true)
-                }
+                QueueClearCommand(queue: try name(line), retries: true)
             },
             CommandEntry(
                 "discard", ["QUEUE"], "delete the failed items",
                 examples: [.init("queue discard mail", "the other items stay")]
             ) {
                 line throws(UsageError) in
-                let queue = try name(line)
-                return ChangeCommand("The failed items of \(queue) are deleted") {
-                    try await removeFailed($0.queue(queue), retrying: false)
-                }
+                QueueClearCommand(queue: try name(line), retries: false)
             },
         ])
 
@@ -47,14 +41,29 @@ enum QueueCommands {
         guard !line.words[0].isEmpty else { throw line.problem("QUEUE is empty") }
         return Key(line.words[0])
     }
+}
 
-    /// Only as many as there were at first: retried items may fail again meanwhile.
-    private static func removeFailed(_ queue: WorkQueue, retrying: Bool) async throws {
-        var left = try await queue.status().failed
-        while left > 0, case let items = try await queue.failedItems(limit: min(left, 100)), !items.isEmpty {
-            for item in items { _ = retrying ? try await queue.retry(item) : try await queue.discard(item) }
-            left -= items.count
-        }
+/// `queue retry` and `queue discard`.
+private struct QueueClearCommand: ClientCommand {
+    let queue: Key
+    let retries: Bool
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        try await ChangeCommand("The failed items of \(queue) are \(retries ? "back in the queue" : "deleted")") {
+            client in
+            var done = 0
+            defer { context.showProgress("") }
+            do throws(HoldfastError) {
+                try await client.queue(queue).removeFailed(retrying: retries) { count in
+                    done = count
+                    if count.isMultiple(of: 100) { context.showProgress("\(count) items") }
+                }
+            } catch {
+                throw CommandError(
+                    "\(ErrorText(error, changesData: done == 0))\n\(done) items were done before. Run the command again for the others."
+                )
+            }
+        }.run(in: context)
     }
 }
 
@@ -111,6 +120,8 @@ private struct QueueWorkCommand: ClientCommand {
         details: """
             The program gets the item on standard input. If it exits with 0 the item is complete. If it fails, or this process does, the item is tried again,
             by any worker. Its environment has HOLDFAST_ITEM, an ID that is the same in all attempts, and HOLDFAST_ATTEMPT, which counts them from 1.
+            HOLDFAST_ITEM_TOKEN is the fencing token: a number that rises with each attempt. HOLDFAST_FENCE makes the cluster reject writes of `holdfast` commands
+            once another worker may have the item.
             If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before another worker can get the item.
             """,
         flags: [attempts, delay, limit, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
@@ -133,11 +144,17 @@ private struct QueueWorkCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { client in
-            var left = limit
+            var (left, knowsTokens) = (limit, false)
             try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
                 left -= 1
-                let variables = ["HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)"]
+                var variables = [
+                    "HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)",
+                    "HOLDFAST_ITEM_TOKEN": "\(item.token.number)",
+                ]
+                // Below feature level 5 members reject every write with such a token.
+                if !knowsTokens { knowsTokens = try await client.history(at: Revision(item.token.number)) ?? 0 != 0 }
+                if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
                 try await program.run(in: session, context, variables: variables, input: item.value.bytes)
             }
         }

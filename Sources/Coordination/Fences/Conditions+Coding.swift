@@ -14,6 +14,7 @@ extension Conditions {
         case hold = 3
         case claim = 4
         case partition = 5
+        case item = 6
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -40,6 +41,9 @@ extension Conditions {
             case .hold(let queue):
                 bytes.append(ResourceKind.hold.rawValue)
                 bytes.appendLengthPrefixed(queue.name)
+            case .item(let mark):
+                bytes.append(ResourceKind.item.rawValue)
+                bytes.appendLengthPrefixed(mark)
             case .lease(let lease):
                 bytes.append(ResourceKind.lease.rawValue)
                 bytes.appendBigEndian(lease.rawValue)
@@ -79,6 +83,7 @@ extension Conditions {
         let resource: Fence.Resource
         switch ResourceKind(rawValue: try reader.byte()) {
         case .queue: resource = .queue(try reader.bytes())
+        case .item: resource = .item(mark: try reader.bytes())
         case .lease: resource = .lease(try reader.lease())
         case .hold:
             guard let queue = FencedLockQueue(try reader.bytes()) else { throw CommandReader.Malformed() }

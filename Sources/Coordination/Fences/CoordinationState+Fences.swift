@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import MVCC
 
 extension CoordinationState {
@@ -23,9 +27,14 @@ extension CoordinationState {
             let holder = queue.places(in: view, atMost: 1).first?.token ?? 0
             return holder == fence.token ? 0 : holder
         case .lease(let lease): return Int64(clamping: leases[lease]?.generation ?? 0)
-        case .queue(let name):
-            guard let oldest = try? view.range(EtcdLockQueue(name).oldest) else { return 0 }
-            return oldest.keyValues.first?.created.number ?? 0
+        case .queue(let name): return holder(of: EtcdLockQueue(name))?.created.number ?? 0
+        case .item(let mark):
+            #if Mutations
+                if view.get(mark)?.modified.number != fence.token, hasMutation(.acceptsTokenOfLostItem) {
+                    return fence.token
+                }
+            #endif
+            return view.get(mark)?.modified.number ?? 0
         case .claim(let name):
             guard let claim = view.get(name.claimKey).flatMap(Claim.init), !claim.record.isOver(at: time) else {
                 return 0
@@ -34,6 +43,15 @@ extension CoordinationState {
         case .partition(let group, let partition):
             return PartitionGroup.epoch(of: partition, in: group, view)?.number ?? 0
         }
+    }
+
+    /// With the corrected rules, keys of queues whose names continue this one's do not count.
+    private func holder(of queue: EtcdLockQueue) -> KeyValue? {
+        guard let oldest = (try? view.range(queue.oldest))?.keyValues.first else { return nil }
+        func isOwn(_ key: [UInt8]) -> Bool { !key.dropFirst(queue.name.count + 1).contains(UInt8(ascii: "/")) }
+        guard hasCorrectedRules, !isOwn(oldest.key) else { return oldest }
+        let keys = (try? view.range(RangeQuery(queue.range, keysOnly: true)))?.keyValues ?? []
+        return keys.filter { isOwn($0.key) }.min { $0.created < $1.created }
     }
 }
 
@@ -44,6 +62,7 @@ extension Fence.Resource: CustomStringConvertible {
         case .hold(let queue): "held/\(String(decoding: queue.name, as: UTF8.self))"
         case .lease(let lease): "lease/\(String(lease.rawValue, radix: 16))"
         case .claim(let name): "claim/\(name)"
+        case .item(let mark): "the item of key \(String(decoding: mark, as: UTF8.self))"
         case .partition(let group, let partition): "partition/\(String(decoding: group, as: UTF8.self))/\(partition)"
         }
     }

@@ -14,6 +14,8 @@ public struct Fence: Hashable, Sendable {
         case claim(ClaimName)
         /// A partition of a group. The token is its epoch.
         case partition([UInt8], Int)
+        /// An item of a work queue, by the key that marks it as taken. The token is the revision of that key's last change. From feature level 5.
+        case item(mark: [UInt8])
     }
 
     public var resource: Resource

@@ -10,6 +10,8 @@ struct QueueKey {
         case taken = ".taken"
         case attempts = ".attempts"
         case failed = ".failed"
+        /// The error of an item that is too large to be moved.
+        case reason = ".attempts/failed"
     }
 
     let part: Part
@@ -19,6 +21,7 @@ struct QueueKey {
     /// With these bounds the marks of an item take at most eight times its size.
     private static let idBytesMin = 16
     private static let markBytesMax = 40
+    private static let largeItemBytesMin = 256
 
     /// Nil unless the key belongs to an item that exists.
     init?(_ key: [UInt8], in view: StoreView) {
@@ -30,6 +33,7 @@ struct QueueKey {
         else { return nil }
         let queue = key[..<slash].dropLast(found.rawValue.utf8.count)
         guard part(of: queue) == nil, let item = view.get(Array(queue + key[slash...])) else { return nil }
+        guard found != .reason || item.value.count >= Self.largeItemBytesMin else { return nil }
         (self.part, itemBytes) = (found, item.value.count)
     }
 

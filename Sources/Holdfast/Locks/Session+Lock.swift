@@ -82,7 +82,7 @@ extension Session {
         }
     }
 
-    private static var processLabel: String { "\(ThisProcess.hostName) pid \(ThisProcess.id)" }
+    static var processLabel: String { "\(ThisProcess.hostName) pid \(ThisProcess.id)" }
 
     private func hold<Result>(
         _ place: any LockEntry, _ mode: LockMode, waitAtMost time: Duration? = nil,
@@ -145,6 +145,8 @@ struct FencedLockEntry: LockEntry {
     let session: Session
     let lock: HeldLock
     let isHeld: Bool
+    /// The entries that were ahead of it at first.
+    let behind: Int
     var condition: Transaction.Condition? { nil }
 
     static func enter(_ request: AcquireRequest, _ session: Session) async throws(HoldfastError) -> Self {
@@ -169,7 +171,9 @@ struct FencedLockEntry: LockEntry {
             .locksAcquire, request, within: isFinal ? session.remaining : nil, grants: grants, isFinal: isFinal)
         let token = FencingToken("held", Array(request.name.utf8), response.token)
         let name = String(decoding: request.name.utf8.dropFirst(session.client.prefix.utf8.count), as: UTF8.self)
-        return Self(session: session, lock: HeldLock(name: name, token: token), isHeld: response.held)
+        return Self(
+            session: session, lock: HeldLock(name: name, token: token), isHeld: response.held,
+            behind: Int(clamping: response.behind))
     }
 
     func wait(within time: Duration?) async throws {
@@ -186,7 +190,7 @@ struct FencedLockEntry: LockEntry {
 
     func leave() async { await session.giveUp(.locksRelease, message, respondedBy: PlaceResponse.self) }
 
-    private var message: PlaceRequest {
+    var message: PlaceRequest {
         var request = PlaceRequest()
         request.name = session.client.prefix + lock.name
         request.token = lock.token.number

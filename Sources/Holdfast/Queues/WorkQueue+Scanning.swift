@@ -2,16 +2,29 @@
     internal import Mutations
 #endif
 
+internal import EtcdAPI
+internal import HoldfastAPI
+
 /// Reads the keys of one queue. Those of queues whose names continue its name with a slash lie between them.
 extension WorkQueue {
     private static let pageKeysMax = 10_000
 
     /// The items of such a queue would be the records of another.
     func checkName() throws(HoldfastError) {
-        for suffix in [".taken", ".attempts", ".failed"]
-        where name.bytes.reversed().starts(with: suffix.utf8.reversed()) {
-            throw HoldfastError(.invalidArgument, .notApplied, "the name of a queue cannot end with \(suffix)")
+        for suffix in [".taken", ".attempts", ".failed"] where items.bytes.contains("\(suffix)/".utf8) {
+            throw HoldfastError(.invalidArgument, .notApplied, "no part of a queue's name can end with \(suffix)")
         }
+        guard !client.absolute(items).bytes.starts(with: FeedPosition.prefix) else {
+            throw HoldfastError(
+                .invalidArgument, .notApplied, "the keys below holdfast/feeds/ are those of change feeds")
+        }
+    }
+
+    /// Nil for a key of another queue, and for a candidate or a registration: those have a lease, and no ID that ``newID()`` makes.
+    static func id(of found: KeyValue, below prefix: Key) -> [UInt8]? {
+        guard let id = id(in: found.key, below: prefix) else { return nil }
+        let isMark = prefix.bytes.reversed().starts(with: ".taken/".utf8.reversed())
+        return found.lease == nil || isMark || (id.count == 33 && id.first == UInt8(ascii: "t")) ? id : nil
     }
 
     /// Nil for a key of another queue.
@@ -24,30 +37,50 @@ extension WorkQueue {
         return nil
     }
 
-    /// Passes this queue's keys below a prefix to `body`, page by page and in order. Returns the revision of the first page.
+    /// The first ID after this one that can be of this queue. Another queue is skipped as a whole.
+    static func successor(of id: some Collection<UInt8>) -> [UInt8] {
+        let own = Array(id.prefix { $0 != UInt8(ascii: "/") })
+        return own + [own.count == id.count ? 0 : UInt8(ascii: "/") + 1]
+    }
+
+    /// Passes this queue's IDs below a prefix to `body`, page by page and in order. Returns the revision of the first page.
     ///
     /// - Parameter revision: if nil, each page is current.
     @discardableResult
     func scan(
-        _ prefix: Key, atMost count: Int = .max, at revision: Revision? = nil, withValues: Bool = false,
-        _ body: ([(id: [UInt8], value: Value)]) -> Void
+        _ prefix: Key, after id: [UInt8]? = nil, atMost count: Int = .max, at revision: Revision? = nil,
+        _ body: ([[UInt8]]) -> Void
     ) async throws(HoldfastError) -> Revision {
         try checkName()
-        var (range, left) = (KeyRange.prefix(prefix), count)
+        var (start, left) = (id.map(Self.successor) ?? [], count)
         var first: Revision?
         while true {
             let limit = min(left, Self.pageKeysMax)
-            let page = try await client.list(range, limit: limit, at: revision, withValues: withValues)
-            let own = page.content.compactMap { found in Self.id(in: found.key, below: prefix).map { ($0, found.value) }
-            }
+            let range = KeyRange(start: prefix.bytes + start, end: KeyRange.prefix(prefix).end)
+            let page = try await client.list(range, limit: limit, at: revision, withValues: false)
+            let own = page.content.compactMap { Self.id(of: $0, below: prefix) }
             body(own)
             (left, first) = (left - own.count, first ?? page.revision)
             guard left > 0, page.content.count == limit, let last = page.content.last?.key.bytes else {
                 return first ?? page.revision
             }
-            // Another queue is skipped as a whole.
-            let slash = last[prefix.bytes.count...].firstIndex(of: UInt8(ascii: "/"))
-            range = KeyRange(start: slash.map { last[..<$0] + [UInt8(ascii: "/") + 1] } ?? last + [0], end: range.end)
+            start = Self.successor(of: last.dropFirst(prefix.bytes.count))
         }
+    }
+
+    /// Makes several reads at one revision.
+    func read(_ requests: [RangeRequest]) async throws(HoldfastError) -> Read<[RangeResponse]> {
+        var transaction = TxnRequest()
+        transaction.success = requests.map { RequestOp(request: .range($0)) }
+        let response: TxnResponse = try await client.read(.kvTxn, transaction)
+        let ranges = response.responses.compactMap { if case .range(let range) = $0.response { range } else { nil } }
+        guard ranges.count == requests.count else {
+            throw HoldfastError(.failed, .notApplied, "invalid response from the member")
+        }
+        return Read(ranges, at: client.revision(response.header))
+    }
+
+    func get(_ keys: [Key]) async throws(HoldfastError) -> [KeyValue?] {
+        try await read(keys.map { RangeRequest(key: $0.bytes) }).content.map { $0.kvs.first.map(KeyValue.init) }
     }
 }

@@ -1,10 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
-internal import EtcdAPI
-internal import Synchronization
-
 extension WorkQueue {
     /// How often an item is tried.
     public struct Retries: Hashable, Sendable {
@@ -94,192 +87,29 @@ extension WorkQueue {
         }
     }
 
-    /// More items than are taken are read, so that a worker that loses the race for one can try the next.
-    private static let candidatesMax = 16
-
     private func next(in session: Session, _ retries: Retries) async throws -> QueueItem {
         while true {
-            var (busy, free) = (Set<[UInt8]>(), [[UInt8]]())
-            let revision = try await scan(taken) { busy.formUnion($0.map(\.id)) }
-            try await scan(items, atMost: busy.count + Self.candidatesMax) {
-                free += $0.map(\.id).filter { !busy.contains($0) }
-            }
-            for id in free {
-                guard let item = try await QueueItem.take(id, from: self, session) else { continue }
-                guard item.attempt > max(1, retries.attempts) else { return item }
-                try await item.fail("its worker was stopped or lost in attempt \(item.attempt - 1)", retries)
-            }
-            if free.isEmpty { try await waitForChange(after: revision) }
+            let free = try await freeItems()
+            var item = try await QueueItem.take(oneOf: free.content, from: self, session, leaving: nil)
+            if item == nil { item = try await waitInLine(session, after: free) }
+            guard let item else { continue }
+            guard item.attempt > max(1, retries.attempts) else { return item }
+            try await item.fail("its worker was stopped or lost in attempt \(item.attempt - 1)", retries)
         }
     }
 
-    /// Waits for a new item, or for one that comes back.
-    private func waitForChange(after revision: Revision) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { race in
-            for keys in [items, taken] {
-                race.addTask {
-                    try await client.waitForChange(of: .prefix(keys), after: revision) {
-                        Self.id(in: $0.key, below: keys) != nil
-                    }
+    /// For a worker that has found no item, or has lost them to others. Nil if it has to look again.
+    private func waitInLine(_ session: Session, after last: Read<[[UInt8]]>) async throws -> QueueItem? {
+        try await WorkerLine.whenFirst(of: self, session) { line in
+            while true {
+                let free = try await freeItems()
+                guard free.content.isEmpty else {
+                    return try await QueueItem.take(oneOf: free.content, from: self, session, leaving: line)
                 }
+                try await waitForChange(after: free.revision)
             }
-            defer { race.cancelAll() }
-            try await race.next()
+        } otherwise: {
+            if last.content.isEmpty { try await waitForChange(after: last.revision) }
         }
-    }
-}
-
-/// An item of a ``WorkQueue`` that this worker has taken.
-public final class QueueItem: Sendable {
-    /// The same in all attempts, so that other systems can recognise a repeated one.
-    public let id: String
-    public let value: Value
-    /// 1 for the first attempt.
-    public let attempt: Int
-
-    private let keys: ItemKeys
-    /// The value of the key that marks the item as taken. It differs for each attempt.
-    private let mark: Value
-    private let client: HoldfastClient
-    private let completed = Atomic(false)
-    /// Calls of ``complete(with:)`` that have not ended.
-    private let completing = Atomic(0)
-
-    private init(_ id: [UInt8], _ value: Value, attempt: Int, _ keys: ItemKeys, mark: Value, _ client: HoldfastClient) {
-        self.id = String(decoding: id, as: UTF8.self)
-        (self.value, self.attempt, self.keys, self.mark, self.client) = (value, attempt, keys, mark, client)
-    }
-
-    /// Nil if another worker was faster.
-    fileprivate static func take(_ id: [UInt8], from queue: WorkQueue, _ session: Session) async throws(HoldfastError)
-        -> QueueItem?
-    {
-        let (keys, mark) = (ItemKeys(id, in: queue), Value(WorkQueue.newID()))
-        do throws(HoldfastError) {
-            let outcome = try await queue.client.transaction {
-                $0.when(.exists(keys.item), .missing(keys.taken))
-                $0.then {
-                    $0.put(keys.taken, mark, lease: session.lease)
-                    $0.put(keys.attempts, "")
-                }
-            }
-            guard case .succeeded = outcome else { return nil }
-            // Separate reads, because the stored result of a repeated write lacks long values.
-            guard let item = try await queue.client.get(keys.item).content,
-                let count = try await queue.client.get(keys.attempts).content
-            else {
-                await release(keys, mark, queue.client)
-                return nil
-            }
-            return QueueItem(id, item.value, attempt: Int(count.version), keys, mark: mark, queue.client)
-        } catch {
-            await release(keys, mark, queue.client)
-            throw error
-        }
-    }
-
-    /// That this attempt still has the item.
-    fileprivate var condition: Transaction.Condition { .value(client.absolute(keys.taken), equals: mark) }
-
-    fileprivate var isComplete: Bool { completed.load(ordering: .acquiring) }
-
-    /// Returns an error once another worker may have the item.
-    fileprivate func loss() async -> HoldfastError? {
-        let loss = await client.lossOfEntry(keys.taken, of: "item \(id)") { $0.value == mark }
-        // The completion deletes the key too.
-        while completing.load(ordering: .acquiring) > 0 {
-            guard (try? await client.clock.sleep(for: .milliseconds(20))) != nil else { return nil }
-        }
-        return isComplete ? nil : loss
-    }
-
-    /// Removes the item from the queue, and makes the operations in the same transaction: they take effect exactly once.
-    ///
-    /// - Throws: ``HoldfastError/Code/staleToken`` if the item is complete already, or another worker may have it.
-    public func complete(with build: (inout Transaction.Operations) -> Void) async throws(HoldfastError) {
-        try await complete(isFinal: false, build)
-    }
-
-    fileprivate func complete(isFinal: Bool, _ build: (inout Transaction.Operations) -> Void)
-        async throws(HoldfastError)
-    {
-        completing.add(1, ordering: .releasing)
-        defer { completing.subtract(1, ordering: .releasing) }
-        let isDone = try await Self.change(keys, mark, client, isFinal: isFinal) {
-            build(&$0)
-            for key in [keys.item, keys.taken, keys.attempts] { $0.delete(.key(key)) }
-        }
-        guard isDone else {
-            throw HoldfastError(.staleToken, .notApplied, "item \(id) is lost: another worker may have it")
-        }
-        completed.store(true, ordering: .releasing)
-    }
-
-    private static let reasonBytesMax = 1_024
-    /// A full store or quota still takes this much.
-    private static let reasonBytesBeyondLimits = 40
-
-    /// Ends this attempt. The item comes back after the delay, or moves to the failed items.
-    fileprivate func fail(_ reason: String, _ retries: WorkQueue.Retries) async throws(HoldfastError) {
-        if attempt >= retries.attempts {
-            do throws(HoldfastError) {
-                try await moveToFailed(reason.utf8.prefix(Self.reasonBytesMax))
-            } catch {
-                guard error.kind == .limit else { throw error }
-                try await moveToFailed(reason.utf8.prefix(Self.reasonBytesBeyondLimits))
-            }
-        } else if try await !delay(by: retries.delay) {
-            _ = try await Self.change(keys, mark, client) { $0.delete(.key(keys.taken)) }
-        }
-    }
-
-    /// Keeps the item taken for this time. Returns false if the time has passed already.
-    private func delay(by time: Duration) async throws(HoldfastError) -> Bool {
-        guard time > .zero else { return false }
-        // No client renews this lease, so the item comes back when it expires.
-        let lease = try await client.grantLease(timeToLive: time).id
-        do throws(HoldfastError) {
-            _ = try await Self.change(keys, mark, client) { $0.put(keys.taken, "retry", lease: lease) }
-            return true
-        } catch {
-            guard error.code == .notFound else { throw error }
-            return false
-        }
-    }
-
-    private func moveToFailed(_ reason: some Sequence<UInt8>) async throws(HoldfastError) {
-        _ = try await Self.change(keys, mark, client) {
-            $0.put(keys.failed, value)
-            $0.put(keys.attempts, Value(Array(reason)))
-            for key in [keys.item, keys.taken] { $0.delete(.key(key)) }
-        }
-    }
-
-    fileprivate func release() async { await Self.release(keys, mark, client) }
-
-    /// If this fails, the end of the session has the same effect.
-    private static func release(_ keys: ItemKeys, _ mark: Value, _ client: HoldfastClient) async {
-        _ = try? await change(keys, mark, client, isFinal: true) { $0.delete(.key(keys.taken)) }
-    }
-
-    /// Makes the operations if this attempt still has the item, and returns whether it had.
-    private static func change(
-        _ keys: ItemKeys, _ mark: Value, _ client: HoldfastClient, isFinal: Bool = false,
-        _ build: (inout Transaction.Operations) -> Void
-    ) async throws(HoldfastError) -> Bool {
-        var transaction = Transaction()
-        transaction.when(.value(keys.taken, equals: mark))
-        #if Mutations
-            if hasMutation(.completesItemOfOtherWorker) {
-                transaction = Transaction()
-                transaction.then(build)
-                let _: TxnResponse = try await client.write(
-                    .kvTxn, transaction.request, grants: FencingContext(), isFinal: true)
-                return true
-            }
-        #endif
-        transaction.then(build)
-        let response: TxnResponse = try await client.write(.kvTxn, transaction.request, isFinal: isFinal)
-        return response.succeeded
     }
 }

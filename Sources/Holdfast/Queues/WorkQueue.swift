@@ -5,20 +5,23 @@ internal import LinuxSystem
 ///
 /// With ``work(_:timeToLive:isolation:_:)`` an item stays in the queue until its worker has completed it. See <doc:Queues>.
 ///
-///     NAME/ID            the item
-///     NAME.taken/ID      exists while a worker has it, or until it may be retried
-///     NAME.attempts/ID   its version counts the attempts
-///     NAME.failed/ID     the item after its last attempt
+///     NAME/ID                   the item
+///     NAME.taken/ID             exists while a worker has it, or until it may be retried
+///     NAME.attempts/ID          its version counts the attempts
+///     NAME.failed/ID            the item after its last attempt
+///     NAME.attempts/failed/ID   the error of a failed item that is too large to be moved. It stays taken
 ///
-/// An ID has no slash, so `mail` and `mail/urgent` are separate queues. A name cannot end with `.taken`, `.attempts` or `.failed`.
+/// An ID has no slash, so `mail` and `mail/urgent` are separate queues. No part of a name can end with `.taken`, `.attempts` or `.failed`.
 public struct WorkQueue: Sendable {
     let name: Key
     let client: HoldfastClient
+    let hints = QueueHints()
 
     var items: Key { Key(name.bytes + "/".utf8) }
     var taken: Key { Key(name.bytes + ".taken/".utf8) }
     var attempts: Key { Key(name.bytes + ".attempts/".utf8) }
     var failed: Key { Key(name.bytes + ".failed/".utf8) }
+    var failedInPlace: Key { Key(name.bytes + ".attempts/failed/".utf8) }
 
     public func put(_ value: Value) async throws(HoldfastError) {
         try checkName()
@@ -38,50 +41,12 @@ public struct WorkQueue: Sendable {
 
     /// Counts the items. It reads all their keys.
     public func status() async throws(HoldfastError) -> QueueStatus {
-        var (all, busy, ended) = (0, 0, 0)
+        var (all, busy, moved, inPlace) = (0, 0, 0, 0)
         let revision = try await scan(items) { all += $0.count }
         try await scan(taken, at: revision) { busy += $0.count }
-        try await scan(failed, at: revision) { ended += $0.count }
-        return QueueStatus(waiting: max(0, all - busy), taken: busy, failed: ended)
-    }
-
-    /// Returns the oldest of the items that have used all their attempts.
-    public func failedItems(limit: Int = 100) async throws(HoldfastError) -> [FailedItem] {
-        var found: [(id: [UInt8], value: Value)] = []
-        let revision = try await scan(failed, atMost: max(1, limit), withValues: true) { found += $0 }
-        var result: [FailedItem] = []
-        for item in found {
-            let id = item.id
-            let reason = try await client.get(Key(attempts.bytes + id), at: revision).content?.value
-            result.append(
-                FailedItem(
-                    id: String(decoding: id, as: UTF8.self), value: item.value, reason: reason?.description ?? ""))
-        }
-        return result
-    }
-
-    /// Puts a failed item back, with all its attempts. Returns false if it is not among the failed items.
-    @discardableResult
-    public func retry(_ item: FailedItem) async throws(HoldfastError) -> Bool {
-        try await remove(item, puttingBack: true)
-    }
-
-    /// Deletes a failed item. Returns false if it is not among the failed items.
-    @discardableResult
-    public func discard(_ item: FailedItem) async throws(HoldfastError) -> Bool {
-        try await remove(item, puttingBack: false)
-    }
-
-    private func remove(_ item: FailedItem, puttingBack: Bool) async throws(HoldfastError) -> Bool {
-        let keys = ItemKeys(Array(item.id.utf8), in: self)
-        return try await client.transaction {
-            $0.when(.exists(keys.failed))
-            $0.then {
-                $0.delete(.key(keys.failed))
-                $0.delete(.key(keys.attempts))
-                if puttingBack { $0.put(keys.item, item.value) }
-            }
-        }.isSuccess
+        try await scan(failed, at: revision) { moved += $0.count }
+        try await scan(failedInPlace, at: revision) { inPlace += $0.count }
+        return QueueStatus(waiting: max(0, all - busy), taken: max(0, busy - inPlace), failed: moved + inPlace)
     }
 
     /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it.
@@ -109,10 +74,10 @@ public struct WorkQueue: Sendable {
         try checkName()
         let response: RangeResponse = try await client.read(.kvRange, request)
         let first = Read(response.kvs.first.map(KeyValue.init), at: client.revision(response.header))
-        guard let key = first.content?.key, Self.id(in: key, below: items) == nil else { return first }
+        guard let found = first.content, Self.id(of: found, below: items) == nil else { return first }
         // That was a key of another queue. IDs begin with the time.
         var own: Key?
-        let revision = try await scan(items, atMost: 1) { own = own ?? $0.first.map { Key(items.bytes + $0.id) } }
+        let revision = try await scan(items, atMost: 1) { own = own ?? $0.first.map { Key(items.bytes + $0) } }
         guard let own else { return Read(nil, at: revision) }
         return try await client.get(own, at: revision)
     }
@@ -143,23 +108,17 @@ public struct QueueStatus: Hashable, Sendable {
     public var failed: Int
 }
 
-/// An item that has used all its attempts.
-public struct FailedItem: Hashable, Sendable {
-    public let id: String
-    public let value: Value
-    /// Why the last attempt failed.
-    public let reason: String
-}
-
 /// The keys of one item.
 struct ItemKeys {
     let item: Key
     let taken: Key
     let attempts: Key
     let failed: Key
+    let failedInPlace: Key
 
     init(_ id: [UInt8], in queue: WorkQueue) {
         (item, taken) = (Key(queue.items.bytes + id), Key(queue.taken.bytes + id))
         (attempts, failed) = (Key(queue.attempts.bytes + id), Key(queue.failed.bytes + id))
+        failedInPlace = Key(queue.failedInPlace.bytes + id)
     }
 }

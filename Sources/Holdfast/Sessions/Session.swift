@@ -11,7 +11,7 @@ public struct Session: Sendable {
     public let lease: LeaseID
     /// The requested TTL. The cluster keeps the lease at least this long after a renewal.
     public let timeToLive: Duration
-    package let client: HoldfastClient
+    package private(set) var client: HoldfastClient
     let clock: SessionClock
     /// The locks and elections that the session holds or waits for. The cluster allows a lease only one entry in each queue.
     let names = Names()
@@ -28,6 +28,12 @@ public struct Session: Sendable {
         }
 
         func release(_ name: String) { taken.withLock { _ = $0.remove(name) } }
+    }
+
+    var withoutPrefix: Session {
+        var session = self
+        session.client = client.withoutPrefix
+        return session
     }
 
     /// How long the session stays valid if no further renewal succeeds.

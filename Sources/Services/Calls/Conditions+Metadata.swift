@@ -28,7 +28,7 @@ public enum ConditionsText {
     }
 
     /// `lock/<name>=<token>` for locks and elections of etcd's API, `held/<name>=<token>` for fenced locks, `claim/<namespace>/<value>=<token>`,
-    /// `partition/<group>/<number>=<epoch>`, or `lease/<id in hexadecimal digits>=<token>`. Names are percent-encoded.
+    /// `partition/<group>/<number>=<epoch>`, `item/<queue>/<id>=<token>`, or `lease/<id in hexadecimal digits>=<token>`. Names are percent-encoded.
     static func fence(_ value: [UInt8]) -> Fence? {
         guard let mark = value.lastIndex(of: UInt8(ascii: "=")), let slash = value.firstIndex(of: UInt8(ascii: "/")),
             slash < mark, let token = Int64(String(decoding: value[(mark + 1)...], as: UTF8.self)), token > 0,
@@ -43,6 +43,10 @@ public enum ConditionsText {
         case "claim":
             guard let slash = name.firstIndex(of: UInt8(ascii: "/")) else { return nil }
             return Fence(.claim(ClaimName(Array(name[..<slash]), Array(name[(slash + 1)...]))), token: token)
+        case "item":
+            guard let slash = name.lastIndex(of: UInt8(ascii: "/")) else { return nil }
+            return Fence(
+                .item(mark: Array(name[..<slash]) + Array(".taken".utf8) + Array(name[slash...])), token: token)
         case "partition":
             guard let slash = name.lastIndex(of: UInt8(ascii: "/")),
                 let partition = UInt16(String(decoding: name[(slash + 1)...], as: UTF8.self)),

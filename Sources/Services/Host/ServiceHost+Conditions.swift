@@ -4,6 +4,7 @@ internal import EtcdAPI
 internal import GRPC
 internal import MVCC
 internal import Protobuf
+internal import Replica
 
 /// Writes that are executed once, and writes that require current fencing tokens.
 extension ServiceHost {
@@ -65,7 +66,13 @@ extension ServiceHost {
             guard let fence = ConditionsText.fence(text) else {
                 throw RequestError(
                     .invalidArgument,
-                    "holdfast: holdfast-fence must be lock/<name>=<token>, held/<name>=<token>, claim/<namespace>/<value>=<token>, partition/<group>/<number>=<epoch> or lease/<id>=<token>"
+                    "holdfast: holdfast-fence must be lock/<name>=<token>, held/<name>=<token>, claim/<namespace>/<value>=<token>, partition/<group>/<number>=<epoch>, item/<queue>/<id>=<token> or lease/<id>=<token>"
+                )
+            }
+            if case .item = fence.resource, node?.state.hasCorrectedRules != true {
+                throw RequestError(
+                    .failedPrecondition,
+                    "holdfast: the token of a queue item needs feature level \(Command.correctedRulesLevel): run `holdfast upgrade finish`"
                 )
             }
             conditions.fences.append(fence)

@@ -171,6 +171,10 @@ extension Mutation {
         case .endsSpanOfFailedCallTwice: "the trace span of a failed call is ended twice"
         case .slowBackupLeavesThreads: "a member that stops during a slow backup leaves its backup threads waiting"
         case .childrenOutliveProgram: "a lock is released while children of its program still run"
+        case .acceptsTokenOfLostItem:
+            "a write with the token of a queue item is applied after another worker has taken the item"
+        case .searchEndsAtTakenItems: "a worker finds no item behind a page of taken ones"
+        case .largeItemCannotFail: "an item near the size limit that fails ends its worker"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -196,6 +196,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case endsSpanOfFailedCallTwice = 344
     case slowBackupLeavesThreads = 345
     case childrenOutliveProgram = 346
+    case acceptsTokenOfLostItem = 347
+    case searchEndsAtTakenItems = 349
+    case largeItemCannotFail = 350
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -21,12 +21,16 @@ package final class WholeRun: WorkloadHost {
         var random = SplitMix64.stream(.clients, of: options.seed)
         let plan = OperatorPlan.draw(&random)
         plan.adjust(&features, &random)
+        let requestBytesMax = plan == .nothing && options.seed % 3 == 1 ? 32_768 : nil
+        if let requestBytesMax { features.flags.append("--max-request-bytes=\(requestBytesMax)") }
         return WholeWorld(options, features: features, listener: listener, recorder: recorder) { [random] in
-            try await WholeRun($0, random).play(plan)
+            try await WholeRun($0, random, requestBytesMax: requestBytesMax).play(plan)
         }.execute()
     }
 
-    private init(_ world: WholeWorld, _ random: SplitMix64) { (self.world, self.random) = (world, Guarded(random)) }
+    private init(_ world: WholeWorld, _ random: SplitMix64, requestBytesMax: Int?) {
+        (self.world, self.random, self.requestBytesMax) = (world, Guarded(random), requestBytesMax)
+    }
 
     private func drawKinds(for plan: OperatorPlan) -> [any Workload.Type] {
         // Tokens and names begin again in a cluster that was rebuilt, and etcd has no registries.
@@ -93,6 +97,8 @@ package final class WholeRun: WorkloadHost {
     package var allowsCompaction: Bool { true }
 
     package var hasFiles: Bool { true }
+
+    package let requestBytesMax: Int?
 
     package func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 

@@ -2,7 +2,8 @@ internal import EtcdAPI
 package import Holdfast
 internal import HoldfastAPI
 
-/// Adds items to two queues, and completes each together with a write that shows it. Some items always fail, and some runs have a tiny quota.
+/// Adds items to two queues, and completes each together with a write that shows it. Some items always fail, some of those as large as a request,
+/// and some runs have a tiny quota. Others begin with many items that stay taken.
 package final class QueueWorkload: Workload {
     private struct Poison: Error {}
 
@@ -14,6 +15,10 @@ package final class QueueWorkload: Workload {
     private let hasOperator: Bool
     private let lastItem = Guarded(0)
     private let accepted = Guarded<[Value]>([])
+    /// For each item, the tokens of its attempts, and the revisions of the writes that carried them.
+    private let attempts = Guarded<[String: [Int64: Revision?]]>([:])
+    /// The keys of the items that stay taken until the end.
+    private let parked = Guarded<[Key]>([])
 
     package init(_ host: any WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 3) == 0) }
 
@@ -23,9 +28,28 @@ package final class QueueWorkload: Workload {
         switch host.choose(below: 4) {
         case 0: quota.keys = 8
         case 1: quota.bytes = 600
+        case 2: return try await park(client)
         default: return
         }
         let _: PolicyResponse = try await client.change(.quotasSet, quota)
+    }
+
+    /// Adds old items, and marks nearly all as taken.
+    private func park(_ client: HoldfastClient) async throws {
+        for batch in 0..<2 {
+            var pairs: [(key: Key, value: Value)] = []
+            for number in 0..<50 {
+                let id = "t\(batch)\(String(0x1000 + number * 300, radix: 16))".padded(to: 20)
+                guard host.choose(below: 20) == 0 else {
+                    pairs += [(Key("q/mail/\(id)"), ""), (Key("q/mail.taken/\(id)"), "")]
+                    continue
+                }
+                pairs.append((Key("q/mail/\(id)"), Value("0-old-\(id)")))
+            }
+            _ = try await client.transaction { $0.then { for (key, value) in pairs { $0.put(key, value) } } }
+            parked.change { [pairs] in $0 += pairs.filter { $0.value == "" }.map(\.key) }
+            accepted.change { [pairs] in $0 += pairs.map(\.value).filter { $0 != "" } }
+        }
     }
 
     package func work(_ worker: Worker) async throws {
@@ -50,7 +74,9 @@ package final class QueueWorkload: Workload {
             let queue = worker.draw(below: 2)
             for _ in 0...worker.draw(below: 4) {
                 let isPoison = queue == 1 && worker.draw(below: 4) == 0
-                let value = Value("\(queue)-\(lastItem.next())\(isPoison ? "-poison" : "")")
+                let size = isPoison && worker.draw(below: 3) == 0 ? host.requestBytesMax : nil
+                let text = "\(queue)-\(lastItem.next())".padded(to: (size ?? 0) - 150 - worker.draw(below: 250))
+                let value = Value("\(text)\(isPoison ? "-poison" : "")")
                 try await worker.client.queue(Self.queues[queue].name).put(value)
                 if !isPoison { accepted.change { $0.append(value) } }
             }
@@ -68,14 +94,40 @@ package final class QueueWorkload: Workload {
                     host.violate(.itemsOnce, "a worker of \(name) got \(item.id) of another queue")
                 }
                 if item.attempt > attempts {
-                    host.violate(.ownAttempts, "item \(item.value) has attempt \(item.attempt)")
+                    host.violate(.ownAttempts, "item \(item.id) has attempt \(item.attempt)")
                 }
+                self.note(item, writtenAt: nil)
                 // It does not notice that it has lost the item meanwhile.
                 await worker.finishWork(within: .milliseconds(hasOperator ? 2_000 : 500))
                 if item.value.description.hasSuffix("poison") { throw Poison() }
+                if hasOperator { await self.writeWithToken(of: item, worker.client) }
                 try await item.complete { $0.put(Key("done/\(item.value)"), Value(worker.name)) }
                 host.log("completed item \(item.value) in attempt \(item.attempt)")
             }
+        }
+    }
+
+    /// As a program of `queue work` does. With a request ID only the token guards the write.
+    private func writeWithToken(of item: QueueItem, _ client: HoldfastClient) async {
+        let revision = await withoutCancellation {
+            try? await withFencingTokens([item.token]) {
+                try await client.put("fenced-item", "", id: RequestID("item-\(item.token.number)"))
+            }
+        }
+        if let revision { note(item, writtenAt: revision) }
+    }
+
+    private func note(_ item: QueueItem, writtenAt revision: Revision?) {
+        let known = attempts.change { attempts in
+            attempts[item.id, default: [:]].updateValue(revision, forKey: item.token.number)
+            return attempts[item.id] ?? [:]
+        }
+        // A token is the revision at which its attempt began.
+        for case (let token, let written?) in known.sorted(by: { $0.key < $1.key })
+        where known.keys.contains(where: { token < $0 && $0 < written.number }) {
+            host.violate(
+                .fencing,
+                "token \(token) of item \(item.id) wrote at revision \(written), after another attempt had begun")
         }
     }
 
@@ -104,10 +156,20 @@ package final class QueueWorkload: Workload {
         if let item = accepted.first(where: { !keys.contains(Key("done/\($0)")) }) {
             return (.itemsDone, "item \(item) is not done")
         }
+        for key in parked.value {
+            try await client.delete(.key(key))
+            parked.change { $0.removeFirst() }
+        }
         for (name, _) in Self.queues {
             let status = try await client.queue(name).status()
             if status.waiting + status.taken + status.failed > 0 { return (.itemsDone, "\(name) has \(status)") }
         }
         return try await client.list(.prefix("q/"), limit: 1).content.first.map { (.itemsDone, "\($0.key) is left") }
+    }
+}
+
+extension String {
+    fileprivate func padded(to count: Int) -> String {
+        self + String(repeating: "0", count: max(0, count - utf8.count))
     }
 }

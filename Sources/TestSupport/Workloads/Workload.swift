@@ -80,6 +80,8 @@ package protocol WorkloadHost: Sendable {
     var allowsCompaction: Bool { get }
     /// Whether each client has a machine of its own, in whose root directory it may write files.
     var hasFiles: Bool { get }
+    /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
+    var requestBytesMax: Int? { get }
 
     /// Draws a setting of a workload.
     func choose(below bound: Int) -> Int
@@ -132,8 +134,7 @@ package enum Promise: String, CaseIterable, Sendable {
 extension HoldfastError {
     /// An outage, a lost session, a full disk, a quota, or a compaction between two requests.
     package var isExplainedByFaults: Bool {
-        // `APPLIED`: the member had no memory for the response.
-        [.unavailable, .lost, .limit, .cancelled, .historyGone].contains(kind) || code == Code("APPLIED")
+        [.unavailable, .lost, .limit, .cancelled, .historyGone].contains(kind) || code == .applied
     }
 }
 

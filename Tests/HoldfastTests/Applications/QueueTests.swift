@@ -54,7 +54,7 @@ import TimeTestKit
         try await withTestServer { client in
             let queue = client.queue("mail")
             // Before, between and behind the keys of its items, and more than a worker reads at once.
-            for name in ["mail/a", "mail/t1", "mail/urgent", "mail/", "mail.taken/x", "mail.failed/x"] {
+            for name in ["mail/a", "mail/t1", "mail/urgent", "mail/", "mail/z/x", "mail/z/y"] {
                 _ = try await client.transaction {
                     $0.then { for _ in 0..<20 { $0.put("other", into: client.queue(Key(name))) } }
                 }
@@ -66,7 +66,9 @@ import TimeTestKit
             #expect(try await queue.take() == "1")
             try await client.withSession { try await queue.workOnce(in: $0) { #expect($0.value == "2") } }
             #expect(try await client.count(.all).content == 120)
-            for name in ["mail.taken", "mail.attempts", "mail.failed"] {
+            for name in [
+                "mail.taken", "mail.attempts", "mail.failed", "mail.taken/x", "mail.attempts/failed", "holdfast/feeds",
+            ] {
                 #expect(try await failure { try await client.queue(Key(name)).put("") }?.code == .invalidArgument)
                 #expect(try await failure { _ = try await client.queue(Key(name)).take() }?.code == .invalidArgument)
             }

@@ -65,6 +65,7 @@ extension Fence {
         case .queue(let name): permitted(.reads(EtcdLockQueue(name).range))
         case .hold(let queue): permitted(.reads(queue.range))
         case .lease: true
+        case .item(let mark): permitted(.reads(KeyRange(key: mark)))
         case .claim(let name): permitted(.reads(KeyRange(key: name.claimKey)))
         case .partition(let group, _): permitted(.reads(.prefix(PartitionKeys(group).prefix)))
         }

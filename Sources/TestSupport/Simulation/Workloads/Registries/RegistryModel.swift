@@ -89,7 +89,7 @@ struct RegistryModel {
         case .hold(let queue): locks.holds(fence.token, of: queue, at: time)
         case .claim(let name): claims.isOwned(name, by: fence.token, at: time)
         case .partition(_, let partition): partitions.isOwned(partition, in: fence.token)
-        case .queue, .lease: unreachable("no client writes under such a fence here")
+        case .queue, .lease, .item: unreachable("no client writes under such a fence here")
         }
     }
 }

@@ -1,0 +1,209 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import Synchronization
+
+/// An item of a ``WorkQueue`` that this worker has taken.
+public final class QueueItem: Sendable {
+    /// The same in all attempts, so that other systems can recognise a repeated one.
+    public let id: String
+    public let value: Value
+    /// 1 for the first attempt.
+    public let attempt: Int
+    /// Higher than the token of every earlier attempt. Pass it to what the item changes outside this cluster,
+    /// or to ``withFencingTokens(_:isolation:_:)``, which needs feature level 5.
+    public let token: FencingToken
+
+    private let keys: ItemKeys
+    /// The value of the key that marks the item as taken. It differs for each attempt.
+    private let mark: Value
+    private let client: HoldfastClient
+    private let completed = Atomic(false)
+    /// Calls of ``complete(with:)`` that have not ended.
+    private let completing = Atomic(0)
+
+    private init(_ id: [UInt8], of queue: WorkQueue, _ value: Value, attempt: Int, mark: Value, takenAt: Revision) {
+        (self.id, keys, client) = (String(decoding: id, as: UTF8.self), ItemKeys(id, in: queue), queue.client)
+        (self.value, self.attempt, self.mark) = (value, attempt, mark)
+        token = FencingToken("item", queue.client.absolute(keys.item).bytes, takenAt.number)
+    }
+
+    /// Takes the first of the items that is still free. Nil if other workers were faster.
+    static func take(oneOf ids: [[UInt8]], from queue: WorkQueue, _ session: Session, leaving line: WorkerLine?)
+        async throws(HoldfastError) -> QueueItem?
+    {
+        let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(WorkQueue.newID()))
+        guard let request = taking(candidates[...], mark, session.lease) else { return nil }
+        do throws(HoldfastError) {
+            let response: TxnResponse? =
+                if let line { try await line.leave(with: request) } else {
+                    try await queue.client.write(.kvTxn, request)
+                }
+            guard let response, let index = response.firstSuccess, index < ids.count else { return nil }
+            // A separate read, because the stored result of a repeated write lacks long values.
+            let found = try await queue.get([candidates[index].item, candidates[index].attempts])
+            guard let item = found[0], let count = found[1] else {
+                await release(candidates, mark, queue.client)
+                return nil
+            }
+            return QueueItem(
+                ids[index], of: queue, item.value, attempt: Int(count.version), mark: mark,
+                takenAt: queue.client.revision(response.header))
+        } catch {
+            await release(candidates, mark, queue.client)
+            throw error
+        }
+    }
+
+    /// A transaction that tries the next item in its second branch.
+    private static func taking(_ candidates: ArraySlice<ItemKeys>, _ mark: Value, _ lease: LeaseID) -> TxnRequest? {
+        guard let keys = candidates.first else { return nil }
+        var transaction = Transaction()
+        transaction.when(.exists(keys.item), .missing(keys.taken))
+        transaction.then {
+            $0.put(keys.taken, mark, lease: lease)
+            $0.put(keys.attempts, "")
+        }
+        if let next = taking(candidates.dropFirst(), mark, lease) {
+            transaction.request.failure = [RequestOp(request: .txn(next))]
+        }
+        return transaction.request
+    }
+
+    /// That this attempt still has the item.
+    var condition: Transaction.Condition { .value(client.absolute(keys.taken), equals: mark) }
+
+    var isComplete: Bool { completed.load(ordering: .acquiring) }
+
+    /// Returns an error once another worker may have the item.
+    func loss() async -> HoldfastError? {
+        let loss = await client.lossOfEntry(keys.taken, of: "item \(id)") { $0.value == mark }
+        // The completion deletes the key too.
+        while completing.load(ordering: .acquiring) > 0 {
+            guard (try? await client.clock.sleep(for: .milliseconds(20))) != nil else { return nil }
+        }
+        return isComplete ? nil : loss
+    }
+
+    /// Removes the item from the queue, and makes the operations in the same transaction: they take effect exactly once.
+    ///
+    /// - Throws: ``HoldfastError/Code/staleToken`` if the item is complete already, or another worker may have it.
+    public func complete(with build: (inout Transaction.Operations) -> Void) async throws(HoldfastError) {
+        try await complete(isFinal: false, build)
+    }
+
+    func complete(isFinal: Bool, _ build: (inout Transaction.Operations) -> Void)
+        async throws(HoldfastError)
+    {
+        completing.add(1, ordering: .releasing)
+        defer { completing.subtract(1, ordering: .releasing) }
+        let isDone = try await Self.change(keys, mark, client, isFinal: isFinal) {
+            build(&$0)
+            for key in [keys.item, keys.taken, keys.attempts] { $0.delete(.key(key)) }
+        }
+        guard isDone else {
+            throw HoldfastError(.staleToken, .notApplied, "item \(id) is lost: another worker may have it")
+        }
+        completed.store(true, ordering: .releasing)
+    }
+
+    private static let reasonBytesMax = 1_024
+    /// A full store or quota still takes this much.
+    private static let reasonBytesBeyondLimits = 40
+
+    /// Ends this attempt. The item comes back after the delay, or moves to the failed items.
+    func fail(_ reason: String, _ retries: WorkQueue.Retries) async throws(HoldfastError) {
+        if attempt >= retries.attempts {
+            do throws(HoldfastError) {
+                try await setAside(reason, isMoved: true)
+            } catch {
+                // The request is too large.
+                guard error.code == .invalidArgument || (error.kind == .limit && !error.isPassing) else { throw error }
+                #if Mutations
+                    if hasMutation(.largeItemCannotFail) { throw error }
+                #endif
+                try await setAside(reason, isMoved: false)
+            }
+        } else if try await !delay(by: retries.delay) {
+            _ = try await Self.change(keys, mark, client) { $0.delete(.key(keys.taken)) }
+        }
+    }
+
+    /// Keeps the item taken for this time. Returns false if the time has passed already.
+    private func delay(by time: Duration) async throws(HoldfastError) -> Bool {
+        guard time > .zero else { return false }
+        // No client renews this lease, so the item comes back when it expires.
+        let lease = try await client.grantLease(timeToLive: time).id
+        do throws(HoldfastError) {
+            _ = try await Self.change(keys, mark, client) { $0.put(keys.taken, "retry", lease: lease) }
+            return true
+        } catch {
+            guard error.code == .notFound else { throw error }
+            return false
+        }
+    }
+
+    private func setAside(_ reason: String, isMoved: Bool) async throws(HoldfastError) {
+        do throws(HoldfastError) {
+            try await record(Value(Array(reason.utf8.prefix(Self.reasonBytesMax))), isMoved: isMoved)
+        } catch {
+            guard error.kind == .limit else { throw error }
+            try await record(Value(Array(reason.utf8.prefix(Self.reasonBytesBeyondLimits))), isMoved: isMoved)
+        }
+    }
+
+    /// An item that is not moved stays taken, without a lease.
+    private func record(_ reason: Value, isMoved: Bool) async throws(HoldfastError) {
+        _ = try await Self.change(keys, mark, client) {
+            $0.put(isMoved ? keys.failed : keys.taken, isMoved ? value : "failed")
+            $0.put(isMoved ? keys.attempts : keys.failedInPlace, reason)
+            for key in isMoved ? [keys.item, keys.taken] : [keys.attempts] { $0.delete(.key(key)) }
+        }
+    }
+
+    func release() async { await Self.release([keys], mark, client) }
+
+    /// Deletes the mark from whichever item has it. If this fails, the end of the session has the same effect.
+    private static func release(_ candidates: [ItemKeys], _ mark: Value, _ client: HoldfastClient) async {
+        var request = TxnRequest()
+        request.success = candidates.map { keys in
+            var transaction = Transaction()
+            transaction.when(.value(keys.taken, equals: mark))
+            transaction.then { $0.delete(.key(keys.taken)) }
+            return RequestOp(request: .txn(transaction.request))
+        }
+        let _: TxnResponse? = try? await client.write(.kvTxn, request, isFinal: true)
+    }
+
+    /// Makes the operations if this attempt still has the item, and returns whether it had.
+    private static func change(
+        _ keys: ItemKeys, _ mark: Value, _ client: HoldfastClient, isFinal: Bool = false,
+        _ build: (inout Transaction.Operations) -> Void
+    ) async throws(HoldfastError) -> Bool {
+        var transaction = Transaction()
+        transaction.when(.value(keys.taken, equals: mark))
+        #if Mutations
+            if hasMutation(.completesItemOfOtherWorker) {
+                transaction = Transaction()
+                transaction.then(build)
+                let _: TxnResponse = try await client.write(
+                    .kvTxn, transaction.request, grants: FencingContext(), isFinal: true)
+                return true
+            }
+        #endif
+        transaction.then(build)
+        let response: TxnResponse = try await client.write(.kvTxn, transaction.request, isFinal: isFinal)
+        return response.succeeded
+    }
+}
+
+extension TxnResponse {
+    /// How many transactions failed before one succeeded, each in the second branch of the one before.
+    fileprivate var firstSuccess: Int? {
+        guard !succeeded else { return 0 }
+        guard case .txn(let next)? = responses.first?.response else { return nil }
+        return next.firstSuccess.map { $0 + 1 }
+    }
+}

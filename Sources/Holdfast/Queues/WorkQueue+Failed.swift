@@ -1,0 +1,90 @@
+/// An item that has used all its attempts.
+public struct FailedItem: Hashable, Sendable {
+    public let id: String
+    public let value: Value
+    /// Why the last attempt failed.
+    public let reason: String
+    fileprivate let place: WorkQueue.FailedPlace
+}
+
+extension WorkQueue {
+    fileprivate struct FailedPlace: Hashable {
+        var id: [UInt8]
+        /// Whether the item was too large to be moved.
+        var isInPlace: Bool
+    }
+
+    /// Returns the oldest of the items that have used all their attempts.
+    public func failedItems(limit: Int = 100) async throws(HoldfastError) -> [FailedItem] {
+        var result: [FailedItem] = []
+        for place in try await failedPlaces(limit: max(1, limit)) {
+            if let item = try await failedItem(at: place) { result.append(item) }
+        }
+        return result
+    }
+
+    /// Puts a failed item back, with all its attempts. Returns false if it is not among the failed items.
+    @discardableResult
+    public func retry(_ item: FailedItem) async throws(HoldfastError) -> Bool {
+        try await remove(item.place, puttingBack: item.value)
+    }
+
+    /// Deletes a failed item. Returns false if it is not among the failed items.
+    @discardableResult
+    public func discard(_ item: FailedItem) async throws(HoldfastError) -> Bool {
+        try await remove(item.place, puttingBack: nil)
+    }
+
+    /// Retries or discards each failed item once, although running workers make retried ones fail again.
+    ///
+    /// - Parameter progress: gets the number of items so far.
+    package func removeFailed(retrying: Bool, progress: (Int) -> Void = { _ in }) async throws(HoldfastError) {
+        var (last, count) = ([UInt8]?.none, 0)
+        while case let places = try await failedPlaces(after: last, limit: 1_000), let end = places.last {
+            for place in places {
+                if !retrying {
+                    _ = try await remove(place, puttingBack: nil)
+                } else if let item = try await failedItem(at: place) {
+                    try await retry(item)
+                }
+                count += 1
+                progress(count)
+            }
+            last = end.id
+        }
+    }
+
+    private func failedPlaces(after id: [UInt8]? = nil, limit: Int) async throws(HoldfastError) -> [FailedPlace] {
+        var places: [FailedPlace] = []
+        for (prefix, isInPlace) in [(failed, false), (failedInPlace, true)] {
+            try await scan(prefix, after: id, atMost: limit) {
+                places += $0.map { FailedPlace(id: $0, isInPlace: isInPlace) }
+            }
+        }
+        return Array(places.sorted { Key($0.id) < Key($1.id) }.prefix(limit))
+    }
+
+    /// One item at a time, because each may be as large as a request.
+    private func failedItem(at place: FailedPlace) async throws(HoldfastError) -> FailedItem? {
+        let keys = ItemKeys(place.id, in: self)
+        let found = try await get(place.isInPlace ? [keys.item, keys.failedInPlace] : [keys.failed, keys.attempts])
+        guard let item = found[0], found[1] != nil || !place.isInPlace else { return nil }
+        return FailedItem(
+            id: String(decoding: place.id, as: UTF8.self), value: item.value, reason: found[1]?.value.description ?? "",
+            place: place)
+    }
+
+    private func remove(_ place: FailedPlace, puttingBack value: Value?) async throws(HoldfastError) -> Bool {
+        let keys = ItemKeys(place.id, in: self)
+        let record = place.isInPlace ? keys.failedInPlace : keys.failed
+        return try await client.transaction {
+            $0.when(.exists(record))
+            $0.then {
+                $0.delete(.key(record))
+                $0.delete(.key(place.isInPlace ? keys.taken : keys.attempts))
+                if place.isInPlace, value == nil { $0.delete(.key(keys.item)) }
+                if !place.isInPlace, let value { $0.put(keys.item, value) }
+            }
+        }.isSuccess
+    }
+}

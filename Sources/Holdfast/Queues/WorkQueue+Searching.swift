@@ -1,0 +1,120 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import Synchronization
+
+/// What earlier takes have found out. It only saves requests.
+final class QueueHints: Sendable {
+    /// Where the last search ended, if it had to pass many taken items.
+    let position = Mutex<[UInt8]?>(nil)
+    /// Whether this user or server cannot use the ``WorkerLine``.
+    let lacksLine = Atomic(false)
+}
+
+/// Finds the oldest items that no worker has, without reading all taken ones: a range of IDs with as many marks as items has none.
+extension WorkQueue {
+    /// A transaction tries this many items, so that workers which come at the same time each get one.
+    private static let candidatesMax = 8
+    private static let searchPageKeys: Int64 = 32
+
+    /// A range of IDs.
+    private struct IDs {
+        var start: [UInt8] = []
+        /// Nil for all further ones.
+        var end: [UInt8]?
+
+        func request(below prefix: Key, limit: Int64?) -> RangeRequest {
+            var request = RangeRequest(
+                key: prefix.bytes + start, rangeEnd: end.map { prefix.bytes + $0 } ?? KeyRange.prefix(prefix).end)
+            (request.limit, request.keysOnly, request.countOnly) = (limit ?? 0, limit != nil, limit == nil)
+            return request
+        }
+
+        func contains(_ id: [UInt8]) -> Bool { Key(start) <= Key(id) && end.map { Key(id) < Key($0) } ?? true }
+
+        func split(at ids: [[UInt8]]) -> [IDs] {
+            let inner = Set(ids.filter { contains($0) && $0 != start }.map { Key($0) }).sorted().map(\.bytes)
+            return zip([start] + inner, inner + [end]).map { IDs(start: $0, end: $1) }
+        }
+
+        /// For IDs in hexadecimal digits: the parts grow sixteenfold with the distance from the start, and the largest is divided again.
+        var boundaries: [[UInt8]] {
+            let common = zip(start, end ?? []).prefix { $0 == $1 }.count
+            let digits = "0123456789abcdef".utf8.map { start.prefix(common) + [$0] as [UInt8] }
+            return digits + (common..<min(start.count, common + 18)).map { start.prefix($0 + 1) + [.max] }
+        }
+    }
+
+    /// Returns the IDs, and a revision after which every other item that is free has changed.
+    func freeItems() async throws(HoldfastError) -> Read<[[UInt8]]> {
+        try checkName()
+        var (ranges, first) = ([IDs()], Revision?.none)
+        var remembersPosition = false
+        if let position = hints.position.withLock({ $0 }) {
+            let parts = try await withFreeItems(IDs().split(at: [position]))
+            (ranges, first, remembersPosition) = (parts.content, parts.revision, true)
+        }
+        while let range = ranges.popLast() {
+            let page = try await firstPage(of: range)
+            first = first ?? page.revision
+            if let oldest = page.content.free.first {
+                if remembersPosition { hints.position.withLock { $0 = oldest } }
+                return Read(Array(page.content.free.prefix(Self.candidatesMax)), at: first ?? page.revision)
+            }
+            guard let rest = page.content.rest else { continue }
+            #if Mutations
+                if hasMutation(.searchEndsAtTakenItems) { continue }
+            #endif
+            remembersPosition = true
+            ranges += try await withFreeItems(rest.split(at: rest.boundaries)).content
+        }
+        return Read([], at: first ?? Revision(0))
+    }
+
+    /// The free items at the start of a range, and the part of it that was not read.
+    private func firstPage(of range: IDs) async throws(HoldfastError) -> Read<(free: [[UInt8]], rest: IDs?)> {
+        let pages = try await read([items, taken].map { range.request(below: $0, limit: Self.searchPageKeys) })
+        let (found, marks) = (pages.content[0], pages.content[1])
+        let busy = marks.kvs.map { Array($0.key.dropFirst(taken.bytes.count)) }
+        let ends = [
+            found.more ? found.kvs.last.map { Array($0.key.dropFirst(items.bytes.count)) } : nil,
+            marks.more ? busy.last : nil,
+        ]
+        let last = ends.compactMap { $0.map { Key($0) } }.min()
+        let free = found.kvs.compactMap { Self.id(of: KeyValue($0), below: items) }.filter { id in
+            !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
+        }
+        let next = last.map { Self.successor(of: $0.bytes) }
+        return Read(
+            (free, next.flatMap { range.contains($0) ? IDs(start: $0, end: range.end) : nil }), at: pages.revision)
+    }
+
+    /// The ranges that may have free items, the last one first.
+    private func withFreeItems(_ ranges: [IDs]) async throws(HoldfastError) -> Read<[IDs]> {
+        let counts = try await read(
+            ranges.flatMap { range in [items, taken].map { range.request(below: $0, limit: nil) } })
+        let found = ranges.indices.filter { index in
+            let (all, busy) = (counts.content[2 * index].count, counts.content[2 * index + 1].count)
+            // More marks than items: items were deleted while they were taken, and the counts say nothing.
+            return all > 0 && all != busy
+        }
+        return Read(found.reversed().map { ranges[$0] }, at: counts.revision)
+    }
+
+    /// Waits for a new item, or for one that comes back.
+    func waitForChange(after revision: Revision) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { race in
+            for (keys, isDeletion) in [(items, false), (taken, true)] {
+                race.addTask {
+                    try await client.waitForChange(of: .prefix(keys), after: revision) {
+                        $0.isDeletion == isDeletion && Self.id(in: $0.key, below: keys) != nil
+                    }
+                }
+            }
+            defer { race.cancelAll() }
+            try await race.next()
+        }
+    }
+}

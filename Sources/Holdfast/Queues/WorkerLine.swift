@@ -1,0 +1,122 @@
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Protobuf
+internal import Synchronization
+
+/// The place of an idle worker in the lock `holdfast/queues/NAME`. Only the holder watches the queue, so an item wakes one worker.
+///
+/// No guarantee depends on the lock. So a waiter may remove a holder that has failed, without waiting for the end of its lease.
+struct WorkerLine {
+    private let queue: WorkQueue
+    private let entry: FencedLockEntry
+
+    /// The holder counts as failed if the oldest item stays free for this long.
+    private static let stall = Duration.milliseconds(500)
+
+    /// Runs `body` as the first of the idle workers. Returns nil if this worker has lost its place, and runs `otherwise` if it cannot get one.
+    ///
+    /// - Parameter body: leaves the line with ``leave(with:)``.
+    static func whenFirst(
+        of queue: WorkQueue, _ session: Session, _ body: (WorkerLine) async throws -> QueueItem?,
+        otherwise: () async throws -> Void
+    ) async throws -> QueueItem? {
+        let bytes = queue.client.absolute(queue.name).bytes
+        let name = "holdfast/queues/" + (String(validating: bytes, as: UTF8.self) ?? FencingToken.escaped(bytes))
+        // A lease has one entry in a lock, and several tasks may work in one session.
+        let mayEnter =
+            !queue.hints.lacksLine.load(ordering: .relaxed) && (try? session.names.take("lock \(name)")) != nil
+        defer { if mayEnter { session.names.release("lock \(name)") } }
+        guard mayEnter, let line = try await enter(name, queue, session) else {
+            try await otherwise()
+            return nil
+        }
+        do {
+            return try await line.waitForTurn() ? try await body(line) : nil
+        } catch {
+            await line.entry.leave()
+            throw error
+        }
+    }
+
+    private static func enter(_ name: String, _ queue: WorkQueue, _ session: Session) async throws(HoldfastError)
+        -> WorkerLine?
+    {
+        var request = AcquireRequest()
+        (request.name, request.lease, request.label) = (name, session.lease.number, Session.processLabel)
+        do throws(HoldfastError) {
+            return WorkerLine(queue: queue, entry: try await FencedLockEntry.enter(request, session.withoutPrefix))
+        } catch {
+            guard [.limit, .invalid, .permissionDenied].contains(error.kind) else { throw error }
+            if error.kind != .limit { queue.hints.lacksLine.store(true, ordering: .relaxed) }
+            if error.kind == .permissionDenied {
+                queue.client.configuration.log(
+                    .warning, "without permission for this lock, each item wakes all idle workers", ["lock": name])
+            }
+            return nil
+        }
+    }
+
+    /// Returns false if another worker has removed this one, or the member does not let it wait.
+    private func waitForTurn() async throws -> Bool {
+        guard !entry.isHeld else { return true }
+        do {
+            try await queue.client.run({ try await entry.wait(within: nil) }, until: { await removeFailedHolders() })
+                .get()
+            return true
+        } catch let error as HoldfastError {
+            guard error.code == .staleToken || error.kind == .limit || error.kind == .permissionDenied else {
+                throw error
+            }
+            if error.code != .staleToken { try await queue.client.pause(for: Self.stall) }
+            return false
+        }
+    }
+
+    /// Runs until it is cancelled. However many workers wait, together they look about a hundred times a second.
+    private func removeFailedHolders() async -> HoldfastError? {
+        let patience = Duration.seconds(1) + .milliseconds(10) * entry.behind
+        var (suspect, count) = ([UInt8]?.none, 1)
+        while (try? await queue.client.clock.sleep(for: suspect == nil ? patience : Self.stall)) != nil {
+            let oldest = try? await queue.freeItems().content.first
+            let isStalled = oldest != nil && oldest == suspect
+            if isStalled { try? await removeEntries(atMost: count) }
+            // Many workers may have failed together.
+            (suspect, count) = (oldest, isStalled ? min(count * 2, 1_000) : 1)
+        }
+        return nil
+    }
+
+    private func removeEntries(atMost count: Int) async throws(HoldfastError) {
+        var request = DescribeLockRequest()
+        request.name = entry.lock.name
+        let client = entry.session.client
+        let lock: DescribeLockResponse = try await client.read(.locksDescribe, request)
+        for place in lock.places.prefix(count) where place.token < entry.lock.token.number {
+            var release = entry.message
+            release.token = place.token
+            let _: PlaceResponse = try await client.write(.locksRelease, release)
+        }
+    }
+
+    /// Executes the transaction in the entry that releases the lock. Nil if another worker has removed this one.
+    func leave(with transaction: TxnRequest) async throws(HoldfastError) -> TxnResponse? {
+        // The release happens only if the outer transaction succeeds.
+        var outer = TxnRequest()
+        outer.success = [RequestOp(request: .txn(queue.client.addingPrefix(to: transaction)))]
+        var release = entry.message
+        release.transaction = outer.encoded()
+        let response: PlaceResponse
+        do throws(HoldfastError) {
+            response = try await entry.session.client.write(.locksRelease, release)
+        } catch {
+            guard error.code == .staleToken, error.outcome == .notApplied else { throw error }
+            return nil
+        }
+        guard case .txn(var result)? = (try? TxnResponse(decoding: response.transaction))?.responses.first?.response
+        else {
+            throw HoldfastError(.failed, .unknown, "invalid response from the member")
+        }
+        result.header = response.header
+        return result
+    }
+}
