@@ -1,8 +1,12 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 
 /// A candidate in an election: a key below the election's name, attached to the session's lease. The oldest candidate leads.
 ///
-/// etcd's own clients use the same keys, so both can take part in one election.
+/// etcd's own clients use the same keys, so both can take part in one election. Keys with a further slash belong to other elections.
 struct ElectionCandidate {
     let session: Session
     let election: Key
@@ -89,10 +93,13 @@ struct ElectionCandidate {
         request.sortOrder = .descend
         request.maxCreateRevision = entered.number - 1
         // Read the values too: etcd 3.7 omits the lease from results without values.
-        request.limit = isLock ? 0 : 1
-        let before = try await Self.read(request, session.client)
-        let last = before.content.first { place in
+        let before = try await Self.read(request, limit: isLock ? 0 : 1, of: election, session.client)
+        var last = before.content.own.first { place in
             !isLock || place.lease.map { Self.key(of: $0, in: election) } == place.key
+        }
+        // Below feature level 5 the token is valid only for the oldest of all keys.
+        if last == nil, !isLock, let other = before.content.nested, try await session.client.history(at: entered) == 0 {
+            last = other
         }
         guard let last else { return nil }
         guard last.lease != nil else {
@@ -110,8 +117,7 @@ struct ElectionCandidate {
     {
         var request = range(of: election)
         request.sortOrder = .ascend
-        request.limit = limit
-        return try await read(request, client).content
+        return try await read(request, limit: limit, of: election, client).content.own
     }
 
     private static func range(of election: Key) -> RangeRequest {
@@ -121,10 +127,27 @@ struct ElectionCandidate {
         return request
     }
 
+    /// Returns the candidates, and the first key of another election among them.
     private static func read(
-        _ request: RangeRequest, _ client: HoldfastClient
-    ) async throws(HoldfastError) -> Read<[KeyValue]> {
-        let response: RangeResponse = try await client.read(.kvRange, request)
-        return Read(response.kvs.map(KeyValue.init), at: client.revision(response.header))
+        _ request: RangeRequest, limit: Int64, of election: Key, _ client: HoldfastClient
+    ) async throws(HoldfastError) -> Read<(own: [KeyValue], nested: KeyValue?)> {
+        func isNested(_ found: KeyValue) -> Bool {
+            guard found.key.bytes.dropFirst(election.bytes.count + 1).contains(UInt8(ascii: "/")) else { return false }
+            #if Mutations
+                if hasMutation(.electionReadsNestedElections) { return false }
+            #endif
+            return true
+        }
+        var request = request
+        request.limit = limit
+        while true {
+            let response: RangeResponse = try await client.read(.kvRange, request)
+            let found = response.kvs.map(KeyValue.init)
+            let own = found.filter { !isNested($0) }.prefix(limit == 0 ? .max : Int(limit))
+            guard response.more, own.count < limit else {
+                return Read((Array(own), found.first(where: isNested)), at: client.revision(response.header))
+            }
+            request.limit *= 32
+        }
     }
 }

@@ -12,14 +12,18 @@ extension Session {
     ) async throws -> Result {
         let (all, start, places) = (KeyRange.prefix(Key("\(name)/")), Key("\(name)/start"), Key("\(name)/places/"))
         let place = Key("\(places)\(lease)")
+        // Other keys belong to barriers whose names continue this one.
+        func isPlace(_ found: KeyValue) -> Bool {
+            found.lease.map { Key("\(places)\($0)") } == found.key
+        }
         do {
             try await client.put(place, "", lease: lease)
             // The first session that sees all participants creates the key `start`, which stays when some of them have left.
             // One request reads both the participants and this key. With two requests, the key could be created and its creators leave in between.
             while true {
-                let present = try await client.list(all, withValues: false)
+                let present = try await client.list(all)
                 if present.content.contains(where: { $0.key == start }) { break }
-                if present.content.count >= count {
+                if present.content.count(where: isPlace) >= count {
                     try await client.put(start, "")
                     break
                 }
@@ -27,7 +31,7 @@ extension Session {
             }
             let result = try await body()
             try await client.delete(.key(place))
-            while let other = try await client.list(.prefix(places), limit: 1).content.first {
+            while let other = try await client.list(.prefix(places)).content.last(where: isPlace) {
                 try await client.waitForEnd(of: other.key)
             }
             return result

@@ -173,6 +173,8 @@ extension Mutation {
         case .childrenOutliveProgram: "a lock is released while children of its program still run"
         case .acceptsTokenOfLostItem:
             "a write with the token of a queue item is applied after another worker has taken the item"
+        case .electionReadsNestedElections:
+            "an election counts the candidates of elections whose names continue its name"
         case .searchEndsAtTakenItems: "a worker finds no item behind a page of taken ones"
         case .largeItemCannotFail: "an item near the size limit that fails ends its worker"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"

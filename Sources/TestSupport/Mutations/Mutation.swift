@@ -197,6 +197,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case slowBackupLeavesThreads = 345
     case childrenOutliveProgram = 346
     case acceptsTokenOfLostItem = 347
+    case electionReadsNestedElections = 348
     case searchEndsAtTakenItems = 349
     case largeItemCannotFail = 350
 
