@@ -72,11 +72,8 @@ private struct FeedFollowCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { client in
-            try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
-                try await session.withLock("holdfast/feeds/\(name)") { lock in
-                    try await follow(client.changeFeed(name, of: range), lock, session, context)
-                }
-            }
+            let feed = client.changeFeed(name, of: range)
+            try await feed.withFollowerLock(timeToLive: program.timeToLive) { try await follow(feed, $0, $1, context) }
         }
     }
 
@@ -92,7 +89,7 @@ private struct FeedFollowCommand: ClientCommand {
             ]
             try await program.run(in: session, context, variables: variables, input: lines.bytes)
         }
-        try await feed.follow { keys in
+        try await feed.followAlone { keys in
             try await run("reset", at: keys.revision, [])
             for try await page in keys {
                 try await run("snapshot", at: keys.revision, page.map { .put($0, previous: nil) })

@@ -19,56 +19,22 @@ public struct ChangeFeed: Sendable {
     /// Commits change these keys, so a feed that reported them would never be idle.
     var hidden: KeyRange? { client.prefix.isEmpty ? .prefix(Key(FeedPosition.prefix)) : nil }
 
-    /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a snapshot whenever it must.
-    ///
-    /// - Parameters:
-    ///   - rebuild: replaces everything that is derived from the keys. Runs at first, and when the feed has fallen too far behind.
-    ///   - apply: processes the next changes. What it adds to the operations is written together with the new position, so it takes effect exactly once.
-    ///     Its other effects happen at least once: after a failure the changes since the last commit come again.
-    public func follow(
-        isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
-        apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
-    ) async throws {
-        var needsSnapshot = false
-        while true {
-            do {
-                if needsSnapshot {
-                    let snapshot = try await snapshot()
-                    try await rebuild(snapshot.keys)
-                    try await commit(snapshot)
-                }
-                try await withChanges { changes in
-                    for try await batch in changes {
-                        var operations = Transaction.Operations()
-                        if !batch.events.isEmpty { try await apply(batch, &operations) }
-                        try await changes.commit(batch) { $0 = operations }
-                    }
-                }
-            } catch let error as HoldfastError {
-                let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
-                guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
-                client.configuration.log(
-                    .warning, "a change feed starts again", ["feed": name, "reason": error.message])
-                // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
-                needsSnapshot = error.code == .snapshotNeeded
-                if !needsSnapshot { try await client.pauseBeforeRestart() }
-            }
-        }
-    }
-
     /// Delivers the changes after the stored position while `body` runs. The position moves only with ``FeedChanges/commit(_:with:)``.
     ///
-    /// - Throws: ``HoldfastError/Code/snapshotNeeded`` if the feed is new or its next changes were compacted. Continue with ``snapshot()``.
+    /// - Throws: ``HoldfastError/Code/snapshotNeeded`` if the feed is new, its position is of another history, or its next changes were compacted.
+    ///   Continue with ``snapshot()``.
     @discardableResult
     public func withChanges<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (FeedChanges) async throws -> Result
     ) async throws -> Result {
-        guard let stored = try await client.whenAvailable({ () throws(HoldfastError) in try await self.stored() })
-        else {
-            throw HoldfastError(.snapshotNeeded, .notApplied, "feed \(name) is new: start it from a snapshot")
+        let stored = try await client.whenAvailable { () throws(HoldfastError) in try await self.stored() }
+        guard let position = stored.position else {
+            let state =
+                stored.written.number == 0 ? "is new" : "has the position of another cluster, or from before a restore"
+            throw HoldfastError(.snapshotNeeded, .notApplied, "feed \(name) \(state): start it from a snapshot")
         }
         do {
-            return try await client.withWatch(of: range, after: stored.position) { events in
+            return try await client.withWatch(of: range, after: position) { events in
                 async let _ = Self.requestProgress(of: events)
                 return try await body(FeedChanges(self, events, at: stored))
             }
@@ -94,15 +60,15 @@ public struct ChangeFeed: Sendable {
         return error
     }
 
-    /// The revision up to which the changes are processed; nil for a new feed.
-    public func position() async throws(HoldfastError) -> Revision? { try await stored()?.position }
+    /// The revision up to which the changes are processed; nil for a new feed, or one whose position is of another history.
+    public func position() async throws(HoldfastError) -> Revision? { try await stored().position }
 
     /// The current keys, to start from. The feed continues after them once the snapshot is committed.
     public func snapshot() async throws(HoldfastError) -> FeedSnapshot {
-        let written = try await stored()?.written ?? Revision(0)
+        let before = try await stored()
         var keys = try await client.pages(of: range)
         keys.hidden = hidden
-        return FeedSnapshot(keys: keys, written: written)
+        return FeedSnapshot(keys: keys, before: before)
     }
 
     /// Moves the position to the revision of the snapshot, together with the operations.
@@ -111,7 +77,7 @@ public struct ChangeFeed: Sendable {
     public func commit(
         _ snapshot: FeedSnapshot, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
-        _ = try await move(to: snapshot.keys.revision, ifWritten: snapshot.written, build)
+        _ = try await move(to: snapshot.keys.revision, from: snapshot.before, build)
     }
 
     /// Deletes the position. No more history is kept for the feed.
@@ -122,27 +88,41 @@ public struct ChangeFeed: Sendable {
         try await client.withoutPrefix.delete(.key(key))
     }
 
-    /// The position, and the revision at which its key was written.
+    /// What the key of the position says.
     struct Stored {
-        var position: Revision
+        /// Nil if the feed needs a snapshot.
+        var position: Revision?
+        /// The number of events of the next revision that are processed too.
+        var events = 0
+        /// The revision at which the key was written; 0 if it does not exist.
         var written: Revision
+        /// That of the cluster.
+        var history: UInt64
     }
 
-    private func stored() async throws(HoldfastError) -> Stored? {
-        guard let found = try await client.withoutPrefix.get(key).content else { return nil }
+    private func stored() async throws(HoldfastError) -> Stored {
+        let response: RangeResponse = try await client.withoutPrefix.read(.kvRange, RangeRequest(key: key.bytes))
+        let history = try await client.history(at: client.revision(response.header)) ?? response.header?.clusterID ?? 0
+        guard let found = response.kvs.first else { return Stored(written: Revision(0), history: history) }
         let own = client.absolute(range)
-        guard let position = FeedPosition(decoding: found.value.bytes), position.start == own.start,
-            position.end == own.end
+        guard let position = FeedPosition(decoding: found.value), position.start == own.start, position.end == own.end
         else {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
                 "feed \(name) exists for other keys: delete it, or choose another name")
         }
-        return Stored(position: Revision(position.revision), written: found.modified)
+        // A commit comes after the changes that it covers. That is all that shows about a position without a history.
+        var isOwn = (position.history == 0 || position.history == history) && position.revision < found.modRevision
+        #if Mutations
+            if !isOwn, hasMutation(.feedAcceptsForeignPosition) { isOwn = true }
+        #endif
+        return Stored(
+            position: isOwn ? Revision(position.revision) : nil, events: position.events,
+            written: Revision(found.modRevision), history: history)
     }
 
     func move(
-        to position: Revision, ifWritten written: Revision, _ build: (inout Transaction.Operations) -> Void
+        to position: Revision, events: Int = 0, from before: Stored, _ build: (inout Transaction.Operations) -> Void
     ) async throws(HoldfastError) -> Stored {
         var own = Transaction()
         own.then { operations in
@@ -150,25 +130,26 @@ public struct ChangeFeed: Sendable {
             operations.keepLastWriteOfEachKey()
         }
         let (derived, keys) = (client.addingPrefix(to: own.request).success, client.absolute(range))
-        let value = Value(FeedPosition(position.number, start: keys.start, end: keys.end).encoded())
+        var value = FeedPosition(position.number, start: keys.start, end: keys.end)
+        (value.events, value.history) = (events, before.history)
         let outcome = try await client.withoutPrefix.transaction {
-            $0.when(.revision(key, equals: written))
+            $0.when(.revision(key, equals: before.written))
             $0.then {
                 $0.requests = derived
-                $0.put(key, value)
+                $0.put(key, Value(value.encoded()))
             }
         }
         guard case .succeeded(let revision, _) = outcome else {
             throw HoldfastError(.conflict, .notApplied, "another reader has moved or deleted feed \(name)")
         }
-        return Stored(position: position, written: revision)
+        return Stored(position: position, events: events, written: revision, history: before.history)
     }
 }
 
 /// The keys of a feed at one revision. See ``ChangeFeed/snapshot()``.
 public struct FeedSnapshot: Sendable {
     public let keys: KeyPages
-    let written: Revision
+    let before: ChangeFeed.Stored
 }
 
 /// The state of a feed.
@@ -187,17 +168,17 @@ extension HoldfastClient {
         ChangeFeed(name: name, range: range, client: self)
     }
 
-    /// Returns all feeds, ordered by name.
+    /// Returns all feeds, ordered by name. Every key that delays compaction is among them; one that no reader wrote has an empty range.
     public func changeFeeds() async throws(HoldfastError) -> [FeedStatus] {
         let start = FeedPosition.prefix + Array(prefix.utf8)
         let found = try await withoutPrefix.list(.prefix(Key(start)))
         return found.content.compactMap { keyValue in
-            FeedPosition(decoding: keyValue.value.bytes).map { position in
-                FeedStatus(
-                    name: String(decoding: keyValue.key.bytes.dropFirst(start.count), as: UTF8.self),
-                    range: KeyRange(start: position.start, end: position.end), position: Revision(position.revision),
-                    lag: max(0, found.revision.number - position.revision))
-            }
+            guard let revision = FeedPosition.revision(in: keyValue.value.bytes) else { return nil }
+            let position = FeedPosition(decoding: keyValue.value.bytes)
+            return FeedStatus(
+                name: String(decoding: keyValue.key.bytes.dropFirst(start.count), as: UTF8.self),
+                range: KeyRange(start: position?.start ?? [], end: position?.end ?? []), position: Revision(revision),
+                lag: max(0, found.revision.number - revision))
         }
     }
 }

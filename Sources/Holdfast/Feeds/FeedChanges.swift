@@ -8,7 +8,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
     public typealias Failure = HoldfastError
 
     /// So that a commit can have one write for each event.
-    private static let eventsMax = 100
+    static let eventsMax = 100
     /// Progress without events is delivered after this many revisions. Each commit is a revision itself.
     private static let idleRevisionsMin: Int64 = 1_000
 
@@ -28,20 +28,33 @@ public final class FeedChanges: AsyncSequence, Sendable {
     public func commit(
         _ batch: WatchEventBatch, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
-        let before = stored.withLock { $0 }
-        guard batch.revision > before.position else {
+        guard batch.revision > stored.withLock({ $0.position ?? Revision(0) }) else {
             throw HoldfastError(
                 .conflict, .notApplied, "feed \(feed.name) has already committed revision \(batch.revision)")
         }
-        let after = try await feed.move(to: batch.revision, ifWritten: before.written, build)
+        try await commit(through: batch.revision, andEvents: 0, with: build)
+    }
+
+    /// - Parameter count: events of the next revision that this commit covers.
+    func commit(through revision: Revision, andEvents count: Int, with build: (inout Transaction.Operations) -> Void)
+        async throws(HoldfastError)
+    {
+        let before = stored.withLock { $0 }
+        let events = count + (before.position == revision ? before.events : 0)
+        let after = try await feed.move(to: revision, events: events, from: before, build)
         stored.withLock { $0 = after }
     }
 
-    public func makeAsyncIterator() -> Iterator { Iterator(changes: self, delivered: stored.withLock { $0.position }) }
+    public func makeAsyncIterator() -> Iterator {
+        let start = stored.withLock { $0 }
+        return Iterator(changes: self, delivered: start.position ?? Revision(0), committed: start.events)
+    }
 
     public struct Iterator: AsyncIteratorProtocol {
         let changes: FeedChanges
         var delivered: Revision
+        /// Events of the first revision that an earlier reader has committed.
+        var committed: Int
         var waiting: ArraySlice<WatchEvent> = []
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> WatchEventBatch? {
@@ -53,7 +66,8 @@ public final class FeedChanges: AsyncSequence, Sendable {
                     throw error.code == .compacted ? changes.feed.behind(error) : error
                 }
                 if let hidden = changes.feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
-                waiting = batch.events[...]
+                waiting = batch.events.dropFirst(committed)
+                committed = Swift.max(0, committed - batch.events.count)
                 guard waiting.isEmpty, batch.revision.number - delivered.number >= FeedChanges.idleRevisionsMin else {
                     continue
                 }

@@ -18,7 +18,8 @@ struct FeedScan {
     /// The revision up to which a compaction spares all feeds.
     func limit(for target: Revision) -> Revision { hasCompletePass ? min(target, oldest ?? target) : .zero }
 
-    mutating func advance(on view: StoreView, feedsMax: Int = FeedPosition.feedsMax) {
+    /// - Parameter history: a position of another one needs no revisions of this one.
+    mutating func advance(on view: StoreView, history: UInt64 = 0, feedsMax: Int = FeedPosition.feedsMax) {
         let floor = max(view.compacted.number, view.revision.number - FeedPosition.revisionsKeptMax)
         var (count, rest) = (0, [UInt8]?.none)
         view.scan(KeyRange(key: next, end: KeyRange.prefix(FeedPosition.prefix).end)) { key, value in
@@ -27,7 +28,9 @@ struct FeedScan {
                 return false
             }
             count += 1
-            if let position = FeedPosition.revision(in: value), (floor...view.revision.number).contains(position) {
+            if let position = FeedPosition.revision(in: value), (floor...view.revision.number).contains(position),
+                case let owner = FeedPosition.history(in: value), owner == 0 || owner == history
+            {
                 current = min(current ?? view.revision, Revision(position))
             }
             return true

@@ -45,7 +45,7 @@ extension ServiceHost {
         let view = node.state.view
         quota.auditBytes = node.state.audit.bytes
         let target = autoCompaction.target(view, now: loop.now)
-        feeds.advance(on: view)
+        feeds.advance(on: view, history: node.state.history.id)
         isAlarmRequested = false
         let level = quota.level(view)
         if level > quotaLevel, level != .reached {

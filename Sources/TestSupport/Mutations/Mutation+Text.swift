@@ -177,6 +177,9 @@ extension Mutation {
             "an election counts the candidates of elections whose names continue its name"
         case .searchEndsAtTakenItems: "a worker finds no item behind a page of taken ones"
         case .largeItemCannotFail: "an item near the size limit that fails ends its worker"
+        case .feedAcceptsForeignPosition: "a feed continues at a position that was copied from another cluster"
+        case .followsFeedWithoutLock: "a slow follower rebuilds a feed's derived keys beside another one"
+        case .largeRevisionEndsFeed: "a revision with more events than a transaction has operations ends every follower"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -200,6 +200,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case electionReadsNestedElections = 348
     case searchEndsAtTakenItems = 349
     case largeItemCannotFail = 350
+    case feedAcceptsForeignPosition = 351
+    case followsFeedWithoutLock = 352
+    case largeRevisionEndsFeed = 353
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

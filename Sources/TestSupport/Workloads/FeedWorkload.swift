@@ -1,17 +1,21 @@
 package import Holdfast
+internal import HoldfastAPI
 
-/// Changes some keys, and all processes follow one feed that keeps a copy of them.
+/// Changes some keys, and all processes follow one feed that keeps a copy of them. In some runs a change needs many operations,
+/// and in some the position is replaced by that of another cluster.
 package final class FeedWorkload: Workload {
-    private struct NeedsSnapshot: Error {}
-
     private static let source = KeyRange.prefix("source/")
     /// The revision of the source that the copy has.
     private static let position: Key = "copy/@"
 
     private let host: any WorkloadHost
     private let lastValue = Guarded(0)
+    private let extraOperations: Int
+    private let hasMirror: Bool
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: any WorkloadHost) {
+        (self.host, extraOperations, hasMirror) = (host, host.choose(below: 2) * 50, host.choose(below: 2) == 0)
+    }
 
     package func work(_ worker: Worker) async throws {
         try await together([
@@ -25,6 +29,12 @@ package final class FeedWorkload: Workload {
         switch worker.draw(below: 10) {
         case 0..<5: try await worker.client.put(key, Value("\(lastValue.next())"))
         case 5: try await worker.client.delete(worker.draw(below: 3) == 0 ? Self.source : .key(key))
+        case 6 where hasMirror && worker.draw(below: 4) == 0:
+            let (start, end) = Self.source.bounds
+            var position = FeedPosition(
+                try await worker.client.count(Self.source).revision.number, start: start, end: end)
+            position.history = 1
+            try await worker.client.put("holdfast/feeds/copy", Value(position.encoded()))
         default:
             let (copy, position) = try await readCopy(worker.client)
             guard let position else { return }
@@ -50,40 +60,26 @@ package final class FeedWorkload: Workload {
     }
 
     private func follow(_ worker: Worker) async throws {
-        let feed = worker.client.changeFeed("copy", of: Self.source)
-        while true {
-            do {
-                // The snapshot is written in the transaction of its commit, because `rebuild` is not fenced.
-                try await feed.follow { _ in
-                    throw NeedsSnapshot()
-                } apply: { batch, operations in
-                    for event in batch.events {
-                        if case .put(let put, _) = event {
-                            operations.put(Self.copyKey(put.key), put.value)
-                        } else {
-                            operations.delete(.key(Self.copyKey(event.key)))
-                        }
-                    }
-                    operations.put(Self.position, Value("\(batch.revision)"))
-                }
-            } catch is NeedsSnapshot {
-                do {
-                    try await rebuild(feed)
-                } catch let error as HoldfastError where error.isExplainedByFaults || error.code == .conflict {
-                    try await worker.pause(upTo: .seconds(1))
+        try await worker.client.changeFeed("copy", of: Self.source).follow(timeToLive: worker.timeToLive) { keys in
+            try await worker.client.delete(.prefix("copy/"))
+            for try await page in keys {
+                for found in page {
+                    await worker.finishWork(within: .milliseconds(200))
+                    try await worker.client.put(Self.copyKey(found.key), found.value)
                 }
             }
-        }
-    }
-
-    private func rebuild(_ feed: ChangeFeed) async throws {
-        let snapshot = try await feed.snapshot()
-        var source: [KeyValue] = []
-        for try await page in snapshot.keys { source += page }
-        try await feed.commit(snapshot) { operations in
-            for number in 0..<6 { operations.delete(.key(Self.copyKey(Key("source/\(number)")))) }
-            for found in source { operations.put(Self.copyKey(found.key), found.value) }
-            operations.put(Self.position, Value("\(snapshot.keys.revision)"))
+            try await worker.client.put(Self.position, Value("\(keys.revision)"))
+        } apply: { batch, operations in
+            for event in batch.events {
+                if case .put(let put, _) = event {
+                    operations.put(Self.copyKey(put.key), put.value)
+                } else {
+                    operations.delete(.key(Self.copyKey(event.key)))
+                }
+                for number in 0..<extraOperations { operations.delete(.key(Key("absent/\(event.key)/\(number)"))) }
+            }
+            let dividesRevision = batch.events.contains { $0.revision > batch.revision }
+            operations.put(Self.position, dividesRevision ? "none" : Value("\(batch.revision)"))
         }
     }
 

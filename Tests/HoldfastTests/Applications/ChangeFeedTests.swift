@@ -71,4 +71,80 @@ import TimeTestKit
             #expect(try await root.changeFeeds().map(\.name) == ["app/copies"])
         }
     }
+
+    @Test func `a position of another cluster needs a snapshot, and one of an earlier release does not`() async throws {
+        try await withTestServer { first in
+            try await withTestServer { second in
+                let (old, new) = (first.changeFeed("f", of: "a"), second.changeFeed("f", of: "a"))
+                try await old.commit(try await old.snapshot())
+                let copied = try #require(try await first.get("holdfast/feeds/f").content?.value)
+                for (value, isValid) in [(copied, false), ("1 61 ", true), ("500 61 ", false)] {
+                    try await second.put("holdfast/feeds/f", value)
+                    #expect(
+                        try await failure { try await new.withChanges { _ in } }?.code
+                            == (isValid ? nil : .snapshotNeeded))
+                }
+                try await new.commit(try await new.snapshot())
+                #expect(try await new.position() != nil)
+                // It is not a position, but delays compaction.
+                try await second.put("holdfast/feeds/stray", "2 ?")
+                #expect(try await second.changeFeeds().map(\.name) == ["f", "stray"])
+            }
+        }
+    }
+
+    @Test func `a revision of any size takes effect once, also if the follower fails in the middle of it`() async throws
+    {
+        struct Crash: Error {}
+        try await withTestServer { client in
+            let feed = client.changeFeed("f", of: .prefix("a/"))
+            for first in [0, 100, 200] {
+                _ = try await client.transaction {
+                    $0.then { for number in first..<first + 100 { $0.put("a/\(number)", "") } }
+                }
+            }
+            try await feed.commit(try await feed.snapshot())
+            let revision = try await client.delete(.prefix("a/")).revision
+            // Too much for the batch of the last part, so that one more follows.
+            for _ in 0..<101 { try await client.put("a/last", "") }
+            while try await client.count(.prefix("gone/")).content < 300 {
+                await #expect(throws: Crash.self) {
+                    let before = try await client.count(.prefix("gone/")).content
+                    try await feed.follow { _ in
+                        Issue.record("the feed needs no snapshot")
+                    } apply: { batch, operations in
+                        guard try await client.count(.prefix("gone/")).content == before else { throw Crash() }
+                        for event in batch.events where event.revision == revision {
+                            operations.put("gone/\(event.key)", "")
+                        }
+                        if batch.events.allSatisfy({ $0.revision > revision }) { throw Crash() }
+                    }
+                }
+            }
+            #expect(try await client.list(.prefix("gone/")).content.map(\.version) == Array(repeating: 1, count: 300))
+        }
+    }
+
+    @Test func `a follower that was replaced during its rebuild writes nothing`() async throws {
+        try await TestServer.run { server in
+            try await server.withClient { client in
+                let (feed, rebuilds, results) = (
+                    client.changeFeed("f", of: "a"), Record<Int>(), Record<HoldfastError.Kind?>()
+                )
+                try await during({
+                    try await feed.follow(timeToLive: .seconds(3_600)) { _ in
+                        rebuilds.add(0)
+                        guard rebuilds.all.count == 1 else { return }
+                        await server.expireAllSessions()
+                        let late = Task { try await failure { try await client.put("derived", "old") } }
+                        results.add(try await late.value?.kind)
+                    } apply: { _, _ in
+                    }
+                }) {
+                    try await eventually { try await feed.position() != nil }
+                }
+                #expect(results.all == [.lost] && rebuilds.all.count == 2)
+            }
+        }
+    }
 }

@@ -1,0 +1,121 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+extension ChangeFeed {
+    /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a snapshot whenever it must.
+    ///
+    /// Of several processes one follows, and the others wait for the lock `holdfast/feeds/NAME`. The writes of both closures carry its token, and they
+    /// are cancelled when it is lost. A user without permission for the lock follows without it, and a warning is logged.
+    ///
+    /// - Parameters:
+    ///   - timeToLive: the time until another process continues after this one has failed.
+    ///   - rebuild: replaces everything that is derived from the keys. Runs at first, and when the feed has fallen too far behind.
+    ///   - apply: processes the next changes. What it adds to the operations is written together with the new position, so it takes effect exactly once.
+    ///     Its other effects happen at least once: after a failure the changes since the last commit come again.
+    ///     If the operations are too much for one transaction, it gets the changes again in parts, which may divide a revision.
+    public func follow(
+        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        rebuild: (KeyPages) async throws -> Void,
+        apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
+    ) async throws {
+        #if Mutations
+            if hasMutation(.followsFeedWithoutLock) { return try await followAlone(rebuild: rebuild, apply: apply) }
+        #endif
+        var wasHeld = false
+        do {
+            try await withFollowerLock(timeToLive: timeToLive) { _, _ in
+                wasHeld = true
+                try await followAlone(rebuild: rebuild, apply: apply)
+            }
+        } catch let error as HoldfastError {
+            // Also for a name that no lock can have, and for a caller that holds the lock itself.
+            guard !wasHeld, [.permissionDenied, .invalidArgument, .failedPrecondition].contains(error.code) else {
+                throw error
+            }
+            client.configuration.log(
+                .warning, "following a change feed without its lock: only commits are fenced",
+                ["feed": name, "reason": error.message])
+            try await followAlone(rebuild: rebuild, apply: apply)
+        }
+    }
+
+    /// Runs `body` each time that this process gets the lock of the feed, until it returns.
+    package func withFollowerLock(
+        timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
+        _ body: (HeldLock, Session) async throws -> Void
+    ) async throws {
+        try await withoutActuallyEscaping(body) { body in
+            try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive, isolation: isolation) {
+                session in
+                try await session.withLock("\(key)", isolation: isolation) { try await body($0, session) }
+            }
+        }
+    }
+
+    /// ``follow(timeToLive:isolation:rebuild:apply:)`` for the holder of the lock.
+    package func followAlone(
+        isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
+        apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
+    ) async throws {
+        var needsSnapshot = false
+        while true {
+            do {
+                if needsSnapshot {
+                    let snapshot = try await snapshot()
+                    try await rebuild(snapshot.keys)
+                    try await commit(snapshot)
+                }
+                try await withChanges { changes in
+                    for try await batch in changes { try await process(batch, of: changes, apply) }
+                }
+            } catch let error as HoldfastError {
+                let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
+                guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
+                client.configuration.log(
+                    .warning, "a change feed starts again", ["feed": name, "reason": error.message])
+                // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
+                needsSnapshot = error.code == .snapshotNeeded
+                if !needsSnapshot { try await client.pauseBeforeRestart() }
+            }
+        }
+    }
+
+    /// Commits the batch as a whole, or in parts that the cluster accepts. Its limits are not known here.
+    private func process(
+        _ batch: WatchEventBatch, of changes: FeedChanges, isolation: isolated (any Actor)? = #isolation,
+        _ apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
+    ) async throws {
+        var (rest, size) = (batch.events[...], batch.events.count)
+        repeat {
+            let part = rest.part(atMost: size)
+            let next = rest.dropFirst(part.count).first?.revision
+            // The revision up to which all changes are processed afterwards.
+            let complete = next.map { Revision($0.number - 1) } ?? batch.revision
+            var operations = Transaction.Operations()
+            if !part.isEmpty { try await apply(WatchEventBatch(events: Array(part), revision: complete), &operations) }
+            do throws(HoldfastError) {
+                try await changes.commit(through: complete, andEvents: part.count { $0.revision == next }) {
+                    $0 = operations
+                }
+                rest = rest.dropFirst(part.count)
+            } catch {
+                let isTooLarge =
+                    error.code == .invalidArgument || (error.code == .resourceExhausted && !error.isPassing)
+                guard isTooLarge, part.count > 1, error.outcome == .notApplied else { throw error }
+                #if Mutations
+                    if hasMutation(.largeRevisionEndsFeed) { throw error }
+                #endif
+                size = min(part.count / 2, FeedChanges.eventsMax)
+            }
+        } while !rest.isEmpty
+    }
+}
+
+extension ArraySlice<WatchEvent> {
+    /// Whole revisions, or the beginning of one that has more events.
+    fileprivate func part(atMost count: Int) -> Self {
+        guard let beyond = dropFirst(count).first?.revision, first?.revision != beyond else { return prefix(count) }
+        return prefix { $0.revision < beyond }
+    }
+}
