@@ -131,14 +131,11 @@ enum Snippets {
 
     static func dividing(_ client: HoldfastClient) async throws {
         let group = client.partitions(of: "orders")
-        try await group.configure(partitions: 64)
-        try await client.withSession { session in
-            try await session.withPartitions(of: group, as: PartitionMember("worker-7", metadata: "host-a:8080")) {
-                partition in
-                while !Task.isCancelled {
-                    try await client.put("orders/\(partition.number)/seen", "worker-7")
-                    try await Task.sleep(for: .seconds(1))
-                }
+        try await group.createIfMissing(partitions: 64)
+        try await group.join(as: PartitionMember("worker-7", metadata: "host-a:8080")) { partition in
+            while !Task.isCancelled {
+                try await client.put("orders/\(partition.number)/seen", "worker-7")
+                try await Task.sleep(for: .seconds(1))
             }
         }
     }
@@ -170,6 +167,7 @@ enum Snippets {
     }
 
     static func consuming(_ client: HoldfastClient) async throws {
+        try await client.topic("events").createIfMissing()
         try await client.topic("events").publish("order 17 paid")
         try await client.topic("events").withMessages(from: .consumer("mailer")) { messages in
             for try await message in messages {
@@ -181,6 +179,7 @@ enum Snippets {
 
     static func claiming(_ client: HoldfastClient) async throws {
         let users = client.uniqueNames(in: "users")
+        try await users.createIfMissing(NamePolicy(comparing: ["trim", "ascii-lowercase"]))
         switch try await users.claim("ann", for: "account-7") {
         case .granted(let claim): print("fencing token", claim.token.number)
         case .taken(let since): print("taken since revision", since)
@@ -189,13 +188,11 @@ enum Snippets {
 
     static func owning(_ client: HoldfastClient) async throws {
         let group = client.partitions(of: "orders")
-        try await client.withSession { session in
-            try await session.withPartitions(of: group, as: PartitionMember("worker-1", metadata: "host-a:8080")) {
-                partition in
-                while !Task.isCancelled {
-                    try await client.put("orders/\(partition.number)/owner", "worker-1")
-                    try await Task.sleep(for: .seconds(1))
-                }
+        try await group.createIfMissing(partitions: 8)
+        try await group.join(as: PartitionMember("worker-1", metadata: "host-a:8080")) { partition in
+            while !Task.isCancelled {
+                try await client.put("orders/\(partition.number)/owner", "worker-1")
+                try await Task.sleep(for: .seconds(1))
             }
         }
     }

@@ -7,7 +7,7 @@ enum TopicCommands {
         group: "topic", "publish messages, which all subscribers receive in the same order",
         [
             TopicPublishCommand.entry, TopicSubscribeCommand.entry, TopicListCommand.entry, TopicInfoCommand.entry,
-            TopicConfigureCommand.entry,
+            TopicConfigureCommand.entry, TopicResetCommand.entry,
             CommandEntry(
                 "delete", ["TOPIC"], "delete a topic with its messages and consumers",
                 examples: [.init("topic delete events", "cannot be undone")]

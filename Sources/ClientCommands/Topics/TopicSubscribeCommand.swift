@@ -57,6 +57,11 @@ struct TopicSubscribeCommand: ClientCommand {
                     try await report(topic, until: end, context) { commits.processed($0) }
                 } catch is OutputClosed {
                     // Not an error here: the offsets of the printed messages must still be committed.
+                } catch let error as HoldfastError {
+                    guard error.code == .offsetGone else { throw error }
+                    throw CommandError(
+                        "\(ErrorText(error, changesData: false))\nTo continue with the oldest message, use `holdfast topic reset`."
+                    )
                 }
             }
             return .done
@@ -116,7 +121,7 @@ struct TopicSubscribeCommand: ClientCommand {
 }
 
 extension FlagValueType where Value == Topic.Start {
-    fileprivate static let start = Self(placeholder: "oldest|next|N", allowed: "oldest, next or an offset") { text in
+    static let start = Self(placeholder: "oldest|next|N", allowed: "oldest, next or an offset") { text in
         switch text {
         case "oldest": .oldest
         case "next": .next

@@ -2,10 +2,25 @@ internal import EtcdAPI
 internal import HoldfastAPI
 
 extension UniqueNames {
+    /// Creates the namespace unless it exists. An existing one keeps its policy, so a program can call this at every start.
+    ///
+    /// - Returns: false if it existed. Calls at the same time with the same policy may all return true.
+    @discardableResult
+    public func createIfMissing(_ policy: NamePolicy = NamePolicy()) async throws(HoldfastError) -> Bool {
+        guard try await definition() == nil else { return false }
+        do throws(HoldfastError) {
+            try await define(policy)
+            return true
+        } catch {
+            guard error.code == .exists else { throw error }
+            return false
+        }
+    }
+
     /// Creates the namespace, or replaces its policy. Claims are never merged: if two of them are equal under the new policy,
     /// the call fails with ``HoldfastError/Code/exists`` and changes nothing.
     ///
-    /// To define the same policy again changes nothing, so a program can do this at every start. To replace a different policy, pass its `version`:
+    /// To define the same policy again changes nothing. To replace a different policy, pass its `version`:
     /// otherwise the call fails with ``HoldfastError/Code/exists``.
     ///
     /// - Parameters:

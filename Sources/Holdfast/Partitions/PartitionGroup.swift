@@ -8,7 +8,26 @@ public struct PartitionGroup: Sendable {
     public let name: String
     let client: HoldfastClient
 
-    /// Creates the group with this number of partitions, which cannot be changed later.
+    /// Creates the group unless it exists. An existing one keeps all its settings, also its number of partitions, so a program can call this at every start.
+    ///
+    /// - Returns: whether this call has created it.
+    @discardableResult
+    public func createIfMissing(_ settings: PartitionSettings) async throws(HoldfastError) -> Bool {
+        let record = Key("\0holdfast/partition/\(name)/settings")
+        guard let condition = try await client.conditionUnlessExists(record) else { return false }
+        var request = ConfigurePartitionsRequest()
+        (request.group, request.settings, request.transaction) = (name, settings.message, condition)
+        let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
+        return (try? TxnResponse(decoding: response.transaction))?.succeeded == true
+    }
+
+    /// The same with this number of partitions, which cannot be changed later.
+    @discardableResult
+    public func createIfMissing(partitions: Int) async throws(HoldfastError) -> Bool {
+        try await createIfMissing(PartitionSettings(partitions: partitions))
+    }
+
+    /// Creates the group with this number of partitions, or replaces its settings by the defaults: pins, drains and approval are removed.
     public func configure(partitions: Int) async throws(HoldfastError) {
         try await configure(PartitionSettings(partitions: partitions))
     }

@@ -1,5 +1,10 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Protobuf
 
 /// A named sequence of messages, which all subscribers receive in the same order. Get it with ``HoldfastClient/topic(_:)``.
 public struct Topic: Sendable {
@@ -19,14 +24,31 @@ public struct Topic: Sendable {
         }
     }
 
-    /// Creates the topic, or changes its retention.
+    /// Creates the topic unless it exists. An existing one keeps its retention, so a program can call this at every start.
+    ///
+    /// - Returns: whether this call has created it.
+    @discardableResult
+    public func createIfMissing(keeping retention: Retention = Retention()) async throws(HoldfastError) -> Bool {
+        var request = configuring(retention)
+        let record = Key("\0holdfast/topic/\(name)\0s")
+        guard let condition = try await client.conditionUnlessExists(record) else { return false }
+        request.transaction = condition
+        let response: ConfigureTopicResponse = try await client.write(.topicsConfigure, request)
+        return response.created
+    }
+
+    /// Creates the topic, or replaces its retention: limits that are not given are removed.
     public func configure(keeping retention: Retention = Retention()) async throws(HoldfastError) {
+        let _: ConfigureTopicResponse = try await client.write(.topicsConfigure, configuring(retention))
+    }
+
+    private func configuring(_ retention: Retention) -> ConfigureTopicRequest {
         var request = ConfigureTopicRequest()
         request.topic = name
         request.messages = UInt64(retention.messages ?? 0)
         request.bytes = UInt64(retention.bytes ?? 0)
         request.milliseconds = (retention.age ?? .zero).nanoseconds / 1_000_000
-        let _: ConfigureTopicResponse = try await client.write(.topicsConfigure, request)
+        return request
     }
 
     /// Appends messages, with no others in between. Each is stored exactly once, even if the request is retried.
@@ -75,6 +97,17 @@ public struct Topic: Sendable {
 }
 
 extension HoldfastClient {
-    /// The topic with this name, of 1 to 200 bytes. ``Topic/configure(keeping:)`` creates it.
+    /// The topic with this name, of 1 to 200 bytes. ``Topic/createIfMissing(keeping:)`` creates it.
     public func topic(_ name: String) -> Topic { Topic(name: name, client: self) }
+
+    /// The field `transaction` of a registry's write that may only create this record. Nil if it exists, which needs neither room nor write permission.
+    func conditionUnlessExists(_ record: Key) async throws(HoldfastError) -> [UInt8]? {
+        #if Mutations
+            if hasMutation(.createReplacesSettings) { return Transaction().request.encoded() }
+        #endif
+        guard try await withoutPrefix.count(.key(record)).content == 0 else { return nil }
+        var condition = Transaction()
+        condition.when(.missing(record))
+        return condition.request.encoded()
+    }
 }

@@ -180,6 +180,8 @@ extension Mutation {
         case .feedAcceptsForeignPosition: "a feed continues at a position that was copied from another cluster"
         case .followsFeedWithoutLock: "a slow follower rebuilds a feed's derived keys beside another one"
         case .largeRevisionEndsFeed: "a revision with more events than a transaction has operations ends every follower"
+        case .skippedMessagesStayUncommitted: "the position of a partition without messages of its own stays behind"
+        case .createReplacesSettings: "createIfMissing replaces the settings of an operator"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -203,6 +203,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case feedAcceptsForeignPosition = 351
     case followsFeedWithoutLock = 352
     case largeRevisionEndsFeed = 353
+    case skippedMessagesStayUncommitted = 354
+    case createReplacesSettings = 355
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -30,7 +30,11 @@ package final class RemovalWorkload: Workload {
     }
 
     private func useTopic(_ name: String, _ client: HoldfastClient) async throws {
-        try await client.topic(name).configure()
+        try await client.topic(name).configure(keeping: .init(messages: 5))
+        try await client.topic(name).createIfMissing()
+        expect(
+            try await client.topic(name).status().retention.messages == 5, .noLostWrite,
+            "topic \(name) has lost its retention")
         try await client.topic(name).publish(name)
         try await client.topic(name).delete()
         let topics = try await client.topics()
@@ -39,8 +43,12 @@ package final class RemovalWorkload: Workload {
 
     private func useGroup(_ name: String, _ worker: Worker) async throws {
         let (client, group) = (worker.client, worker.client.partitions(of: name))
-        try await group.configure(partitions: 3)
+        var settings = PartitionSettings(partitions: 3)
+        settings.draining = ["old"]
+        try await group.createIfMissing(settings)
+        try await group.createIfMissing(partitions: 3)
         let table = try await group.table()
+        expect(try table.settings == settings, .noLostWrite, "group \(name) has lost its settings")
         expect(try await client.partitionGroups().contains(name), .noLostWrite, "group \(name) is not listed")
         let old = try await group.table(at: table.revision)
         expect(old.count == 3 && old.owner(of: Key(name)) == nil, .oneRevision, "an old table of \(name) differs")
@@ -61,6 +69,7 @@ package final class RemovalWorkload: Workload {
     private func useNamespace(_ name: String, _ client: HoldfastClient) async throws {
         let names = client.uniqueNames(in: name)
         for _ in 0..<2 { try await names.define() }
+        try await names.createIfMissing(NamePolicy(comparing: ["ascii-lowercase"]))
         for value in ["x", "X"] { _ = try await names.claim(value, for: value) }
         let effect = try await names.define(NamePolicy(comparing: ["ascii-lowercase"]), replacing: 1, isRehearsal: true)
         expect(!effect.conflicts.isEmpty, .oneOwner, "a policy of \(name) would give one name two owners")
@@ -82,13 +91,19 @@ package final class RemovalWorkload: Workload {
         expect(items.sorted() == [name + "-1", name + "-2"], .itemsOnce, "queue \(name) has handed out \(items)")
     }
 
-    /// Uses the calls that create their own session. It checks only that they fail with no unexpected error.
+    /// Uses the calls that create their own session, and leads an election inside one whose name continues its name.
     private func useElection(_ name: String, _ worker: Worker) async throws {
         let client = worker.client
         do {
-            try await client.withLock(name, timeToLive: worker.timeToLive) { _ in
-                try await client.withLeadership(of: Key(name), announcing: "first", timeToLive: worker.timeToLive) {
-                    try await $0.announce("second")
+            try await client.withLock(name, timeToLive: worker.timeToLive) { [self] _ in
+                try await client.withLeadership(of: Key(name + "/a"), announcing: "a", timeToLive: worker.timeToLive) {
+                    _ in
+                    self.expect(
+                        try await client.leader(of: Key(name)) == nil, .oneHolder, "\(name) has the leader of \(name)/a"
+                    )
+                    try await client.withLeadership(of: Key(name), announcing: "first", timeToLive: worker.timeToLive) {
+                        try await $0.announce("second")
+                    }
                 }
             }
         } catch let error as HoldfastError where error.kind == .notFound {

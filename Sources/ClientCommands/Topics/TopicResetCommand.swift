@@ -1,0 +1,42 @@
+internal import Holdfast
+internal import JSON
+
+/// `topic reset`: sets the position of a consumer.
+struct TopicResetCommand: ClientCommand {
+    private static let start = Flag(
+        "to", .start,
+        "the oldest message, the next new one, or offset N (default: skip only messages that were deleted)")
+
+    static let entry = CommandEntry(
+        "reset", ["TOPIC", "CONSUMER"], "set the position of a consumer, or of all partitions of a group",
+        details: """
+            A consumer whose next message is no longer kept fails with OFFSET_GONE until it is reset. Stop a consumer that still runs first: its next commit replaces the position.
+            """,
+        flags: [start],
+        examples: [
+            .init("topic reset events mailer", "continue with the oldest message that is kept"),
+            .init("topic reset events mailer --to next", "skip all stored messages"),
+        ]
+    ) { line throws(UsageError) in
+        TopicResetCommand(topic: line.words[0], consumer: line.words[1], start: try line.value(of: start))
+    }
+
+    let topic: String
+    let consumer: String
+    let start: Topic.Start?
+
+    var changesData: Bool { true }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let changes = try await context.withClient { try await $0.topic(topic).reset(consumer, to: start) }
+        let lines = changes.map { "consumer \($0.consumer): next offset \($0.to), was \($0.from)" }
+        let objects: [JSONValue] = changes.map {
+            .members(["consumer": .text($0.consumer), "offset": .number($0.to), "previous": .number($0.from)])
+        }
+        try context.show(
+            Lines(lines.isEmpty ? ["no position has changed"] : lines), json: .members(["consumers": .array(objects)]),
+            table: TextTable(
+                ["consumer", "next offset", "was"], changes.map { [$0.consumer, "\($0.to)", "\($0.from)"] }))
+        return .done
+    }
+}

@@ -1,0 +1,103 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Synchronization
+
+/// Commits the offset of a consumer in the background.
+package final class OffsetCommitter: Sendable {
+    /// How much of other partitions a consumer may pass without a commit.
+    package struct Backlog: Sendable {
+        fileprivate var messages = 1
+        fileprivate var bytes = Int.max
+        fileprivate var age = Duration.zero
+
+        package init() {}
+
+        /// The whole group then makes one such commit for each message, or each second. A position must not fall behind what the topic keeps:
+        /// the next owner could not tell whether the deleted messages were its own.
+        init(partitions: Int, _ retention: Topic.Retention) {
+            messages = min(partitions, (retention.messages ?? .max) / 4)
+            bytes = (retention.bytes ?? .max) / 4
+            age = min(.seconds(partitions), retention.age.map { $0 / 4 } ?? .seconds(partitions))
+        }
+    }
+
+    private struct State {
+        var processed: Int64 = 0
+        var committed: Int64 = 0
+        /// What was skipped since the last commit became due.
+        var skipped: (messages: Int, bytes: Int, since: HoldfastClock.Instant)?
+    }
+
+    private let topic: Topic
+    private let consumer: String
+    private let state = Mutex(State())
+    /// Has an element while a commit is due.
+    private let due = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    /// Has an element when a backlog has begun.
+    private let skipping = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    private let backlog: Backlog
+
+    init(_ topic: Topic, _ consumer: String, _ backlog: Backlog) {
+        (self.topic, self.consumer, self.backlog) = (topic, consumer, backlog)
+    }
+
+    package func processed(_ message: Message) {
+        state.withLock { ($0.processed, $0.skipped) = (message.offset + 1, nil) }
+        due.continuation.yield()
+    }
+
+    /// For a message of another partition.
+    func skipped(_ message: Message) {
+        let skipped = state.withLock { state in
+            let old = state.skipped ?? (0, 0, .now)
+            let new = (messages: old.messages + 1, bytes: old.bytes + message.value.bytes.count, since: old.since)
+            (state.processed, state.skipped) = (message.offset + 1, new)
+            return new
+        }
+        if skipped.messages >= backlog.messages || skipped.bytes >= backlog.bytes { return processed(message) }
+        if skipped.messages == 1 { skipping.continuation.yield() }
+    }
+
+    /// Makes a commit due whenever a backlog has its age, until the task is cancelled.
+    private func endOldBacklogs() async throws {
+        for await _ in skipping.stream {
+            #if Mutations
+                if hasMutation(.skippedMessagesStayUncommitted) { continue }
+            #endif
+            while let since = state.withLock({ $0.skipped?.since }) {
+                try await topic.client.clock.sleep(until: since + backlog.age)
+                let isOld = state.withLock { $0.skipped?.since == since && $0.skipped.take() != nil }
+                if isOld { due.continuation.yield() }
+            }
+        }
+    }
+
+    /// Returns the error of a commit; nil if the task is cancelled.
+    func run() async -> HoldfastError? {
+        async let _ = endOldBacklogs()
+        for await _ in due.stream {
+            let offset = state.withLock { $0.processed }
+            do throws(HoldfastError) {
+                try await topic.commit(offset, of: consumer)
+                state.withLock { $0.committed = offset }
+            } catch {
+                if Task.isCancelled { break }
+                #if Mutations
+                    if hasMutation(.failedCommitWaitsForMessage) { continue }
+                #endif
+                guard error.isPassing else { return error }
+                due.continuation.yield()
+                try? await topic.client.pauseBeforeRestart()
+            }
+        }
+        return nil
+    }
+
+    /// Commits the rest, even if the task is cancelled.
+    func finish() async throws(HoldfastError) {
+        let last = state.withLock { $0 }
+        if last.processed > last.committed { try await topic.commit(last.processed, of: consumer, isFinal: true) }
+    }
+}

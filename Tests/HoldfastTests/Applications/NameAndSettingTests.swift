@@ -1,0 +1,65 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+/// Programs that share a cluster with other programs, and with an operator.
+@Suite(.ownThread, .ownTime(.seconds(600))) struct NameAndSettingTests {
+    @Test func `elections, barriers and queues with related names are separate`() async throws {
+        try await withTestServer { client in
+            try await client.withSession(timeToLive: .seconds(3_600)) { session in
+                try await session.withLeadership(of: "a/b", announcing: "inner") { _ in
+                    #expect(try await client.leader(of: "a") == nil)
+                    try await session.withLeadership(of: "a", announcing: "outer") { leadership in
+                        try await leadership.announce("fenced")
+                        #expect(try await client.leader(of: "a")?.value == "fenced")
+                        #expect(try await client.queue("a").status().waiting == 0)
+                    }
+                }
+                // The outer barrier neither counts the inner one's participant, nor waits for it.
+                try await session.withDoubleBarrier(count: 1, at: "b/places/inner") {
+                    try await session.withDoubleBarrier(count: 1, at: "b") {}
+                }
+            }
+        }
+    }
+
+    @Test func `createIfMissing leaves what an operator has set`() async throws {
+        try await withTestServer { client in
+            let (topic, group, names) = (client.topic("t"), client.partitions(of: "g"), client.uniqueNames(in: "n"))
+            var settings = PartitionSettings(partitions: 4)
+            settings.draining = ["old"]
+            let policy = NamePolicy(comparing: ["trim"])
+            let created = try await [
+                topic.createIfMissing(keeping: .init(messages: 7)), group.createIfMissing(settings),
+                names.createIfMissing(policy),
+            ]
+            let again = try await [
+                topic.createIfMissing(), group.createIfMissing(partitions: 8), names.createIfMissing(),
+            ]
+            #expect(created == [true, true, true] && again == [false, false, false])
+            #expect(try await topic.status().retention.messages == 7)
+            #expect(try await group.table().settings == settings)
+            #expect(try await names.definition()?.version == 1)
+        }
+    }
+
+    @Test func `a member of a group joins again after its session`() async throws {
+        try await TestServer.run { server in
+            try await server.withClient { client in
+                let (group, epochs) = (client.partitions(of: "g"), Record<Int64>())
+                try await group.createIfMissing(partitions: 1)
+                try await during({
+                    try await group.join(as: PartitionMember("one"), timeToLive: .seconds(3)) {
+                        epochs.add($0.token.number)
+                    }
+                }) {
+                    try await eventually { !epochs.all.isEmpty }
+                    let count = epochs.all.count
+                    await server.expireAllSessions()
+                    try await eventually { epochs.all.count > count }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+import Determinism
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+/// Many workers, many taken items, and large items.
+@Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct QueueSizeTests {
+    private struct Broken: Error {}
+
+    @Test func `an item wakes one idle worker`() async throws {
+        try await withTestServer { client in
+            @Sendable func work() async throws {
+                try await withThrowingTaskGroup(of: Void.self) { workers in
+                    for _ in 0..<30 {
+                        workers.addTask { try await client.queue("q").work(timeToLive: .seconds(3_600)) { _ in } }
+                    }
+                    try await workers.waitForAll()
+                }
+            }
+            func waitUntilIdle() async throws {
+                try await eventually {
+                    guard try await client.count(.prefix("q/")).content == 0 else { return false }
+                    return try await client.lockStatus("holdfast/queues/q").waiters.count == 29
+                }
+            }
+            try await during(work) {
+                try await waitUntilIdle()
+                let before = try await client.status().appliedIndex
+                for _ in 0..<20 {
+                    try await client.queue("q").put("item")
+                    try await waitUntilIdle()
+                }
+                #expect(try await client.status().appliedIndex - before <= 20 * 5)
+            }
+        }
+    }
+
+    @Test func `idle workers that have failed do not delay an item until their leases end`() async throws {
+        try await withTestServer { client in
+            @Sendable func stall() async throws {
+                try await client.withLock("holdfast/queues/q", timeToLive: .seconds(3_600)) { _ in
+                    try await Task.sleep(for: .forever)
+                }
+            }
+            let stalled = Task.onOwnThread { try await stall() }
+            try await eventually { try await !client.lockStatus("holdfast/queues/q").holders.isEmpty }
+            try await during({ try await client.queue("q").work { _ in } }) {
+                try await eventually { try await !client.lockStatus("holdfast/queues/q").waiters.isEmpty }
+                try await client.queue("q").put("item")
+                try await eventually { try await client.count(.prefix("q/")).content == 0 }
+            }
+            #expect(try await failure { try await stalled.value }?.code == .sessionExpired)
+        }
+    }
+
+    @Test(arguments: [UInt64(1), 2]) func `the oldest free item is found among thousands of taken ones`(seed: UInt64)
+        async throws
+    {
+        try await withCalls { client, calls in
+            var (random, time) = (SplitMix64(seed: seed), 0x1000_0000_0000_0000)
+            let ids = (0..<3_000).map { _ in
+                time += 1 + random.draw(below: seed == 1 ? 1 << 20 : 3)
+                return "t\(String(time, radix: 16))"
+            }
+            let free = Set((0..<6).map { _ in ids[random.draw(below: ids.count)] } + ids.suffix(5))
+            for first in stride(from: 0, to: ids.count, by: 50) {
+                _ = try await client.transaction {
+                    $0.then {
+                        for id in ids[first..<first + 50] {
+                            $0.put("q/\(id)", "")
+                            if !free.contains(id) { $0.put("q.taken/\(id)", "") }
+                        }
+                    }
+                }
+            }
+            let queue = client.queue("q")
+            try await client.withSession(timeToLive: .seconds(3_600)) { session in
+                var reads: [Int] = []
+                for id in free.sorted() {
+                    let before = calls.all.count
+                    try await queue.workOnce(in: session) { item in
+                        reads.append(calls.all[before...].count { $0.hasSuffix("/Txn") })
+                        #expect(item.id == id)
+                    }
+                }
+                #expect(reads.allSatisfy { $0 <= 24 } && reads.suffix(3).allSatisfy { $0 <= 4 }, "\(reads)")
+                // One that comes back is older than where the last search ended.
+                let back = try #require(ids.first { !free.contains($0) && $0 > ids[1_500] })
+                try await client.delete("q.taken/\(back)")
+                try await queue.workOnce(in: session) { #expect($0.id == back) }
+            }
+        }
+    }
+
+    @Test func `the largest item can fail, be retried and be discarded`() async throws {
+        try await withTestServer { client in
+            let queue = client.queue("q")
+            var size = 1_572_864
+            while try await failure(of: { try await queue.put(Value([UInt8](repeating: 120, count: size))) }) != nil {
+                size -= 32
+            }
+            try await queue.put("small")
+            try await client.withSession(timeToLive: .seconds(3_600)) { session in
+                for retrying in [true, false] {
+                    for _ in 0..<2 { try await queue.workOnce(in: session, .init(attempts: 1)) { _ in throw Broken() } }
+                    let (status, failed) = (try await queue.status(), try await queue.failedItems())
+                    #expect([status.waiting, status.taken, status.failed] == [0, 0, 2])
+                    #expect(
+                        failed.map(\.value.bytes.count) == [size, 5] && failed.allSatisfy { $0.reason == "Broken()" })
+                    try await queue.removeFailed(retrying: retrying)
+                }
+            }
+            #expect(try await client.count(.all).content == 0)
+        }
+    }
+
+    @Test func `each failed item is retried once beside a worker that fails it again`() async throws {
+        try await withTestServer { client in
+            let (queue, seen) = (client.queue("q"), Record<Value>())
+            for number in 0..<120 { try await queue.put("\(number)") }
+            try await during({
+                try await queue.work(.init(attempts: 1), timeToLive: .seconds(3_600)) { item in
+                    seen.add(item.value)
+                    throw Broken()
+                }
+            }) {
+                try await eventually { try await queue.status().failed == 120 }
+                try await queue.removeFailed(retrying: true)
+                try await eventually { try await queue.status().failed == 120 }
+            }
+            #expect(Dictionary(grouping: seen.all) { $0 }.values.map(\.count) == Array(repeating: 2, count: 120))
+        }
+    }
+
+    @Test func `the token of an item is valid only during its attempt`() async throws {
+        try await withTestServer { client in
+            let queue = client.withPrefix("app/").queue("a b")
+            try await queue.put("job")
+            func write(_ token: FencingToken) async throws -> HoldfastError.Code? {
+                try await Task.detachedOnOwnThread {
+                    try await failure {
+                        _ = try await withFencingTokens([token]) { try await client.put("result", "") }
+                    }?.code
+                }.value
+            }
+            var tokens: [FencingToken] = []
+            try await client.withSession(timeToLive: .seconds(3_600)) { session in
+                for _ in 0..<2 {
+                    try await queue.workOnce(in: session) { item in
+                        #expect(try await write(item.token) == nil)
+                        for old in tokens {
+                            #expect(try await write(old) == .staleToken && old.number < item.token.number)
+                        }
+                        tokens.append(item.token)
+                        throw Broken()
+                    }
+                }
+            }
+            #expect(tokens.count == 2)
+        }
+    }
+
+    @Test func `a group commits a message once, whatever its number of partitions`() async throws {
+        try await withCalls { client, calls in
+            let (topic, seen) = (client.topic("events"), Record<Int64>())
+            try await topic.createIfMissing()
+            try await during({
+                try await topic.consume(inGroup: "group", partitions: 256, timeToLive: .seconds(3_600)) {
+                    seen.add($0.offset)
+                }
+            }) {
+                for number in 1...10 {
+                    try await topic.publish("message")
+                    try await eventually { try await topic.status().consumers["group/\(number)"] != nil }
+                }
+                #expect(calls.all.count { $0.hasSuffix("/Commit") } <= 10 && seen.all == Array(1...10))
+            }
+        }
+    }
+
+    /// `body` also gets the methods of all calls that have ended.
+    private func withCalls(_ body: (HoldfastClient, Record<String>) async throws -> Void) async throws {
+        try await TestServer.run { server in
+            let calls = Record<String>()
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
+            configuration.hooks.measure = { calls.add($0.method) }
+            try await HoldfastClient.connected(with: configuration) { try await body($0, calls) }
+        }
+    }
+}
