@@ -22,6 +22,9 @@ extension ServedCommands {
                     await shell.run("outcome", "never") == .init(code: 1, output: "not applied in the last 12 hours\n"))
                 #expect(
                     await shell.run("put", "a", "3", "--request-id", "order 17").errors.contains("with other contents"))
+                #expect(await shell.run("cas", "a", "3", "--expect", "free", "--request-id", "lost").code == 1)
+                let lost = await shell.run("outcome", "lost")
+                #expect(lost.code == 1 && lost.output.hasPrefix("not applied: a comparison failed at revision "))
             }
         }
 
@@ -41,6 +44,43 @@ extension ServedCommands {
                 #expect(
                     await shell.run("queue", "status", "jobs", "-w", "json").output.contains(
                         #""waiting":1,"taken":0,"failed":0"#))
+            }
+        }
+
+        @Test func `the program of an item has its fencing token`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("queue", "put", "jobs", "one")
+                let check = #"test "$HOLDFAST_FENCE" = "item/jobs/$HOLDFAST_ITEM=$HOLDFAST_ITEM_TOKEN""#
+                #expect(
+                    await shell.run("queue", "work", "jobs", "--limit", "1", "--", "sh", "-c", check)
+                        == .init(code: 0, output: ""))
+            }
+        }
+
+        @Test func `a consumer that retention has overtaken can be reset`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                let next = try await server.withClient { client in
+                    let topic = client.topic("events")
+                    try await topic.configure(keeping: .init(messages: 2))
+                    try await client.withLock("reader") { _ in
+                        for name in ["mailer", "group/0", "group/1"] { try await topic.commit(1, of: name) }
+                    }
+                    for number in 1...40 { try await topic.publish("\(number)") }
+                    return try await topic.status().firstOffset
+                }
+                let read = ["topic", "subscribe", "events", "--consumer", "mailer", "--limit", "1"]
+                #expect(await shell.run(read).errors.contains("holdfast topic reset"))
+                #expect(
+                    await shell.run("topic", "reset", "events", "mailer").output
+                        == "consumer mailer: next offset \(next), was 1\n")
+                #expect(await shell.run(read).output == "\(next)\n")
+                #expect(
+                    await shell.run("topic", "reset", "events", "group", "--to", "next").output
+                        == "consumer group/0: next offset 41, was 1\nconsumer group/1: next offset 41, was 1\n")
+                #expect(await shell.run("topic", "reset", "events", "mailer", "--to", "1").code == 1)
+                #expect(await shell.run("topic", "reset", "events", "other").errors.contains("no consumer or group"))
             }
         }
 

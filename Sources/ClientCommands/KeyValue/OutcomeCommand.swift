@@ -6,8 +6,9 @@ struct OutcomeCommand: ClientCommand {
     static let entry = CommandEntry(
         "outcome", ["ID"], "show whether a write with --request-id was applied",
         details: """
-            Prints "applied at revision N", "not applied in the last 12 hours" or "unknown"; the exit code is 0 only for the first. The cluster may have forgotten
-            an older write. After "not applied" the ID can no longer be used. To make sure that a write happens, send it again with the same ID instead.
+            Prints "applied at revision N", "not applied" or "unknown"; the exit code is 0 only for the first. A write that was rejected, or changed nothing because
+            a comparison failed, is "not applied", with the reason. After "not applied in the last 12 hours" the ID can no longer be used; the cluster may have forgotten
+            an older write. To make sure that a write happens, send it again with the same ID instead.
             """,
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in
@@ -24,23 +25,32 @@ struct OutcomeCommand: ClientCommand {
     let id: RequestID
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let outcome = try await context.withClient { try await $0.outcome(of: id) }
+        let report = try await context.withClient { try await $0.report(on: id) }
         let (state, revision): (String, Revision?) =
-            switch outcome {
+            switch report.outcome {
             case .applied(let revision): ("applied", revision)
             case .notApplied: ("not applied", nil)
             case .forgotten: ("unknown", nil)
             }
+        let reason =
+            report.rejection
+            ?? report.failedAt.map {
+                revision == nil
+                    ? "a comparison failed at revision \($0)"
+                    : "a comparison failed, and the second branch was executed"
+            }
         // The cluster cannot tell an ID that it has forgotten from one that it never saw.
-        let hours = outcome == .notApplied ? RequestID.lifetime.components.seconds / 3_600 : nil
+        let hours = report.outcome == .notApplied && reason == nil ? RequestID.lifetime.components.seconds / 3_600 : nil
         let text = state + (hours.map { " in the last \($0) hours" } ?? "")
+        let explanation = reason.map { ": \($0)" } ?? ""
         try context.show(
-            Lines(text + (revision.map { " at revision \($0)" } ?? "")),
+            Lines(text + (revision.map { " at revision \($0)" } ?? "") + explanation),
             json: .members([
                 "outcome": .text(state), "revision": revision.map { .number($0.number) },
-                "in_last_hours": hours.map { .number($0) },
+                "in_last_hours": hours.map { .number($0) }, "reason": reason.map { .text($0) },
+                "succeeded": report.failedAt.map { _ in .flag(false) },
             ]),
-            table: TextTable(["outcome", "revision"], [[text, revision?.description ?? ""]]))
+            table: TextTable(["outcome", "revision"], [[text + explanation, revision?.description ?? ""]]))
         return revision == nil ? .failed : .done
     }
 }

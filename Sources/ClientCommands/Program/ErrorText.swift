@@ -11,7 +11,8 @@ struct ErrorText: CustomStringConvertible {
         let message = error.message.hasPrefix(prefix) ? String(error.message.dropFirst(prefix.count)) : error.message
         var text = "\(error.code): \(message)"
         if let revision = error.restartAt { text += "\nThe oldest revision that is kept is \(revision)." }
-        if changesData || error.outcome == .unknown {
+        // The message of that code says what happened.
+        if changesData || error.outcome == .unknown, error.code != .applied {
             text +=
                 error.outcome == .notApplied
                 ? "\nNothing was changed." : "\nThe write may have been applied. Read the key before you retry."

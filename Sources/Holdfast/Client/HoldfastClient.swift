@@ -133,10 +133,11 @@ extension HoldfastClient {
         request.isRepeatable = false
         request.fields = fields
         request.grants = grants
-        let response =
+        var response =
             if let id { try await perform(request, named: id) } else {
                 try await runtime.perform(request, isFinal: isFinal)
             }
+        if response.isShortened { response.message = try await withoutPrefix.completing(response, of: request) }
         guard guarded != nil else { return removingPrefix(from: try decode(response)) }
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())
     }

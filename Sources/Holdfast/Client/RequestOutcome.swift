@@ -1,16 +1,53 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
+internal import Protobuf
 
 /// What happened to a write.
 public enum RequestOutcome: Hashable, Sendable {
     /// The write was applied. The store had this revision afterwards.
     case applied(Revision)
-    /// The write was not applied, and will not be.
+    /// The write was not applied, and will not be. That includes a rejected write, and a transaction that changed nothing because a comparison failed.
     case notApplied
     /// The cluster no longer has the result: the write may have been applied or not.
     case forgotten
+}
+
+/// The first result of a write.
+package struct RequestReport: Sendable {
+    package var outcome: RequestOutcome
+    /// The error with which the cluster rejected it.
+    package var rejection: String?
+    /// The revision at which a comparison failed. The write was applied if its second branch changed something.
+    package var failedAt: Revision?
+}
+
+extension RequestReport {
+    fileprivate init(_ response: OutcomeResponse) {
+        guard response.state == .applied else {
+            self.init(outcome: response.state == .notApplied ? .notApplied : .forgotten)
+            return
+        }
+        guard response.status == 0 else {
+            self.init(outcome: .notApplied, rejection: response.message)
+            return
+        }
+        self.init(outcome: .applied(Revision(response.revision)))
+        // That is also the type for a change of a registry whose transaction has failed.
+        guard response.responseType == "etcdserverpb.TxnResponse",
+            let transaction = try? TxnResponse(decoding: response.result, limits: .response), !transaction.succeeded
+        else { return }
+        #if Mutations
+            if hasMutation(.failedComparisonCountsAsApplied) { return }
+        #endif
+        failedAt = Revision(response.revision)
+        if ResponseOp(response: .txn(transaction)).changes == 0 { outcome = .notApplied }
+    }
 }
 
 extension HoldfastClient {
@@ -23,24 +60,24 @@ extension HoldfastClient {
     ///
     /// - Parameter request: from ``HoldfastError/request``, or the ID that the application gave the write, also in an earlier run.
     public func outcome(of request: RequestID) async throws(HoldfastError) -> RequestOutcome {
-        guard request.isNamed else { return try await outcome(ofText: request.text) }
-        guard !request.isTooOld else { return .forgotten }
-        return try await withEachExpiry(of: request, orElse: .forgotten) { text throws(HoldfastError) in
-            let outcome = try await outcome(ofText: text)
-            return outcome == .forgotten ? nil : outcome
+        try await report(on: request).outcome
+    }
+
+    /// The same with the details.
+    package func report(on request: RequestID) async throws(HoldfastError) -> RequestReport {
+        guard request.isNamed else { return try await report(onText: request.text) }
+        guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
+        return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
+            text throws(HoldfastError) in
+            let report = try await report(onText: text)
+            return report.outcome == .forgotten ? nil : report
         }
     }
 
-    private func outcome(ofText text: String) async throws(HoldfastError) -> RequestOutcome {
+    private func report(onText text: String) async throws(HoldfastError) -> RequestReport {
         var query = OutcomeRequest()
         query.id = text
-        let response: OutcomeResponse = try await read(.operationsOutcome, query)
-        switch response.state {
-        case .applied where response.status == 0: return .applied(Revision(response.revision))
-        // The cluster rejected the write, so it changed nothing.
-        case .applied, .notApplied: return .notApplied
-        default: return .forgotten
-        }
+        return RequestReport(try await read(.operationsOutcome, query))
     }
 
     /// Sends a write with an ID of the application.

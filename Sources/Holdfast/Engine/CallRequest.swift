@@ -32,6 +32,8 @@ struct CallResponse: Sendable {
     var request: RequestID?
     /// When the first attempt was sent, on the clock of sessions.
     var sentAt: UInt64
+    /// Whether it is a stored result that lacks the keys and values that the write read.
+    var isShortened = false
 }
 
 typealias CallResult = Result<CallResponse, HoldfastError>

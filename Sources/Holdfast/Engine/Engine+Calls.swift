@@ -111,7 +111,8 @@ extension Engine {
                 call,
                 .success(
                     CallResponse(
-                        message: response, request: call.id.map { RequestID(text: $0.text) }, sentAt: call.sentAt))
+                        message: response, request: call.id.map { RequestID(text: $0.text) }, sentAt: call.sentAt,
+                        isShortened: last.trailers.first("holdfast-replay")?.elementsEqual("shortened".utf8) == true))
             )
         }
         let isWrite = call.request.isWrite || !call.request.isRepeatable

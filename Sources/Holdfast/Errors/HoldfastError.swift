@@ -96,6 +96,8 @@ extension HoldfastError {
         /// The policy of the namespace has another version than expected.
         public static let stalePolicy = Code("STALE_POLICY")
         public static let offsetGone = Code("OFFSET_GONE")
+        /// The request was executed at the revision in ``HoldfastError/current``, but the keys and values that it read cannot be returned.
+        public static let applied = Code("APPLIED")
         public static let requestMismatch = Code("OPID_MISMATCH")
         public static let requestForgotten = Code("OPID_FORGOTTEN")
         public static let requestAbandoned = Code("OPID_ABANDONED")

@@ -182,6 +182,8 @@ extension Mutation {
         case .largeRevisionEndsFeed: "a revision with more events than a transaction has operations ends every follower"
         case .skippedMessagesStayUncommitted: "the position of a partition without messages of its own stays behind"
         case .createReplacesSettings: "createIfMissing replaces the settings of an operator"
+        case .returnsShortenedResult: "a repeated compare-and-set says that a key with a long value does not exist"
+        case .failedComparisonCountsAsApplied: "outcome says that a compare-and-set was applied although it lost"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -205,6 +205,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case largeRevisionEndsFeed = 353
     case skippedMessagesStayUncommitted = 354
     case createReplacesSettings = 355
+    case returnsShortenedResult = 356
+    case failedComparisonCountsAsApplied = 357
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -12,10 +12,14 @@ package final class RequestIDWorkload: Workload {
     }
 
     package static let needsNewestLevel = true
+    /// Too long for a stored result.
+    private static let holder = Value(String(repeating: "x", count: 4_200))
     private let host: any WorkloadHost
     private let state = Guarded(State())
 
     package init(_ host: any WorkloadHost) { self.host = host }
+
+    package func prepare(_ client: HoldfastClient) async throws { try await client.put("seat", Self.holder) }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {
@@ -27,6 +31,7 @@ package final class RequestIDWorkload: Workload {
                 try await withFencingTokens([token]) { try await pay(order, worker, isFenced: true) }
             case 5..<7: try await payWithLock(order, worker)
             case 7: try await ask(about: order - 2, worker.client)
+            case 8 where worker.draw(below: 3) == 0: try await book(order, worker.client)
             default: try await count(worker.client)
             }
         }
@@ -51,6 +56,20 @@ package final class RequestIDWorkload: Workload {
             }
             guard error.code == .requestAbandoned else { throw error }
             note(order, at: nil)
+        }
+    }
+
+    /// Loses a compare-and-set, and repeats it.
+    private func book(_ order: Int, _ client: HoldfastClient) async throws {
+        let id = RequestID("book-\(order)")
+        for _ in 0..<2 {
+            let outcome = try await client.compareAndSet("seat", expected: .missing, to: "booked", id: id)
+            guard case .otherwise(let found) = outcome, found?.value == Self.holder else {
+                return host.violate(.once, "booking \(order) has the result \(outcome)")
+            }
+        }
+        if case .applied = try await client.outcome(of: id) {
+            host.violate(.notApplied, "booking \(order) lost, and counts as applied")
         }
     }
 

@@ -90,4 +90,36 @@ import TimeTestKit
         #expect(
             try await failure { try await stopped.all[0].put("a", "1", id: RequestID("paid")) }?.outcome == .unknown)
     }
+
+    @Test func `a repeated request has its first result, also a long one, or says what is gone`() async throws {
+        try await withTestServer { root in
+            let client = root.withPrefix("app/")
+            let long = Value([UInt8](repeating: 120, count: 5_000))
+            try await client.put("seat", long)
+            func book() async throws -> CompareAndSetOutcome {
+                try await client.compareAndSet("seat", expected: .missing, to: "ann", id: RequestID("book"))
+            }
+            func replace() async throws -> Transaction.Outcome {
+                try await client.transaction(id: RequestID("replace")) {
+                    $0.when(.missing("seat"))
+                    $0.otherwise {
+                        $0.get("seat")
+                        $0.put("seat", "bob")
+                        $0.get("seat")
+                    }
+                }
+            }
+            let (booked, replaced) = (try await book(), try await replace())
+            let last = try await client.put("seat", "eve")
+            #expect(try await book() == booked)
+            #expect(try await replace() == replaced)
+            #expect(try await client.outcome(of: RequestID("book")) == .notApplied)
+            #expect(try await client.outcome(of: RequestID("replace")) == .applied(Revision(last.number - 1)))
+            try await client.compact(to: last)
+            let errors = [try await failure { _ = try await book() }, try await failure { _ = try await replace() }]
+            #expect(
+                errors.map { $0?.code } == [.applied, .applied]
+                    && errors.map { $0?.outcome } == [.notApplied, .unknown])
+        }
+    }
 }
