@@ -264,6 +264,7 @@ let programs: [Target] = [
             "ChaosCore", "Determinism", "Workloads", mutations,
         ],
         path: "chaos/Program"),
+    program("WorkersCLI", ["Holdfast"], path: "Sources/TestSupport/WorkersCLI").unoptimised,
     program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"], path: "Sources/TestSupport/FuzzCLI"),
 ]
 
@@ -336,7 +337,8 @@ let testTargets: [Target] = [
     tests(
         "HoldfastTests",
         [
-            "ClientCore", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation", "HoldfastTestKit", "LinuxSystem",
+            "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation", "HoldfastTestKit",
+            "LinuxSystem",
             "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
         ]),
     tests(

@@ -61,6 +61,7 @@ PARTS = [
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
 
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),
+    Part("programs", tests("applications/programs.py"), GATE, after=RELEASE),
     Part("registries", tests("applications/registries/suite.py"), after=RELEASE, needs=[*GO, "python", "protoc"]),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),
@@ -90,6 +91,7 @@ PARTS = [
     Part("speed", script("performance/speed/report.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=600,
          needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip"]),
     Part("feature-cost", script("performance/cost.py"), ON_DEMAND, ALONE, after=RELEASE, needs=["h2load"], minutes=60),
+    Part("worker-cost", script("performance/workers.py"), ON_DEMAND, ALONE, after=RELEASE),
     Part("backup-speed", script("etcd/files/measure.py"), ON_DEMAND, ALONE, after=RELEASE, needs=ETCD, minutes=60),
     Part("kubernetes-move", script("etcd/files/kubernetes.py"), ON_DEMAND, ALONE, after=RELEASE,
          needs=[*ETCD, "kubernetes", "openssl"]),
