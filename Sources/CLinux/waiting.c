@@ -94,15 +94,23 @@ int clinux_signalfd(const int *signals, int count) {
     return signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
-int clinux_signalfd_next(int descriptor) {
+int clinux_signalfd_next(int descriptor, int *is_from_kernel) {
     SIMULATED(SIGNALS_NEXT, descriptor, 0, 0, 0);
     struct signalfd_siginfo info;
     ssize_t count = read(descriptor, &info, sizeof info);
-    if (count == (ssize_t)sizeof info) return (int)info.ssi_signo;
+    if (count == (ssize_t)sizeof info) {
+        *is_from_kernel = info.ssi_code == SI_KERNEL;
+        return (int)info.ssi_signo;
+    }
     return count < 0 && errno != EAGAIN ? -1 : 0;
 }
 
 int clinux_ignore_broken_pipe(void) { return signal(SIGPIPE, SIG_IGN) == SIG_ERR ? -1 : 0; }
+
+int clinux_ignores_hangup(void) {
+    struct sigaction action;
+    return sigaction(SIGHUP, NULL, &action) == 0 && action.sa_handler == SIG_IGN;
+}
 
 int clinux_raise(int number) { return raise(number); }
 

@@ -26,7 +26,7 @@ package struct Supervisor: Sendable {
 
     /// - Parameters:
     ///   - session: nil for a program that goes on through an outage.
-    ///   - grace: the longest time between SIGTERM and SIGKILL. With nil it is ``defaultGrace``, and in an outage all that the session has left.
+    ///   - grace: the longest time between SIGTERM and SIGKILL. With nil it is ``defaultGrace``, and in an outage at least a quarter of the TTL.
     package init(_ session: Session?, grace: Duration?) { (self.session, self.grace) = (session, grace) }
 
     /// Whether the session has enough time left to start a program.
@@ -59,7 +59,8 @@ package struct Supervisor: Sendable {
                 guard !end.hasHappened else { return nil }
                 let isStopped = !end.hasExited.load(ordering: .acquiring)
                 if isOutage, isStopped { onOutage() }
-                await stop(process, within: grace ?? (isOutage ? nil : Self.defaultGrace), end)
+                let left = isOutage ? (session?.timeToLive ?? .zero) / 4 : .zero
+                await stop(process, within: grace ?? max(Self.defaultGrace, left), end)
                 return isStopped ? .stopped : nil
             }
             var ending = Ending.stopped
@@ -72,7 +73,7 @@ package struct Supervisor: Sendable {
         }
     }
 
-    private func stop(_ process: some SupervisedProcess, within grace: Duration?, _ end: End) async {
+    private func stop(_ process: some SupervisedProcess, within grace: Duration, _ end: End) async {
         let holding = Holding.current
         await withTaskCancellationHandler {
             process.dismiss()
@@ -80,7 +81,13 @@ package struct Supervisor: Sendable {
                 await withTaskGroup(of: Void.self) { race in
                     race.addTask { for await _ in end.events {} }
                     race.addTask { try? await wait(untilLeft: .zero) }
-                    if let grace { race.addTask { try? await HoldfastClock().sleep(for: grace) } }
+                    race.addTask { try? await HoldfastClock().sleep(for: grace) }
+                    // A task is cancelled only once, and the resource may be lost after that.
+                    race.addTask {
+                        while holding?.isLost != true, session?.remaining != .zero, !Task.isCancelled {
+                            try? await HoldfastClock().sleep(for: .milliseconds(50))
+                        }
+                    }
                     await race.next()
                     race.cancelAll()
                 }

@@ -32,7 +32,8 @@ int clinux_eventfd_take(int descriptor);
 // Blocks the signals in the calling thread and returns a non-blocking descriptor that reports them.
 int clinux_signalfd(const int *signals, int count);
 // The number of one pending signal, 0 when none is pending.
-int clinux_signalfd_next(int descriptor);
+int clinux_signalfd_next(int descriptor, int *is_from_kernel);
+int clinux_ignores_hangup(void);
 int clinux_ignore_broken_pipe(void);
 int clinux_raise(int signal);
 

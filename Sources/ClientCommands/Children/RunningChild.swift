@@ -17,7 +17,6 @@ final class RunningChild: SupervisedProcess {
 
     private let pid: Int32
     private let state: Mutex<State>
-    private let hasGroup: Bool
     private let adoptsOrphans: Bool
     private let killOnExit: KillOnExit
 
@@ -52,7 +51,6 @@ final class RunningChild: SupervisedProcess {
             if isSupervised { killOnExit.apply(to: process.pid, toGroup: ownGroup) }
             self.killOnExit = killOnExit
             pid = process.pid
-            hasGroup = ownGroup
             state = Mutex(State(process: process, family: ownGroup ? ProcessFamily(ofLeader: process.pid) : adopted))
         } catch {
             throw CommandError("cannot start \(name): \(error)")
@@ -76,14 +74,16 @@ final class RunningChild: SupervisedProcess {
     }
 
     /// Sends a signal to the program and its children.
-    func send(_ signal: Signal) {
+    ///
+    /// - Parameter isTyped: whether a terminal has sent it to the group of this process.
+    func send(_ signal: Signal, isTyped: Bool = false) {
         state.withLock { state in
             if signal == .terminate { state.wasDismissed = true }
-            state.family?.send(signal)
-            // It may have moved to another group, as an interactive shell does.
-            if (try? ProcessStatistics(pid: pid).group) != (hasGroup ? pid : getpgrp()) || state.family == nil {
-                try? state.process.send(signal)
-            }
+            state.family?.send(signal, sparingOwnGroup: isTyped)
+            // A process that was stopped, for example because it read from a terminal, handles no signal.
+            if signal != .kill, !isTyped { state.family?.send(.resume) }
+            // The program itself counts also in a session of its own.
+            if state.family == nil || getsid(pid) != getsid(0) { try? state.process.send(signal) }
         }
     }
 

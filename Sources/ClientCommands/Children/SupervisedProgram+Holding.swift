@@ -9,7 +9,8 @@ extension SupervisedProgram {
     final class Attempt: Sendable {
         let session: Session
         private let program: SupervisedProgram
-        private let context: CommandContext
+        /// Its messages never block.
+        let context: CommandContext
         fileprivate let isHeld = Atomic(false)
 
         fileprivate init(_ session: Session, _ program: SupervisedProgram, _ context: CommandContext) {
@@ -20,6 +21,9 @@ extension SupervisedProgram {
         ///
         /// - Parameter variables: describe the resource to the program.
         func run(variables: [String: String]) async throws -> ExitCode {
+            guard program.command.isEmpty || Supervisor(session, grace: nil).mayStart else {
+                throw Supervisor.interruption
+            }
             isHeld.store(true, ordering: .releasing)
             return try await program.runOnce(in: session, context, variables: variables)
         }
@@ -34,33 +38,42 @@ extension SupervisedProgram {
         _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
         _ body: @escaping @Sendable (Attempt) async throws -> ExitCode
     ) async throws -> ExitCode {
-        try await context.interruption.cancelling {
-            try await context.withClient { client in
-                var last: Attempt?
-                var hasWaitedBefore = false
-                while true {
-                    do {
-                        return try await client.withSession(timeToLive: timeToLive) { session in
-                            let attempt = Attempt(session, self, context)
-                            last = attempt
-                            return try await body(attempt)
-                        }
-                    } catch let error as HoldfastError {
-                        guard let last else { throw error }
-                        if last.isHeld.load(ordering: .acquiring) { throw loss(of: resource, error) }
-                        let isOverdue = error.code == .timedOut && deadline != nil
-                        let isOutage = error.code == .sessionExpired || error.kind == .unavailable
-                        guard isOutage || (hasWaitedBefore && error.isPassing), context.dialect == .holdfast,
-                            !isOverdue,
-                            deadline.map({ .now < $0 }) ?? true
-                        else { throw error }
-                        if !hasWaitedBefore {
-                            context.note("holdfast: waiting again for \(resource): \(error.message)")
-                        }
-                        hasWaitedBefore = true
+        try await context.withQueuedErrors { context in
+            try await context.interruption.cancelling { try await retry(resource, until: deadline, in: context, body) }
+        }
+    }
+
+    private func retry(
+        _ resource: String, until deadline: HoldfastClock.Instant?, in context: CommandContext,
+        _ body: @escaping @Sendable (Attempt) async throws -> ExitCode
+    ) async throws -> ExitCode {
+        try await context.withClient { client in
+            var last: Attempt?
+            var hasWaitedBefore = false
+            while true {
+                do {
+                    return try await client.withSession(timeToLive: timeToLive) { session in
+                        let attempt = Attempt(session, self, context)
+                        last = attempt
+                        return try await body(attempt)
                     }
-                    try await client.clock.sleep(for: .milliseconds(100))
+                } catch let error as HoldfastError {
+                    guard let last else { throw error }
+                    if last.isHeld.load(ordering: .acquiring) { throw loss(of: resource, error) }
+                    let isOverdue = error.code == .timedOut && deadline != nil
+                    // What a parent process has lost does not come back.
+                    let isOwnLoss = error.code == .sessionExpired || (error.kind == .lost && context.fences.isEmpty)
+                    let isOutage = isOwnLoss || error.kind == .unavailable
+                    guard isOutage || (hasWaitedBefore && error.isPassing), context.dialect == .holdfast,
+                        !isOverdue,
+                        deadline.map({ .now < $0 }) ?? true
+                    else { throw error }
+                    if !hasWaitedBefore {
+                        context.note("holdfast: waiting again for \(resource): \(error.message)")
+                    }
+                    hasWaitedBefore = true
                 }
+                try await client.clock.sleep(for: .milliseconds(100))
             }
         }
     }
@@ -74,7 +87,7 @@ extension SupervisedProgram {
     func runOnce(in session: Session?, _ context: CommandContext, variables: [String: String]) async throws -> ExitCode
     {
         // At a terminal a separate process group could neither read input nor receive Ctrl-C.
-        let isAtTerminal = context.console.isTerminal(.error)
+        let isAtTerminal = context.console.isTerminal(.error) || context.console.isInputTyped
         return try await context.interruption.withSignals { signals in
             guard !command.isEmpty else {
                 for await _ in signals { break }
@@ -83,9 +96,10 @@ extension SupervisedProgram {
             try Task.checkCancellation()
             let child = try RunningChild(
                 command, adding: variables, ownGroup: !isAtTerminal, isSupervised: true, in: context)
-            // A terminal sends SIGINT to the program too.
             async let _ = {
-                for await signal in signals where signal != .interrupt || !isAtTerminal { child.send(signal) }
+                for await signal in signals {
+                    child.send(signal, isTyped: signal == .interrupt && context.interruption.wasInterruptTyped)
+                }
             }()
             let ending = try await Supervisor(session, grace: grace).supervise(child) {
                 context.note("holdfast: no response from the cluster for too long, stopping \(command[0])")

@@ -63,6 +63,10 @@ struct SupervisedProgram: Sendable {
 extension CommandContext {
     /// Runs `body` with a client for a command that runs for a long time. Its warnings go to standard error.
     func withLoggingClient<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
+        try await withQueuedErrors { try await HoldfastClient.connected(with: try $0.loggingConfiguration(), body) }
+    }
+
+    func loggingConfiguration() throws -> HoldfastClient.Configuration {
         var configuration = try options.configuration
         configuration.hooks.log = { entry in
             guard entry.level == .warning else { return }
@@ -70,6 +74,6 @@ extension CommandContext {
                 ([entry.message] + entry.fields.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }).joined(
                     separator: "; "))
         }
-        return try await HoldfastClient.connected(with: configuration, body)
+        return configuration
     }
 }

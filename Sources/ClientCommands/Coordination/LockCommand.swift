@@ -71,6 +71,7 @@ struct LockCommand: ClientCommand {
         // Not the arguments, which may contain passwords.
         let programName = line.child.first?.split(separator: "/").last.map { " \($0)" } ?? ""
         label = try line.value(of: Self.label) ?? "\(ThisProcess.hostName) pid \(ThisProcess.id)\(programName)"
+        guard label.utf8.count <= 1_024 else { throw line.problem("--label has more than 1,024 bytes") }
         timeLimit = try line.value(of: Self.timeLimit)
         isCompatible = try line.has(Self.isCompatible)
         program = try SupervisedProgram(line, runsOnce: true)
@@ -117,8 +118,8 @@ struct LockCommand: ClientCommand {
     ) async throws -> ExitCode {
         let session = attempt.session
         if await session.client.isHeldByEtcdClientToo(lock) {
-            context.note(
-                "warning: a client of etcd holds a lock \(name) too. The two do not exclude each other: use --etcd to wait for it."
+            attempt.context.note(
+                "warning: a client of etcd holds a lock \(name) too, or leads an election of that name. The two do not exclude each other: use --etcd to wait for it."
             )
         }
         if program.command.isEmpty {

@@ -67,8 +67,25 @@ private struct ServiceRegisterCommand: ClientCommand {
             }
         }
         return try await context.withLoggingClient { client in
-            try await client.withRegistration(of: key, as: value, timeToLive: program.timeToLive) {
-                try await program.runOnce(in: nil, context, variables: [:])
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { try await keepRegistered(client) }
+                defer { group.cancelAll() }
+                return try await program.runOnce(in: nil, context, variables: [:])
+            }
+        }
+    }
+
+    /// No error ends it: even a permission that is missing may be granted.
+    private func keepRegistered(_ client: HoldfastClient) async throws {
+        while true {
+            do {
+                try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
+                    try await session.withKey(key, as: value) { try await client.clock.sleep(for: .seconds(1 << 30)) }
+                }
+            } catch {
+                try Task.checkCancellation()
+                client.configuration.log(.warning, "the service is not registered", ["reason": "\(error)"])
+                try await client.clock.sleep(for: .seconds(5))
             }
         }
     }

@@ -8,7 +8,7 @@ struct OutcomeCommand: ClientCommand {
         details: """
             Prints "applied at revision N", "not applied" or "unknown"; the exit code is 0 only for the first. A write that was rejected, or changed nothing because
             a comparison failed, is "not applied", with the reason. After "not applied in the last 12 hours" the ID can no longer be used; the cluster may have forgotten
-            an older write. To make sure that a write happens, send it again with the same ID instead.
+            an older write. To make sure that a write happens, send it again with the same ID instead. An ID belongs to the user who sent it.
             """,
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in

@@ -1,9 +1,10 @@
 public import LinuxSystem
+internal import Synchronization
 
 /// The standard streams of a program, or their replacements in a test.
 public struct Console: Sendable {
     /// Writes all bytes. Returns false if the reader has closed the stream.
-    let write: @Sendable ([UInt8], Terminal.Stream) -> Bool
+    var write: @Sendable ([UInt8], Terminal.Stream) -> Bool
     /// Reads all remaining input.
     let readInput: @Sendable () throws -> [UInt8]
     /// Reads a line without its terminator; nil at the end of the input.
@@ -12,6 +13,8 @@ public struct Console: Sendable {
     let isTerminal: @Sendable (Terminal.Stream) -> Bool
     /// Prompts for a line without showing the input; empty if the user enters nothing. Nil if standard input is not a terminal.
     let readSecret: @Sendable (String) throws -> [UInt8]?
+    /// Whether standard input is a terminal.
+    var isInputTyped = false
 
     public init(
         write: @escaping @Sendable ([UInt8], Terminal.Stream) -> Bool,
@@ -28,8 +31,22 @@ public struct Console: Sendable {
     }
 
     /// The streams of this process.
-    public static let standard = Console(
-        write: { bytes, stream in bytes.withUnsafeBytes { Terminal.write($0, to: stream) } },
+    public static var standard: Console {
+        var console = streams
+        console.isInputTyped = Terminal.isInputTyped
+        return console
+    }
+
+    /// Why standard output took no more, unless its reader has only closed it.
+    static let outputError = Mutex<Errno?>(nil)
+
+    private static let streams = Console(
+        write: { bytes, stream in
+            guard !bytes.withUnsafeBytes({ Terminal.write($0, to: stream) }) else { return true }
+            let error = Errno.current
+            if stream == .output, error != .brokenPipe { outputError.withLock { $0 = error } }
+            return false
+        },
         readInput: { try Terminal.readInput() },
         isTerminal: { Terminal.isTerminal($0) },
         readSecret: { query in

@@ -40,9 +40,11 @@ struct ExitCode: RawRepresentable, Hashable, Sendable {
 }
 
 /// Why a command failed, as a complete message.
-struct CommandError: Error {
+struct CommandError: Error, CustomStringConvertible {
     var text: String
     var code: ExitCode
+
+    var description: String { text }
 
     init(_ text: String, code: ExitCode = .failed) {
         self.text = text

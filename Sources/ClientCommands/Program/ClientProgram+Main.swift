@@ -12,7 +12,10 @@ extension ClientProgram {
         do throws(SystemError) {
             switch start(arguments, interruption) {
             case .ended(let code): return code.rawValue
-            case .pending(let work): return try runToEnd(work, interruption)
+            case .pending(let work):
+                let code = try runToEnd(work, interruption)
+                guard let error = Console.outputError.withLock({ $0 }) else { return code }
+                throw SystemError(error, call: "write", subject: "standard output")
             }
         } catch {
             _ = Console.standard.write(Array("holdfast: \(error)\n".utf8), .error)
@@ -24,7 +27,7 @@ extension ClientProgram {
         _ work: @escaping @Sendable () async -> ExitCode, _ interruption: SignalHandler
     ) throws(SystemError) -> Int32 {
         // Must be first, because new threads inherit the mask that blocks these signals.
-        let signals = try SignalDescriptor([.interrupt, .terminate, .hangup])
+        let signals = try SignalDescriptor([.interrupt, .terminate] + (Signal.ignoresHangup ? [] : [.hangup]))
         let end = CommandEnd(bell: try EventCounter(.nonBlocking))
         let poll = try EventPoll(eventsMax: 2)
         try signals.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 0) }
@@ -38,7 +41,8 @@ extension ClientProgram {
         while true {
             _ = try poll.wait(milliseconds: -1)
             if end.bell.take() { return end.code.load(ordering: .acquiring) }
-            if let signal = try signals.next(), !interruption.report(signal) { return 128 + signal.rawValue }
+            guard let (signal, isFromTerminal) = try signals.nextWithOrigin() else { continue }
+            if !interruption.report(signal, isFromTerminal: isFromTerminal) { return 128 + signal.rawValue }
         }
     }
 }

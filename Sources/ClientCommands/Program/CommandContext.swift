@@ -5,7 +5,7 @@ internal import Protobuf
 
 /// The environment of a command: the cluster, the standard streams, and signal handling.
 struct CommandContext: Sendable {
-    let console: Console
+    var console: Console
     var options: ClientOptions
     /// The environment variables for child processes.
     let environment: [String: String]

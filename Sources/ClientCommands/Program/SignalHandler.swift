@@ -4,10 +4,15 @@ internal import Synchronization
 /// Passes signals such as SIGINT from the program's first thread to the command, so that the command can clean up.
 final class SignalHandler: Sendable {
     private let listener = Mutex<AsyncStream<Signal>.Continuation?>(nil)
+    private let wasTyped = Atomic(false)
+
+    /// Whether the last SIGINT was Ctrl-C. The whole process group has got it then.
+    var wasInterruptTyped: Bool { wasTyped.load(ordering: .acquiring) }
 
     /// Passes a signal to the command. Returns false if the command does not handle signals; the signal then ends the program.
-    func report(_ signal: Signal) -> Bool {
-        listener.withLock { listener in
+    func report(_ signal: Signal, isFromTerminal: Bool = false) -> Bool {
+        if signal == .interrupt { wasTyped.store(isFromTerminal, ordering: .releasing) }
+        return listener.withLock { listener in
             guard let listener else { return false }
             listener.yield(signal)
             return true

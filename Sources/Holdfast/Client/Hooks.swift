@@ -63,7 +63,7 @@ public struct TraceSpan: Sendable {
 }
 
 extension HoldfastClient.Configuration {
-    func log(_ level: LogEntry.Level, _ message: String, _ fields: @autoclosure () -> [String: String] = [:]) {
+    package func log(_ level: LogEntry.Level, _ message: String, _ fields: @autoclosure () -> [String: String] = [:]) {
         hooks.log?(LogEntry(level: level, message: message, fields: fields()))
     }
 }

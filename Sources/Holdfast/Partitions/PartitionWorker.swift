@@ -19,6 +19,7 @@ struct PartitionWorker {
         let partition: Partition
         /// Finishing this stream cancels the work.
         let recall: AsyncStream<Never>.Continuation
+        let holding = Holding()
         var hasEnded = false
         /// The cluster may withdraw a recall, but work that was cancelled does not go on.
         var wasRecalled = false
@@ -88,6 +89,7 @@ struct PartitionWorker {
                 }
             #endif
             if isSame, !place.isRecalled, !task.wasRecalled { return }
+            if !isSame { task.holding.lose() }
             tasks[number]?.wasRecalled = true
             guard task.hasEnded else { return task.recall.finish() }
             tasks[number] = nil
@@ -105,12 +107,15 @@ struct PartitionWorker {
         _ reported: AsyncStream<Event>.Continuation
     ) {
         let (recalled, recall) = AsyncStream.makeStream(of: Never.self)
-        tasks[partition.number] = Task(partition: partition, recall: recall)
-        let work = work
+        let task = Task(partition: partition, recall: recall)
+        tasks[partition.number] = task
+        let (work, holding) = (work, task.holding)
         children.addTask {
             do {
                 try await FencingContext.$current.withValue(FencingContext.current.adding(partition.token)) {
-                    try await Self.run(work, on: partition, until: recalled)
+                    try await Holding.$current.withValue(holding) {
+                        try await Self.run(work, on: partition, until: recalled)
+                    }
                 }
                 reported.yield(.ended(partition.number))
             } catch {

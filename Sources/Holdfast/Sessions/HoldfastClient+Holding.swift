@@ -43,7 +43,7 @@ extension HoldfastClient {
         #if Mutations
             if hasMutation(.holderIgnoresDeletedEntry) { return nil }
         #endif
-        var pause = Self.unwatchedTime
+        var (pause, hasWarned) = (Self.unwatchedTime, false)
         while (try? await clock.sleep(for: pause)) != nil {
             do {
                 let read = try await get(key)
@@ -55,6 +55,12 @@ extension HoldfastClient {
                 try await waitForChange(of: .key(key), after: read.revision)
                 pause = .zero
             } catch {
+                if !hasWarned, (error as? HoldfastError)?.code == .permissionDenied {
+                    configuration.log(
+                        .warning, "without permission to read its entry, a holder does not notice a deletion",
+                        ["of": what])
+                    hasWarned = true
+                }
                 // Without a watch, as beyond a quota of watchers, it reads the key again and again.
                 pause = .seconds(1)
             }
@@ -73,7 +79,7 @@ package final class Holding: Sendable {
     /// Whether this resource or that of an enclosing scope is lost.
     package var isLost: Bool { wasLost.load(ordering: .acquiring) || outer?.isLost == true }
 
-    fileprivate func lose() { wasLost.store(true, ordering: .releasing) }
+    func lose() { wasLost.store(true, ordering: .releasing) }
 }
 
 /// A closure of the caller that runs in a child task, and its result.

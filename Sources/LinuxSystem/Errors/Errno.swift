@@ -38,7 +38,7 @@ public struct Errno: RawRepresentable, Hashable, Sendable, CustomStringConvertib
     package static let badDescriptor = Errno(rawValue: EBADF)
 
     /// The error of the last failed call on this thread.
-    static var current: Errno { Errno(rawValue: errno) }
+    package static var current: Errno { Errno(rawValue: errno) }
 
     /// The system's text and the number, for example `No space left on device (28)`.
     public var description: String {

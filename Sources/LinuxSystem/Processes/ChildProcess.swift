@@ -28,7 +28,7 @@ public final class ChildProcess {
     public private(set) var ending: Ending?
 
     /// Starts the program at `path`. The first of the `arguments` is the program's own name; the environment has the form `NAME=value`.
-    /// Signals are unblocked and have their default actions. With `ownGroup`, Ctrl-C in the terminal does not reach the child.
+    /// Signals are unblocked and have their default actions, but `nohup` is passed on. With `ownGroup`, Ctrl-C in the terminal does not reach the child.
     public init(
         path: String, arguments: [String], environment: [String], streams: Streams = Streams(),
         directory: String? = nil, ownGroup: Bool = false

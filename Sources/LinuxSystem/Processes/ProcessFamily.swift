@@ -1,19 +1,21 @@
 internal import CLinux
+internal import Glibc
 
-/// A child of this process, and the processes that it has started in its process group.
+/// A child of this process, and the processes that it has started, except daemons: those begin a session of their own.
 public struct ProcessFamily: Sendable {
     private enum Extent {
-        case group(Int32)
-        /// Descendants of this process in its own group, except through the children that it had before.
+        /// The child's group, and those that its descendants had made when a signal was sent. `timeout` makes one.
+        case groups(Set<Int32>, child: Int32)
+        /// Descendants of this process, except through the children that it had before.
         case descendants(except: Set<Int32>)
     }
 
-    private let extent: Extent
+    private var extent: Extent
     /// Checked first, which saves reading all of /proc.
     private var lastSeen: (pid: Int32, group: Int32)?
 
     /// For a child that was started with `ownGroup`.
-    public init(ofLeader pid: Int32) { extent = .group(pid) }
+    public init(ofLeader pid: Int32) { extent = .groups([pid], child: pid) }
 
     private init(_ extent: Extent) { self.extent = extent }
 
@@ -23,17 +25,27 @@ public struct ProcessFamily: Sendable {
         return ProcessFamily(.descendants(except: Set(allProcesses().filter { $1.parent == ThisProcess.id }.keys)))
     }
 
-    public func send(_ signal: Signal) {
+    /// - Parameter sparingOwnGroup: for a signal that the group of this process has got already.
+    public mutating func send(_ signal: Signal, sparingOwnGroup: Bool = false) {
         switch extent {
-        case .group(let leader): _ = clinux_kill(-leader, signal.rawValue)
-        case .descendants: for (pid, _) in running() { _ = clinux_kill(pid, signal.rawValue) }
+        case .groups(var groups, let child):
+            if groups.contains(child) { groups.formUnion(Self.groupsOfDescendants(of: child)) }
+            extent = .groups(groups, child: child)
+            for group in groups { _ = clinux_kill(-group, signal.rawValue) }
+        case .descendants:
+            for (pid, group) in running() where !sparingOwnGroup || group != getpgrp() {
+                _ = clinux_kill(pid, signal.rawValue)
+            }
         }
     }
 
     /// Whether one of the processes runs. Zombies do not count, because a container may have no process that reaps them.
     public mutating func isRunning() -> Bool {
-        if case .group(let leader) = extent, clinux_kill(-leader, 0) != 0, Errno.current == .noSuchProcess {
-            return false
+        if case .groups(let groups, let child) = extent {
+            // The ID of a group that has ended may be reused.
+            let left = groups.filter { clinux_kill(-$0, 0) == 0 || Errno.current != .noSuchProcess }
+            extent = .groups(left, child: child)
+            if left.isEmpty { return false }
         }
         if let lastSeen, let now = try? ProcessStatistics(pid: lastSeen.pid), now.isRunning, now.group == lastSeen.group
         {
@@ -49,13 +61,30 @@ public struct ProcessFamily: Sendable {
         return all.filter { pid, process in
             guard process.isRunning else { return false }
             switch extent {
-            case .group(let leader): return process.group == leader
+            case .groups(let groups, _): return groups.contains(process.group)
             case .descendants(let earlier):
-                guard process.group == all[own]?.group else { return false }
+                guard process.session == all[own]?.session else { return false }
                 let ancestors = sequence(first: pid) { all[$0]?.parent }.prefix(all.count)
                 return ancestors.first { all[$0]?.parent == own }.map { !earlier.contains($0) } ?? false
             }
         }.map { ($0.key, $0.value.group) }
+    }
+
+    /// Follows /proc/PID/task/TID/children (proc(5)): to read all processes for each of hundreds of programs would delay their signals.
+    private static func groupsOfDescendants(of child: Int32) -> Set<Int32> {
+        var (groups, seen, next) = (Set<Int32>(), Set<Int32>(), [child])
+        while let pid = next.popLast() {
+            guard seen.insert(pid).inserted, let process = try? ProcessStatistics(pid: pid),
+                process.session == getsid(0)
+            else { continue }
+            if process.group != getpgrp() { groups.insert(process.group) }
+            for task in (try? Directory.open("/proc/\(pid)/task").items()) ?? [] {
+                let list =
+                    (try? File.open("/proc/\(pid)/task/\(task.name)/children", .read).readAll(bytesMax: 1 << 20)) ?? []
+                next += String(decoding: list, as: UTF8.self).split(separator: " ").compactMap { Int32($0) }
+            }
+        }
+        return groups
     }
 
     private static func allProcesses() -> [Int32: ProcessStatistics] {

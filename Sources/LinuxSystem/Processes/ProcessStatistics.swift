@@ -6,6 +6,7 @@ public struct ProcessStatistics: Hashable, Sendable {
     public var state: Character
     public var parent: Int32
     public var group: Int32
+    public var session: Int32
     public var userNanoseconds: UInt64
     public var systemNanoseconds: UInt64
     public var residentBytes: Int
@@ -28,11 +29,12 @@ public struct ProcessStatistics: Hashable, Sendable {
     }
 
     private init(
-        state: Character, parent: Int32, group: Int32, userNanoseconds: UInt64, systemNanoseconds: UInt64,
+        state: Character, parent: Int32, group: Int32, session: Int32, userNanoseconds: UInt64,
+        systemNanoseconds: UInt64,
         residentBytes: Int, threads: Int,
         startedAt: UInt64
     ) {
-        (self.state, self.parent, self.group) = (state, parent, group)
+        (self.state, self.parent, self.group, self.session) = (state, parent, group, session)
         self.userNanoseconds = userNanoseconds
         self.systemNanoseconds = systemNanoseconds
         self.residentBytes = residentBytes
@@ -48,10 +50,11 @@ public struct ProcessStatistics: Hashable, Sendable {
         // proc(5) counts from 1 and the name is field 2, so field n is here at n - 3.
         guard fields.count > 21, let state = fields[0].first, let user = UInt64(fields[11]),
             let system = UInt64(fields[12]), let threads = Int(fields[17]), let start = UInt64(fields[19]),
-            let pages = Int(fields[21]), let parent = Int32(fields[1]), let group = Int32(fields[2])
+            let pages = Int(fields[21]), let parent = Int32(fields[1]), let group = Int32(fields[2]),
+            let session = Int32(fields[3])
         else { return nil }
         return ProcessStatistics(
-            state: state, parent: parent, group: group, userNanoseconds: user &* tick,
+            state: state, parent: parent, group: group, session: session, userNanoseconds: user &* tick,
             systemNanoseconds: system &* tick,
             residentBytes: pages &* Int(clinux_page_size()), threads: threads, startedAt: start &* tick)
     }

@@ -14,11 +14,15 @@ public struct SignalDescriptor: ~Copyable, Sendable {
     }
 
     /// Returns the next pending signal, or nil.
-    public borrowing func next() throws(SystemError) -> Signal? {
+    public borrowing func next() throws(SystemError) -> Signal? { try nextWithOrigin()?.signal }
+
+    /// The same, and whether the kernel has sent it, as it does for a terminal.
+    public borrowing func nextWithOrigin() throws(SystemError) -> (signal: Signal, isFromKernel: Bool)? {
+        var isFromKernel: Int32 = 0
         let number = try descriptor.withRaw { (raw) throws(SystemError) in
-            try Syscall.perform("signalfd read") { clinux_signalfd_next(raw) }
+            try Syscall.perform("signalfd read") { clinux_signalfd_next(raw, &isFromKernel) }
         }
-        return number == 0 ? nil : Signal(rawValue: number)
+        return number == 0 ? nil : (Signal(rawValue: number), isFromKernel != 0)
     }
 
     /// Passes the descriptor's number to `body`.
@@ -27,4 +31,9 @@ public struct SignalDescriptor: ~Copyable, Sendable {
     ) throws(Failure) -> Result {
         try descriptor.withRaw(body)
     }
+}
+
+extension Signal {
+    /// Whether this process was started by `nohup`. Its children then ignore SIGHUP too.
+    public static var ignoresHangup: Bool { clinux_ignores_hangup() != 0 }
 }

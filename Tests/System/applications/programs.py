@@ -1,8 +1,10 @@
 """How the commands that run a program end it, with real processes."""
 
 import fcntl
+import functools
 import json
 import signal
+import subprocess
 import sys
 from pathlib import Path
 
@@ -40,13 +42,13 @@ def command(member: Member, words: str, *program: str) -> list[str]:
     ]
 
 
-def is_locked(path: str) -> bool:
+def is_free(path: str) -> bool:
     with open(path, "a", encoding="utf-8") as file:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            return True
-    return False
+            return False
+    return True
 
 
 def leaving_child(name: str, then: str) -> list[str]:
@@ -72,7 +74,7 @@ def test_children_end_first(lab: Lab) -> None:
             if ending == "SIGTERM":
                 holder.send_signal(signal.SIGTERM)
             holder.exit_code()
-            expect(f"after {ending}, `{words}` has left no child", not is_locked(name))
+            expect(f"after {ending}, `{words}` has left no child", is_free(name))
 
 
 def test_children_at_terminal(lab: Lab) -> None:
@@ -161,3 +163,35 @@ def test_open_files(lab: Lab) -> None:
     Path("started").write_text("", encoding="utf-8")
     lab.start("member", *join("-S -n 1024"))
     wait_until("with a higher hard limit all programs run", lambda: Path("started").stat().st_size >= 600)
+
+
+def test_outage_kills(lab: Lab) -> None:
+    """The program ignores SIGTERM, runs under `timeout`, which leaves the group, and has filled standard error."""
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 1"))
+    run(*command(member, "queue put jobs item"))
+    for words in COMMANDS:
+        name = words.split()[0]
+        script = (
+            f"trap '' TERM; yes >&2 & timeout 600 sh -c 'trap \"\" TERM; "
+            f'flock {name} sh -c "touch {name}.runs; sleep 600"\'; true'
+        )
+        with subprocess.Popen(
+            command(member, f"{words} --grace 1h --ttl 3s", "sh", "-c", script), stderr=subprocess.PIPE
+        ) as holder:
+            try:
+                wait_until("the program runs", Path(f"{name}.runs").exists)
+                member.process.send_signal(signal.SIGSTOP)
+                wait_until(f"`{words}` has killed its program", functools.partial(is_free, name))
+            finally:
+                holder.kill()
+                member.process.send_signal(signal.SIGCONT)
+
+
+def test_revoked_member(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 1"))
+    lab.start("member", *command(member, "partition join work one --ttl 1h --grace 1h", *leaving_child("job", "wait")))
+    wait_until("the program runs", Path("job.runs").exists)
+    member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+    wait_until("a partition that is lost gets no grace period", lambda: is_free("job"))
