@@ -11,6 +11,7 @@ package final class WholeRun: WorkloadHost {
 
     let world: WholeWorld
     let recovering = Guarded(false)
+    private let plan: OperatorPlan
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
 
@@ -24,12 +25,12 @@ package final class WholeRun: WorkloadHost {
         let requestBytesMax = plan == .nothing && options.seed % 3 == 1 ? 32_768 : nil
         if let requestBytesMax { features.flags.append("--max-request-bytes=\(requestBytesMax)") }
         return WholeWorld(options, features: features, listener: listener, recorder: recorder) { [random] in
-            try await WholeRun($0, random, requestBytesMax: requestBytesMax).play(plan)
+            try await WholeRun($0, plan, random, requestBytesMax: requestBytesMax).play()
         }.execute()
     }
 
-    private init(_ world: WholeWorld, _ random: SplitMix64, requestBytesMax: Int?) {
-        (self.world, self.random, self.requestBytesMax) = (world, Guarded(random), requestBytesMax)
+    private init(_ world: WholeWorld, _ plan: OperatorPlan, _ random: SplitMix64, requestBytesMax: Int?) {
+        (self.world, self.plan, self.random, self.requestBytesMax) = (world, plan, Guarded(random), requestBytesMax)
     }
 
     private func drawKinds(for plan: OperatorPlan) -> [any Workload.Type] {
@@ -51,7 +52,7 @@ package final class WholeRun: WorkloadHost {
         return drawn.filter { $0 != always } + [always] + light
     }
 
-    private func play(_ plan: OperatorPlan) async throws {
+    private func play() async throws {
         world.keepsDisks = plan.replacesCluster
         let kinds = drawKinds(for: plan)
         let workloads = WorkloadMix(of: kinds, self)
@@ -97,6 +98,8 @@ package final class WholeRun: WorkloadHost {
     package var allowsCompaction: Bool { true }
 
     package var hasFiles: Bool { true }
+
+    package var hasTinyStore: Bool { plan == .fullStore }
 
     package let requestBytesMax: Int?
 

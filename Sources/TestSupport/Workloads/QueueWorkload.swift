@@ -28,7 +28,7 @@ package final class QueueWorkload: Workload {
         switch host.choose(below: 4) {
         case 0: quota.keys = 8
         case 1: quota.bytes = 600
-        case 2: return try await park(client)
+        case 2 where !host.hasTinyStore: return try await park(client)
         default: return
         }
         let _: PolicyResponse = try await client.change(.quotasSet, quota)

@@ -19,8 +19,6 @@ package final class RequestIDWorkload: Workload {
 
     package init(_ host: any WorkloadHost) { self.host = host }
 
-    package func prepare(_ client: HoldfastClient) async throws { try await client.put("seat", Self.holder) }
-
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {
             let order = Int(host.now / .seconds(1)) + worker.draw(below: 3)
@@ -61,6 +59,7 @@ package final class RequestIDWorkload: Workload {
 
     /// Loses a compare-and-set, and repeats it.
     private func book(_ order: Int, _ client: HoldfastClient) async throws {
+        if try await client.count("seat").content == 0 { try await client.put("seat", Self.holder) }
         let id = RequestID("book-\(order)")
         for _ in 0..<2 {
             let outcome = try await client.compareAndSet("seat", expected: .missing, to: "booked", id: id)

@@ -80,6 +80,8 @@ package protocol WorkloadHost: Sendable {
     var allowsCompaction: Bool { get }
     /// Whether each client has a machine of its own, in whose root directory it may write files.
     var hasFiles: Bool { get }
+    /// Whether the store holds only a few kilobytes at first.
+    var hasTinyStore: Bool { get }
     /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
     var requestBytesMax: Int? { get }
 

@@ -49,6 +49,7 @@ final class FeatureClients: WorkloadHost {
     var pausesOfCaller: Int { 0 }
     var isRecovering: Bool { false }
     var hasFiles: Bool { false }
+    var hasTinyStore: Bool { false }
     var requestBytesMax: Int? { 1_572_864 }
 
     // A real machine may stall at any time, so checks that need these are left out.
