@@ -137,6 +137,8 @@ private struct QueueWorkCommand: ClientCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         (queue, program) = (try QueueCommands.name(line), try SupervisedProgram(line))
+        // The name is part of the fencing token, which each write of the program sends as metadata.
+        guard queue.bytes.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
         retries = WorkQueue.Retries(
             attempts: try line.value(of: Self.attempts) ?? 5, delay: try line.value(of: Self.delay) ?? .zero)
         limit = try line.value(of: Self.limit) ?? .max
@@ -144,7 +146,7 @@ private struct QueueWorkCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { client in
-            var (left, knowsTokens) = (limit, false)
+            var (left, knowsTokens, startError) = (limit, false, CommandError?.none)
             try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
                 left -= 1
@@ -155,8 +157,15 @@ private struct QueueWorkCommand: ClientCommand {
                 // Below feature level 5 members reject every write with such a token.
                 if !knowsTokens { knowsTokens = try await client.history(at: Revision(item.token.number)) ?? 0 != 0 }
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
-                try await program.run(in: session, context, variables: variables, input: item.value.bytes)
+                do {
+                    try await program.run(in: session, context, variables: variables, input: item.value.bytes)
+                } catch let error as CommandError {
+                    // The program cannot be started, and every item would fail.
+                    (left, startError) = (0, error)
+                    throw error
+                }
             }
+            if let startError { throw startError }
         }
     }
 }

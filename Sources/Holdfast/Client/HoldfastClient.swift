@@ -133,13 +133,30 @@ extension HoldfastClient {
         request.isRepeatable = false
         request.fields = fields
         request.grants = grants
-        var response =
-            if let id { try await perform(request, named: id) } else {
-                try await runtime.perform(request, isFinal: isFinal)
-            }
+        var response = try await send(request, id: id, isFinal: isFinal)
         if response.isShortened { response.message = try await withoutPrefix.completing(response, of: request) }
         guard guarded != nil else { return removingPrefix(from: try decode(response)) }
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())
+    }
+
+    /// Whether writes of this task wait for a quota's rate. Long-running calls set it, which would otherwise repeat much more than the write.
+    @TaskLocal static var waitsForRate = false
+
+    private func send(_ request: CallRequest, id: RequestID?, isFinal: Bool) async throws(HoldfastError) -> CallResponse
+    {
+        // A member delays each such rejection by 250 ms.
+        var attemptsAfterCancellation = isFinal ? 20 : 0
+        while true {
+            do throws(HoldfastError) {
+                if let id { return try await perform(request, named: id) }
+                return try await runtime.perform(request, isFinal: isFinal)
+            } catch {
+                if Task.isCancelled { attemptsAfterCancellation -= 1 }
+                guard Self.waitsForRate, error.isWriteRate, error.outcome == .notApplied || id != nil,
+                    attemptsAfterCancellation >= 0
+                else { throw error }
+            }
+        }
     }
 
     private func decode<Response: ProtobufMessage>(_ response: CallResponse) throws(HoldfastError) -> Response {

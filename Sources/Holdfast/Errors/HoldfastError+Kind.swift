@@ -53,8 +53,13 @@ extension HoldfastError {
         #endif
         // The cluster has made room for other clients while a write was repeated. The next one gets a new client ID.
         if code == .requestForgotten { return request?.isNamed == false }
-        return isOutage || (kind == .limit && message.contains("the quota of "))
+        return isOutage || isQuota
     }
+
+    /// A watch beyond a quota ends with the other code.
+    var isQuota: Bool { (kind == .limit || code == .failedPrecondition) && message.contains("the quota of ") }
+
+    var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
 
     /// Whether the cluster is unavailable, overloaded or out of space. As with etcd, only the message tells these from other limits.
     var isOutage: Bool {

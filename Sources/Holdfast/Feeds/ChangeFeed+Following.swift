@@ -8,6 +8,8 @@ extension ChangeFeed {
     /// Of several processes one follows, and the others wait for the lock `holdfast/feeds/NAME`. The writes of both closures carry its token, and they
     /// are cancelled when it is lost. A user without permission for the lock follows without it, and a warning is logged.
     ///
+    /// Writes wait for the rate of a quota, also those of the closures.
+    ///
     /// - Parameters:
     ///   - timeToLive: the time until another process continues after this one has failed.
     ///   - rebuild: replaces everything that is derived from the keys. Runs at first, and when the feed has fallen too far behind.
@@ -58,13 +60,20 @@ extension ChangeFeed {
         isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
+        try await HoldfastClient.$waitsForRate.withValue(true) { try await read(rebuild: rebuild, apply: apply) }
+    }
+
+    private func read(
+        isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
+        apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
+    ) async throws {
         var needsSnapshot = false
         while true {
             do {
                 if needsSnapshot {
                     let snapshot = try await snapshot()
                     try await rebuild(snapshot.keys)
-                    try await commit(snapshot)
+                    try await whenThereIsRoom { () throws(HoldfastError) in try await commit(snapshot) }
                 }
                 try await withChanges { changes in
                     for try await batch in changes { try await process(batch, of: changes, apply) }
@@ -78,6 +87,24 @@ extension ChangeFeed {
                 needsSnapshot = error.code == .snapshotNeeded
                 if !needsSnapshot { try await client.pauseBeforeRestart() }
             }
+        }
+    }
+
+    /// Repeats a commit while the store or a quota is full, so that the work before it is not repeated.
+    private func whenThereIsRoom(
+        isolation: isolated (any Actor)? = #isolation, _ commit: () async throws(HoldfastError) -> Void
+    ) async throws(HoldfastError) {
+        for attempt in 1... {
+            do throws(HoldfastError) {
+                return try await commit()
+            } catch {
+                guard error.kind == .limit, error.isPassing else { throw error }
+                if attempt == 1 {
+                    client.configuration.log(
+                        .warning, "a change feed waits for room", ["feed": name, "reason": error.message])
+                }
+            }
+            try await client.pause(for: .milliseconds(500))
         }
     }
 
@@ -95,14 +122,22 @@ extension ChangeFeed {
             var operations = Transaction.Operations()
             if !part.isEmpty { try await apply(WatchEventBatch(events: Array(part), revision: complete), &operations) }
             do throws(HoldfastError) {
-                try await changes.commit(through: complete, andEvents: part.count { $0.revision == next }) {
-                    $0 = operations
+                try await whenThereIsRoom { [operations] () throws(HoldfastError) in
+                    try await changes.commit(through: complete, andEvents: part.count { $0.revision == next }) {
+                        $0 = operations
+                    }
                 }
                 rest = rest.dropFirst(part.count)
             } catch {
                 let isTooLarge =
                     error.code == .invalidArgument || (error.code == .resourceExhausted && !error.isPassing)
-                guard isTooLarge, part.count > 1, error.outcome == .notApplied else { throw error }
+                // If an earlier attempt was applied nevertheless, the next commit finds a conflict.
+                guard isTooLarge, let first = part.first else { throw error }
+                guard part.count > 1 else {
+                    var error = error
+                    error.message += " (the operations for the change of \(first.key) at revision \(first.revision))"
+                    throw error
+                }
                 #if Mutations
                     if hasMutation(.largeRevisionEndsFeed) { throw error }
                 #endif

@@ -182,10 +182,13 @@ struct FencedLockEntry: LockEntry {
             .locksWait, message, attemptFor: .seconds(5), within: time ?? .seconds(1 << 30))
     }
 
+    /// The key of an entry of this lock, without the client's prefix before it.
+    func key(of token: Int64) -> Key {
+        Key(Array("\0holdfast/lock/\(message.name)\0".utf8) + withUnsafeBytes(of: token.bigEndian, Array.init))
+    }
+
     func loss() async -> HoldfastError? {
-        let token = withUnsafeBytes(of: lock.token.number.bigEndian, Array.init)
-        let key = Key(Array("\0holdfast/lock/\(message.name)\0".utf8) + token)
-        return await session.client.withoutPrefix.lossOfEntry(key, of: "lock \(lock.name)")
+        await session.client.withoutPrefix.lossOfEntry(key(of: lock.token.number), of: "lock \(lock.name)")
     }
 
     func leave() async { await session.giveUp(.locksRelease, message, respondedBy: PlaceResponse.self) }

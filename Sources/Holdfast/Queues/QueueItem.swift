@@ -157,7 +157,7 @@ public final class QueueItem: Sendable {
     /// An item that is not moved stays taken, without a lease.
     private func record(_ reason: Value, isMoved: Bool) async throws(HoldfastError) {
         _ = try await Self.change(keys, mark, client) {
-            $0.put(isMoved ? keys.failed : keys.taken, isMoved ? value : "failed")
+            $0.put(isMoved ? keys.failed : keys.taken, isMoved ? value : ItemKeys.failedMark)
             $0.put(isMoved ? keys.attempts : keys.failedInPlace, reason)
             for key in isMoved ? [keys.item, keys.taken] : [keys.attempts] { $0.delete(.key(key)) }
         }

@@ -52,6 +52,19 @@ extension WorkQueue {
             }
             last = end.id
         }
+        if retrying { try await removeMarksWithoutLease() }
+    }
+
+    /// `make-mirror` copies no leases, so the items that were taken would never come back.
+    private func removeMarksWithoutLease() async throws(HoldfastError) {
+        for try await page in try await client.pages(of: .prefix(taken), keysPerPage: 1_000) {
+            for mark in page where mark.lease == nil && mark.value != ItemKeys.failedMark {
+                _ = try await client.transaction {
+                    $0.when(.revision(mark.key, equals: mark.modified))
+                    $0.then { $0.delete(.key(mark.key)) }
+                }
+            }
+        }
     }
 
     private func failedPlaces(after id: [UInt8]? = nil, limit: Int) async throws(HoldfastError) -> [FailedPlace] {

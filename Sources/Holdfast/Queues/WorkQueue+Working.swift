@@ -18,6 +18,8 @@ extension WorkQueue {
     /// The cluster rejects the puts, deletions and transactions of `process` once another worker may have the item,
     /// except those with a ``RequestID`` of the application.
     ///
+    /// Writes wait for the rate of a quota, also those of `process`.
+    ///
     /// `process` is cancelled when the item is lost. A worker that has lost its session waits before it takes the next item: a second at
     /// first, and up to 32 after further losses.
     ///
@@ -56,6 +58,13 @@ extension WorkQueue {
     @discardableResult
     public func workOnce(
         in session: Session, _ retries: Retries = Retries(), isolation: isolated (any Actor)? = #isolation,
+        _ process: (QueueItem) async throws -> Void
+    ) async throws -> Bool {
+        try await HoldfastClient.$waitsForRate.withValue(true) { try await attempt(in: session, retries, process) }
+    }
+
+    private func attempt(
+        in session: Session, _ retries: Retries, isolation: isolated (any Actor)? = #isolation,
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
         let item = try await next(in: session, retries)

@@ -110,6 +110,9 @@ public struct QueueStatus: Hashable, Sendable {
 
 /// The keys of one item.
 struct ItemKeys {
+    /// The value of ``taken`` for an item that has failed in place.
+    static let failedMark: Value = "failed"
+
     let item: Key
     let taken: Key
     let attempts: Key

@@ -10,7 +10,7 @@ struct WorkerLine {
     private let queue: WorkQueue
     private let entry: FencedLockEntry
 
-    /// The holder counts as failed if the oldest item stays free for this long.
+    /// The holder counts as failed if it keeps the lock for this long although items are free.
     private static let stall = Duration.milliseconds(500)
 
     /// Runs `body` as the first of the idle workers. Returns nil if this worker has lost its place, and runs `otherwise` if it cannot get one.
@@ -75,27 +75,30 @@ struct WorkerLine {
     /// Runs until it is cancelled. However many workers wait, together they look about a hundred times a second.
     private func removeFailedHolders() async -> HoldfastError? {
         let patience = Duration.seconds(1) + .milliseconds(10) * entry.behind
-        var (suspect, count) = ([UInt8]?.none, 1)
+        var (suspect, count) = (Int64?.none, 1)
         while (try? await queue.client.clock.sleep(for: suspect == nil ? patience : Self.stall)) != nil {
-            let oldest = try? await queue.freeItems().content.first
-            let isStalled = oldest != nil && oldest == suspect
-            if isStalled { try? await removeEntries(atMost: count) }
+            let hasItems = (try? await queue.freeItems().content.isEmpty) == false
+            // One more, which is the next suspect.
+            let ahead = hasItems ? (try? await tokensAhead(atMost: count + 1)) ?? [] : []
+            guard ahead.first != nil, ahead.first == suspect else {
+                (suspect, count) = (suspect == nil ? ahead.first : nil, 1)
+                continue
+            }
+            for token in ahead.prefix(count) {
+                var release = entry.message
+                release.token = token
+                let _: PlaceResponse? = try? await entry.session.client.write(.locksRelease, release)
+            }
             // Many workers may have failed together.
-            (suspect, count) = (oldest, isStalled ? min(count * 2, 1_000) : 1)
+            (suspect, count) = (ahead.dropFirst(count).first, min(count * 2, 1_000))
         }
         return nil
     }
 
-    private func removeEntries(atMost count: Int) async throws(HoldfastError) {
-        var request = DescribeLockRequest()
-        request.name = entry.lock.name
-        let client = entry.session.client
-        let lock: DescribeLockResponse = try await client.read(.locksDescribe, request)
-        for place in lock.places.prefix(count) where place.token < entry.lock.token.number {
-            var release = entry.message
-            release.token = place.token
-            let _: PlaceResponse = try await client.write(.locksRelease, release)
-        }
+    private func tokensAhead(atMost count: Int) async throws(HoldfastError) -> [Int64] {
+        let entries = try await entry.session.client.list(
+            .range(entry.key(of: 0)..<entry.key(of: entry.lock.token.number)), limit: count, withValues: false)
+        return entries.content.map { $0.key.bytes.suffix(8).reduce(0) { $0 << 8 | Int64($1) } }
     }
 
     /// Executes the transaction in the entry that releases the lock. Nil if another worker has removed this one.

@@ -14,7 +14,9 @@ extension Topic {
         _ process: @escaping (Message) async throws -> Void
     ) async throws {
         try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive) { session in
-            try await session.withLock("holdfast/consumers/\(name)/\(consumer)") { _ in
+            // The name of a topic may have slashes too.
+            let escaped = consumer.split(separator: "/", omittingEmptySubsequences: false).joined(separator: "%2F")
+            return try await session.withLock("holdfast/consumers/\(name)/\(escaped)") { _ in
                 try await processMessages(of: consumer, where: { _ in true }, process)
             }
         }
@@ -29,7 +31,7 @@ extension Topic {
     ///
     /// - Parameters:
     ///   - group: also the name of its ``PartitionGroup``, which is created if necessary. Use it for this topic only.
-    ///   - partitions: how many processes can work at the same time. It cannot be changed later.
+    ///   - partitions: how many processes can work at the same time, up to 1,024. It cannot be changed later.
     ///   - key: messages with the same key are in the same partition. Without it, they are divided by their offsets.
     public func consume(
         inGroup group: String, partitions: Int = 8, timeToLive: Duration = .seconds(10),
@@ -38,7 +40,7 @@ extension Topic {
     ) async throws {
         let members = client.partitions(of: group)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
-            try await members.require(partitions: partitions)
+            try await members.require(partitions: partitions, for: name)
             let backlog = OffsetCommitter.Backlog(partitions: partitions, try await status().retention)
             try await session.withPartitions(of: members, as: PartitionMember("consumer-\(session.lease)")) {
                 partition in
@@ -96,11 +98,25 @@ extension Topic {
 
 extension PartitionGroup {
     /// Creates the group unless it exists. An existing one keeps its settings.
-    fileprivate func require(partitions: Int) async throws(HoldfastError) {
-        guard try await !createIfMissing(partitions: partitions), case let count = try await table().count,
-            count != partitions
-        else { return }
-        throw HoldfastError(
-            .failedPrecondition, .notApplied, "consumer group \(name) has \(count) partitions, not \(partitions)")
+    fileprivate func require(partitions: Int, for topic: String) async throws(HoldfastError) {
+        guard partitions <= 1_024 else {
+            throw HoldfastError(
+                .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
+        }
+        let notePrefix = "consumer group of topic "
+        var wanted = PartitionSettings(partitions: partitions)
+        wanted.note = notePrefix + topic
+        guard try await !createIfMissing(wanted) else { return }
+        let table = try await table()
+        guard table.count == partitions else {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "consumer group \(name) has \(table.count) partitions, not \(partitions)")
+        }
+        // Members for two topics would each get a part of the partitions, and miss the messages of the others.
+        if let note = try? table.settings.note, note.hasPrefix(notePrefix), note != wanted.note {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied, "\(name) is the \(note): use another name for topic \(topic)")
+        }
     }
 }

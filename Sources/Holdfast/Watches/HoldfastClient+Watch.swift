@@ -37,7 +37,7 @@ extension HoldfastClient {
         }
     }
 
-    /// Waits for a matching change after a read. Returns false if the changes since then were compacted: read again.
+    /// Waits for a matching change after a read. Returns false if the changes since then were compacted, or a second after a quota has rejected the watch: read again.
     @discardableResult
     func waitForChange(
         of range: KeyRange, after revision: Revision, where matches: (WatchEvent) -> Bool = { _ in true }
@@ -51,6 +51,9 @@ extension HoldfastClient {
             #if Mutations
                 if hasMutation(.waitEndsAtCompaction) { throw error }
             #endif
+            return false
+        } catch let error as HoldfastError where error.isQuota {
+            try await pause(for: .seconds(1))
             return false
         }
     }

@@ -62,4 +62,38 @@ import TimeTestKit
             }
         }
     }
+
+    @Test func `consumers of different topics do not block each other`() async throws {
+        try await withTestServer { client in
+            let seen = Record<String>()
+            @Sendable func consume(_ name: String, as consumer: String) async throws {
+                try await client.topic(name).createIfMissing()
+                try await client.topic(name).publish("message")
+                try await client.topic(name).consume(as: consumer) { seen.add($0.topic) }
+            }
+            @Sendable func both() async throws {
+                async let outer: Void = consume("orders", as: "eu/mailer")
+                try await consume("orders/eu", as: "mailer")
+                try await outer
+            }
+            try await during(both) { try await eventually { Set(seen.all).count == 2 } }
+        }
+    }
+
+    @Test func `a group has one topic, and no more partitions than a topic has consumers`() async throws {
+        try await withTestServer { client in
+            struct Done: Error {}
+            @Sendable func consume(_ name: String, partitions: Int) async throws {
+                try await client.topic(name).createIfMissing()
+                try await client.topic(name).publish("message")
+                try await client.topic(name).consume(inGroup: "g", partitions: partitions) { _ in throw Done() }
+            }
+            await #expect(throws: Done.self) { try await consume("first", partitions: 2) }
+            let errors = [
+                try await failure { try await consume("second", partitions: 2) },
+                try await failure { try await consume("first", partitions: 1_025) },
+            ]
+            #expect(errors.map { $0?.code } == [.failedPrecondition, .invalidArgument])
+        }
+    }
 }

@@ -133,6 +133,14 @@ import TimeTestKit
         }
     }
 
+    @Test func `a retry frees an item that was copied without the lease of its mark`() async throws {
+        try await withTestServer { client in
+            for key: Key in ["q/t1", "q.taken/t1"] { try await client.put(key, "x") }
+            try await client.queue("q").removeFailed(retrying: true)
+            #expect(try await client.queue("q").status().waiting == 1)
+        }
+    }
+
     @Test func `the token of an item is valid only during its attempt`() async throws {
         try await withTestServer { client in
             let queue = client.withPrefix("app/").queue("a b")
