@@ -7,7 +7,8 @@ guard words.count > 3, let count = Int(words[2]) else {
 }
 let (isQueue, name, endpoints) = (words[0] == "queue", words[1], Array(words[3...]))
 try await withThrowingTaskGroup(of: Void.self) { [isQueue, name, endpoints, count] workers in
-    for _ in 0..<count {
+    // Each member of a group follows its whole table, which is too much for a thousand in one process.
+    for _ in 0..<(isQueue ? count : min(count, 100)) {
         workers.addTask {
             try await HoldfastClient.connected(to: endpoints) { client in
                 // With a long TTL no renewals are counted.

@@ -24,13 +24,15 @@ def index(cluster: Cluster) -> int:
     return int(cluster[0].call("maintenance/status")["raftIndex"])
 
 
-def wait_for_rest(cluster: Cluster) -> None:
-    def rests() -> bool:
-        before = index(cluster)
-        time.sleep(1)
-        return index(cluster) <= before + 1
+def wait_for_rest(cluster: Cluster, workers: Process) -> None:
+    """A large group is busy long after its last member has joined. Cluster time takes an entry a second."""
 
-    wait_until("the log rests", rests, 600)
+    def rests() -> bool:
+        entries, seconds = index(cluster), seconds_of(workers)
+        time.sleep(3)
+        return index(cluster) <= entries + 5 and seconds_of(workers) < seconds + 1
+
+    wait_until("the workers rest", rests, 600)
 
 
 def report(title: str, cluster: Cluster, workers: Process, work: Callable[[], None]) -> None:
@@ -44,7 +46,7 @@ def report(title: str, cluster: Cluster, workers: Process, work: Callable[[], No
             time.monotonic(),
         ]
 
-    wait_for_rest(cluster)
+    wait_for_rest(cluster, workers)
     first = totals()
     time.sleep(5)
     before = totals()
