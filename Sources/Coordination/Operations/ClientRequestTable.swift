@@ -147,7 +147,10 @@ public struct ClientRequestTable: Sendable {
     ///
     /// - Parameter evicts: whether a full table gives way: the user with the most IDs loses the one that has been idle longest.
     mutating func open(for user: UserName, at time: UInt64, evicts: Bool) -> Result<UInt64, RegistryError> {
-        if evicts, clients.count >= clientsMax, let largest = largestUser(by: \.clients) { evictClient(of: largest) }
+        // A state that was built with a higher limit has more than one too many.
+        for _ in 0..<max(0, clients.count + 1 - clientsMax) where evicts {
+            if let largest = largestUser(by: \.clients) { evictClient(of: largest) }
+        }
         guard clients.count < clientsMax else {
             return .failure(
                 RegistryError(.limit, "as many clients have an id as may have one", current: Int64(clientsMax)))
