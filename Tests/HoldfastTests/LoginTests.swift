@@ -30,4 +30,10 @@ import Testing
         #expect(error(.invalidArgument, .authOldRevision).isOutage)
         #expect(!error(.invalidArgument, .authenticationFailed).isOutage)
     }
+
+    @Test func `a limit passes if the member says to retry later`() {
+        func isPassing(_ message: String) -> Bool { HoldfastError(.limit, .notApplied, message).isPassing }
+        #expect(isPassing("the cluster has its maximum number of client IDs; retry later"))
+        #expect(!isPassing("this lock has its maximum number of waiters"))
+    }
 }

@@ -53,7 +53,7 @@ extension HoldfastError {
         #endif
         // The cluster has made room for other clients while a write was repeated. The next one gets a new client ID.
         if code == .requestForgotten { return request?.isNamed == false }
-        return isOutage || isQuota
+        return isOutage || isQuota || (kind == .limit && message.hasSuffix("; retry later"))
     }
 
     /// A watch beyond a quota ends with the other code.
