@@ -194,6 +194,7 @@ public final class QueueItem: Sendable {
             }
         #endif
         transaction.then(build)
+        if let problem = transaction.problem { throw problem }
         let response: TxnResponse = try await client.write(.kvTxn, transaction.request, isFinal: isFinal)
         return response.succeeded
     }

@@ -91,13 +91,17 @@ extension HoldfastClient {
 extension Transaction.Operations {
     /// Adds an item to a queue of the same client, together with the other operations.
     public mutating func put(_ value: some ValueConvertible, into queue: WorkQueue) {
+        do { try queue.checkName() } catch { problem = problem ?? error }
         put(queue.newKey(), value.asValue)
     }
 }
 
 extension TransactionScope {
     /// Adds an item to a queue of the same client, together with the other writes.
-    public func put(_ value: some ValueConvertible, into queue: WorkQueue) { put(queue.newKey(), value) }
+    public func put(_ value: some ValueConvertible, into queue: WorkQueue) {
+        do { try queue.checkName() } catch { reject(error) }
+        put(queue.newKey(), value)
+    }
 }
 
 /// The number of items of a queue in each state.

@@ -11,20 +11,29 @@ internal import EtcdAPI
 /// ```
 public struct Transaction: Sendable {
     var request = TxnRequest()
+    /// The first operation that cannot be sent.
+    var problem: HoldfastError?
 
     /// Adds conditions. All of them must be true for ``then(_:)`` to be executed.
     public mutating func when(_ conditions: Condition...) { request.compares += conditions.flatMap(\.compares) }
 
     /// Adds operations that are executed if all conditions are true.
-    public mutating func then(_ build: (inout Operations) -> Void) { Self.add(build, to: &request.success) }
+    public mutating func then(_ build: (inout Operations) -> Void) {
+        let added = requests(of: build)
+        request.success += added
+    }
 
     /// Adds operations that are executed if a condition is false.
-    public mutating func otherwise(_ build: (inout Operations) -> Void) { Self.add(build, to: &request.failure) }
+    public mutating func otherwise(_ build: (inout Operations) -> Void) {
+        let added = requests(of: build)
+        request.failure += added
+    }
 
-    private static func add(_ build: (inout Operations) -> Void, to list: inout [RequestOp]) {
+    private mutating func requests(of build: (inout Operations) -> Void) -> [RequestOp] {
         var operations = Operations()
         build(&operations)
-        list += operations.requests
+        problem = problem ?? operations.problem
+        return operations.requests
     }
 }
 
@@ -32,6 +41,7 @@ extension Transaction {
     /// The operations of a transaction, in the order in which they are executed. A key cannot be put twice, or both put and deleted.
     public struct Operations: Sendable {
         var requests: [RequestOp] = []
+        var problem: HoldfastError?
 
         public mutating func put(_ key: Key, _ value: Value, lease: LeaseID? = nil) {
             let put = PutRequest(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0)

@@ -52,6 +52,7 @@ public final class TransactionScope: Sendable {
         var ranges: [KeyRange] = []
         var writes: [Key: Write] = [:]
         var wasCompacted = false
+        var problem: HoldfastError?
     }
 
     private let client: HoldfastClient
@@ -112,12 +113,16 @@ public final class TransactionScope: Sendable {
         state.withLock { $0.writes[key] = .delete }
     }
 
+    /// Lets the commit fail.
+    func reject(_ problem: HoldfastError) { state.withLock { $0.problem = $0.problem ?? problem } }
+
     /// Whether a read has failed because the revision of the transaction is gone.
     fileprivate var wasCompacted: Bool { state.withLock { $0.wasCompacted } }
 
     /// Returns false after a conflict.
     fileprivate func commit() async throws(HoldfastError) -> Bool {
         let state = state.withLock { $0 }
+        if let problem = state.problem { throw problem }
         guard !state.wasCompacted else { return false }
         // Reads at one revision are serializable by themselves.
         guard !state.writes.isEmpty else { return true }

@@ -71,6 +71,15 @@ import TimeTestKit
             ] {
                 #expect(try await failure { try await client.queue(Key(name)).put("") }?.code == .invalidArgument)
                 #expect(try await failure { _ = try await client.queue(Key(name)).take() }?.code == .invalidArgument)
+                let other = client.queue(Key(name))
+                let inOperations = try await failure {
+                    _ = try await client.transaction { (all: inout Transaction) in all.then { $0.put("", into: other) }
+                    }
+                }
+                let inScope = try await failure {
+                    try await client.transaction { (scope: TransactionScope) in scope.put("", into: other) }
+                }
+                #expect([inOperations?.code, inScope?.code] == [.invalidArgument, .invalidArgument])
             }
         }
     }
