@@ -37,8 +37,8 @@ enum ServiceCommands {
                     try await client.list(.prefix(folder), withValues: false).content.compactMap { found in
                         let address = String(decoding: found.key.bytes.dropFirst(folder.bytes.count), as: UTF8.self)
                         // Such a key is a candidate of an election with this name.
-                        return address.split(separator: "/").last.map(String.init) == found.lease?.description
-                            ? nil : address
+                        guard let lease = found.lease else { return address }
+                        return address.split(separator: "/").last.map(String.init) == lease.description ? nil : address
                     }
                 }
             },
