@@ -11,7 +11,7 @@ import Testing
         HoldfastError(Status(code, error.message), trailers: Metadata(), mayBeApplied: false)
     }
 
-    @Test func `calls that are repeated during a new login still carry a token`() {
+    @Test func `calls that are repeated during a new login still carry a token, but the login does not`() {
         var login = Login()
         let call = PendingCall(.init(number: 1), CallRequest(method: .kvPut, message: [], timeout: .seconds(1))) { _ in
         }
@@ -22,7 +22,8 @@ import Testing
         call.token = login.token
         login.forgetToken(of: call)
         #expect(login.admit(call) == .mustRequest)
-        #expect(login.token == "old")
+        #expect(login.token(for: .kvPut) == "old")
+        #expect(login.token(for: .authenticate) == nil)
     }
 
     @Test func `a login that fails by a full disk or by changing users is an outage`() {

@@ -87,7 +87,7 @@ extension Engine {
                     HoldfastError(.sessionExpired, outcome, "the session that this request belongs to may have expired")
                 ))
         }
-        call.token = login.token
+        call.token = login.token(for: call.request.method)
         if call.attempts == 0 { call.sentAt = configuration.time.now }
         guard let channel = channels[endpoint.index], channel.start(call, within: time) else {
             call.end = (Status(.unavailable, "the connection accepts no further requests"), Metadata())

@@ -30,6 +30,9 @@ struct Login {
     /// It is kept until there is a new one: a call that is repeated without a token would run as the user of the client's certificate.
     private(set) var token: String?
 
+    /// etcd 3.4 rejects a login that carries a token which is no longer valid.
+    func token(for method: EtcdMethod) -> String? { method == .authenticate ? nil : token }
+
     mutating func admit(_ call: PendingCall) -> Admission {
         switch state {
         case .known, .unneeded: return .ready
