@@ -36,7 +36,7 @@ extension HoldfastClient {
                 guard await responds(within: .seconds(1), range) else { return KeyCache(saved) }
                 _ = try await fill(cache, range)
             } catch {
-                guard error.kind == .unavailable else { throw error }
+                guard error.isOutage else { throw error }
                 return KeyCache(saved)
             }
         } else {
@@ -83,10 +83,10 @@ extension HoldfastClient {
                     }
                 }
             } catch let error as HoldfastError {
-                guard error.code == .compacted || error.kind == .unavailable else { throw error }
+                guard error.code == .compacted || error.isOutage else { throw error }
                 isBehind = isBehind || error.code == .compacted
                 // The cache keeps its contents until a member is reachable again.
-                if error.kind == .unavailable { try await pauseBeforeRestart() }
+                if error.isOutage { try await pauseBeforeRestart() }
             }
         }
     }

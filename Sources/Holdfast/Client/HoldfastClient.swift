@@ -168,7 +168,7 @@ extension HoldfastClient {
         }
     }
 
-    /// Repeats a read while no member can serve it.
+    /// Repeats a read while no member can serve it, or the login before it finds the disk full.
     func whenAvailable<Success>(
         _ read: () async throws(HoldfastError) -> Success
     ) async throws(HoldfastError) -> Success {
@@ -176,7 +176,7 @@ extension HoldfastClient {
             do throws(HoldfastError) {
                 return try await read()
             } catch {
-                guard configuration.waitsForMembers, error.kind == .unavailable else { throw error }
+                guard configuration.waitsForMembers, error.isOutage else { throw error }
             }
             try await pause(for: .milliseconds(100))
         }
