@@ -81,4 +81,13 @@ public struct YAMLScalar: Hashable, Sendable {
         guard let first = digits.first, first != UInt8(ascii: "-"), first != UInt8(ascii: "+") else { return nil }
         return Int64((isNegative ? "-" : "") + String(decoding: digits, as: UTF8.self), radix: radix)
     }
+
+    /// The same, or a number such as `4.294967296e+09` or `5.0` that has no fraction. Templates write large integers that way.
+    public var wholeNumber: Int64? {
+        if let integer { return integer }
+        guard text.utf8.count <= 80, text.utf8.contains(where: ".eE".utf8.contains),
+            text.utf8.allSatisfy("0123456789+-.eE".utf8.contains)
+        else { return nil }
+        return Double(text).flatMap { Int64(exactly: $0) }
+    }
 }

@@ -59,6 +59,7 @@ extension YAMLReader {
 
     private mutating func skipInside(_ bracket: String, since start: Int) throws(YAMLError) {
         try skipToContent(isFlow: true)
+        try rejectForeignComment()
         guard byte != nil, !isAtMarker else { throw YAMLError(line: start, "\(bracket) is never closed") }
     }
 
@@ -68,6 +69,7 @@ extension YAMLReader {
         while let byte {
             let next = position + 1
             if Self.isFlowSign(byte) || isAtComment { break }
+            if isBlank(at: position - 1) { try rejectForeignComment() }
             if byte == UInt8(ascii: ":"), isBlank(at: next) || Self.isFlowSign(bytes[next]) { break }
             if byte == UInt8(ascii: "\n") {
                 text = Array(Self.trimmed(text[...])) + [UInt8(ascii: " ")]

@@ -63,13 +63,14 @@ extension YAMLReader {
             throw error("is indented with a tab; use spaces")
         }
         if bytes[position...].starts(with: [0xC2, 0xA0]) {
-            throw error("has a non-breaking space (U+00A0); use plain spaces")
+            throw error(Self.noBreakSpace)
         }
     }
 
     /// Checks that only a comment follows the value on its line.
     mutating func endValue() throws(YAMLError) {
         skipBlanks()
+        try rejectForeignComment()
         guard isAtLineEnd else { throw error("has more text behind the end of a value") }
     }
 

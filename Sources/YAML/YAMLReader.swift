@@ -16,7 +16,14 @@ public struct YAMLReader {
     /// The value of the only document in the file; nil when the file is empty or has only comments.
     public static func read(_ bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
         var reader = YAMLReader(bytes: try YAMLText.normalized(bytes))
-        return try reader.readDocument()
+        let document: YAMLNode?
+        do throws(YAMLError) {
+            document = try reader.readDocument()
+        } catch {
+            throw reader.invisibleCause(inLine: error.line) ?? error
+        }
+        if let line = document?.lineWithStraySpace { throw YAMLError(line: line, Self.noBreakSpace) }
+        return document
     }
 
     private init(bytes: [UInt8]) { self.bytes = bytes }
@@ -35,10 +42,12 @@ public struct YAMLReader {
             position += 3
             try skipToContent()
         }
+        try rejectForeignComment()
         var node: YAMLNode?
         if byte != nil, !isAtMarker {
             node = try blockNode(inside: -1, depth: 0, mayBeMap: true)
             try skipToContent()
+            try rejectForeignComment()
         }
         guard byte == nil || isAtMarker else { throw error("is indented less than the lines above it") }
         while isAtMarker {
@@ -89,6 +98,7 @@ public struct YAMLReader {
         var entries: [YAMLEntry] = []
         while byte != nil, !isAtMarker, self.column == column {
             try rejectUnsupported()
+            try rejectForeignComment()
             guard isAtKey else { throw error(whyNoKey) }
             let start = line
             let key = try key()

@@ -94,7 +94,10 @@ private func failure(_ text: String) -> String? {
         arguments: [
             ("a: 1\n\tb: 2", "line 2: is indented with a tab; use spaces"),
             ("a:\n\t- b", "line 2: is indented with a tab; use spaces"),
-            ("a: 1\n\u{A0}b: 2", "line 2: has a non-breaking space (U+00A0); use plain spaces"),
+            (
+                "a: 1\n\u{A0}b: 2",
+                "line 2: has a no-break space (U+00A0), as web pages do; replace it by an ordinary space"
+            ),
             ("a: 1\n  b: 2", "line 2: is indented more than the key above it"),
             ("a: 'x'\n  b: 2", "line 2: is indented more than the keys above it"),
             ("  a: 1\nb: 2", "line 2: is indented less than the lines above it"),
