@@ -41,13 +41,15 @@ import Testing
         }
     }
 
-    @Test("no message but the last is empty, and together they are the range", arguments: [0, 7, 120])
+    @Test(
+        "no message is empty, only the last has the header, and together they are the range",
+        arguments: [0, 7, 10, 29, 30, 70, 120])
     func chunks(limit: Int64) throws {
         let view = view(keys: 500)
         for revision in [Revision.zero, Revision(300)] {
             let query = RangeQuery(.all, limit: limit, revision: revision)
             let all = try messages(query, on: view)
-            #expect(all.dropLast().allSatisfy { !$0.kvs.isEmpty && $0.header == nil })
+            #expect(all.allSatisfy { !$0.kvs.isEmpty } && all.dropLast().allSatisfy { $0.header == nil })
             let whole = try view.range(query)
             #expect(all.flatMap(\.kvs).map(\.key) == whole.keyValues.map(\.key))
             #expect(all.last?.more == whole.more)

@@ -219,6 +219,7 @@ final class KVService: Service {
 }
 
 /// A range that is sent in chunks, all of one revision. Only the last chunk has header, more and count.
+/// It also has the last key, because a client may stop reading when its page is full.
 struct RangeStreaming: ResponseStream {
     /// Keys in the first chunk. The number is doubled while chunks are small, and halved when they are large.
     private static let firstKeys = 10
@@ -229,6 +230,8 @@ struct RangeStreaming: ResponseStream {
     private let header: ResponseHeader
     private let chunkBytes: Int
     private var keys = firstKeys
+    /// The last key so far, which waits for the next chunk.
+    private var held: [MVCC.KeyValue] = []
     private(set) var isFinished = false
     var keepsState: Bool { true }
 
@@ -245,10 +248,12 @@ struct RangeStreaming: ResponseStream {
         if let result = cursor.advance(keysMax: keys, bytesMax: 2 * chunkBytes) {
             isFinished = true
             var bytes: [UInt8] = []
-            bytes.appendMessage(1) { EtcdResponse.encode(result, header, to: &$0) }
+            let whole = RangeResult(keyValues: held + result.keyValues, more: result.more, count: result.count)
+            bytes.appendMessage(1) { EtcdResponse.encode(whole, header, to: &$0) }
             return bytes
         }
-        let keyValues = cursor.takeKeyValues()
+        var keyValues = held + cursor.takeKeyValues()
+        held = keyValues.popLast().map { [$0] } ?? []
         guard !keyValues.isEmpty else {
             keys = min(Self.keysMax, keys * 2)
             return nil
