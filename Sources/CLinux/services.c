@@ -38,7 +38,7 @@ int clinux_query_services(const char *name, void *answer, int answer_max, const 
         *failure = "the resolver cannot be set up";
         return -1;
     }
-    int length = res_nquery(&state, name, ns_c_in, ns_t_srv, answer, answer_max);
+    int length = res_nsearch(&state, name, ns_c_in, ns_t_srv, answer, answer_max);
     if (length < 0) *failure = hstrerror(state.res_h_errno);
     res_nclose(&state);
     return length > answer_max ? answer_max : length;
