@@ -12,6 +12,8 @@ public final class SignatureKey {
         case rsaWithSalt
         /// ECDSA. The size of the curve equals that of the digest; for SHA-512 it is 521 bits.
         case curve
+        /// Ed25519, which has its own digest.
+        case edwards
     }
 
     public enum Digest: String, Hashable, Sendable {
@@ -94,6 +96,7 @@ public final class SignatureKey {
         switch kind {
         case .secret: nil
         case .rsa, .rsaWithSalt: copenssl_key_is(key, "RSA") == 1 ? nil : "holds no RSA key"
+        case .edwards: copenssl_key_is(key, "ED25519") == 1 ? nil : "holds no Ed25519 key"
         case .curve:
             copenssl_key_is(key, "EC") == 1 && Int(copenssl_key_bits(key)) == curveBits(digest)
                 ? nil : "holds no key of the elliptic curve P-\(curveBits(digest))"
@@ -108,11 +111,14 @@ public final class SignatureKey {
         }
     }
 
+    /// OpenSSL finds no digest by an empty name, and Ed25519 must be given none.
+    private var digestName: String { kind == .edwards ? "" : digest.rawValue }
+
     public func signature(of text: [UInt8]) throws(TLSError) -> [UInt8] {
         guard canSign else { throw TLSError("a public key cannot sign") }
         var signature = [UInt8](repeating: 0, count: Self.signatureBytesMax)
         let count = copenssl_sign(
-            key, digest.rawValue, kind == .rsaWithSalt ? 1 : 0, text, text.count, &signature, signature.count)
+            key, digestName, kind == .rsaWithSalt ? 1 : 0, text, text.count, &signature, signature.count)
         guard count > 0 else { throw TLSError.last() }
         signature.removeLast(signature.count - count)
         guard kind == .curve else { return signature }
@@ -132,10 +138,10 @@ public final class SignatureKey {
             guard let numbers = CurveSignature(joined: signature, bytesPerNumber: (Self.curveBits(digest) + 7) / 8)
             else { return false }
             signature = numbers.der
-        case .rsa, .rsaWithSalt: break
+        case .rsa, .rsaWithSalt, .edwards: break
         }
         return copenssl_verify(
-            key, digest.rawValue, kind == .rsaWithSalt ? 1 : 0, text, text.count, signature, signature.count) == 1
+            key, digestName, kind == .rsaWithSalt ? 1 : 0, text, text.count, signature, signature.count) == 1
     }
 }
 

@@ -34,12 +34,14 @@ public struct JSONWebToken: Hashable, Sendable {
         case es256 = "ES256"
         case es384 = "ES384"
         case es512 = "ES512"
+        /// Ed25519 (RFC 8037).
+        case edDSA = "EdDSA"
 
         /// Whether the algorithm uses one secret key to sign and verify.
         public var isSecret: Bool {
             switch self {
             case .hs256, .hs384, .hs512: true
-            case .rs256, .rs384, .rs512, .ps256, .ps384, .ps512, .es256, .es384, .es512: false
+            case .rs256, .rs384, .rs512, .ps256, .ps384, .ps512, .es256, .es384, .es512, .edDSA: false
             }
         }
     }

@@ -68,6 +68,7 @@ enum TokenIssuer {
             case .es256: (.curve, .sha256)
             case .es384: (.curve, .sha384)
             case .es512: (.curve, .sha512)
+            case .edDSA: (.edwards, .sha512)
             }
         let secret = kind == .secret ? try key(in: signing.privateKeyFile ?? "") : nil
         do throws(TLSError) {
