@@ -85,18 +85,27 @@ extension Terminal {
         }
     }
 
+    /// Reads the first line of standard input, and nothing after it. Returns nil if there is none, or when `isWanted` returns false.
+    public static func readFirstLine(while isWanted: () -> Bool) throws(SystemError) -> [UInt8]? {
+        try readLine(0, "standard input", while: isWanted)
+    }
+
+    private static let lineBytesMax = 1 << 16
+
     private static func readLine(
         _ terminal: Int32, _ device: String, while isWanted: () -> Bool
     ) throws(SystemError) -> [UInt8]? {
         var line: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 256)
-        while isWanted() {
+        var chunk: [UInt8] = [0]
+        while isWanted(), line.count < lineBytesMax {
             var waiting = pollfd(fd: terminal, events: Int16(POLLIN), revents: 0)
             guard poll(&waiting, 1, 100) > 0 else { continue }
             let count = try Syscall.perform("read", on: device) { read(terminal, &chunk, chunk.count) }
-            guard count > 0 else { return nil }
+            guard count > 0 else { return line.isEmpty ? nil : line }
             line += chunk[..<count]
-            if line.last == UInt8(ascii: "\n") { return Array(line.dropLast()) }
+            if line.last == UInt8(ascii: "\n") {
+                return Array(line.dropLast(line.dropLast().last == UInt8(ascii: "\r") ? 2 : 1))
+            }
         }
         return nil
     }

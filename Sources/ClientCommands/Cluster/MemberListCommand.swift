@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import JSON
 
 /// `member list`: lists the members of the cluster.
 struct MemberListCommand: ResponseCommand {
@@ -20,6 +21,12 @@ struct MemberListCommand: ResponseCommand {
         let response: MemberListResponse = try await context.withClient {
             try await $0.ask(.memberList, MemberListRequest(linearizable: context.dialect == .etcdctl))
         }
+        if context.options.format == .json, context.options.writesEscapes || context.options.notation == .hex {
+            var lines = Lines()
+            lines.add(Self.hexadecimalJSON(response).encoded)
+            try context.write(lines)
+            return .done
+        }
         let rows = response.members.map { member in
             [
                 String(member.id, radix: 16), member.name.isEmpty ? "unstarted" : "started", member.name,
@@ -31,5 +38,26 @@ struct MemberListCommand: ResponseCommand {
             response, Lines(rows.map { $0.joined(separator: ", ") }),
             table: TextTable(["id", "status", "name", "peer addrs", "client addrs", "is learner"], rows, .right))
         return .done
+    }
+
+    /// For readers such as jq, which round numbers of 64 bits. It has the members of etcdctl's, and `isLearner` as without `--hex`.
+    private static func hexadecimalJSON(_ response: MemberListResponse) -> JSONValue {
+        func text(_ id: UInt64) -> JSONValue { .text(String(id, radix: 16)) }
+        let header = response.header ?? ResponseHeader()
+        let members = response.members.map { member -> JSONValue in
+            .members([
+                "ID": text(member.id), "name": .text(member.name),
+                "peerURLs": .array(member.peerURLs.map(JSONValue.text)),
+                "clientURLs": .array(member.clientURLs.map(JSONValue.text)),
+                "isLearner": member.isLearner ? .flag(true) : nil,
+            ])
+        }
+        return .members([
+            "header": .members([
+                "cluster_id": text(header.clusterID), "member_id": text(header.memberID),
+                "raft_term": .unsigned(header.raftTerm),
+            ]),
+            "members": .array(members),
+        ])
     }
 }

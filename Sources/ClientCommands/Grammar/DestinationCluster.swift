@@ -48,7 +48,7 @@ struct DestinationCluster: Sendable {
             return options
         }
         let secret = try await context.interruption.cancelling {
-            try context.console.readSecret("Destination password of \(user): ")
+            try context.console.readPassword("Destination password of \(user): ")
         }
         guard let secret, !secret.isEmpty else {
             throw CommandError("missing password of \(user): use --dest-password")

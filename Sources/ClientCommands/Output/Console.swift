@@ -15,6 +15,8 @@ public struct Console: Sendable {
     let readSecret: @Sendable (String) throws -> [UInt8]?
     /// Whether standard input is a terminal.
     var isInputTyped = false
+    /// Reads a line of standard input that is not a terminal, and leaves the rest to the command or its child.
+    var readPipedSecret: @Sendable () throws -> [UInt8]? = { nil }
 
     public init(
         write: @escaping @Sendable ([UInt8], Terminal.Stream) -> Bool,
@@ -34,8 +36,12 @@ public struct Console: Sendable {
     public static var standard: Console {
         var console = streams
         console.isInputTyped = Terminal.isInputTyped
+        console.readPipedSecret = { try Terminal.readFirstLine(while: { !Task.isCancelled }) }
         return console
     }
+
+    /// The password for a login. As with etcdctl, it is the first line of a pipe.
+    func readPassword(_ query: String) throws -> [UInt8]? { try readSecret(query) ?? readPipedSecret() }
 
     /// Why standard output took no more, unless its reader has only closed it.
     static let outputError = Mutex<Errno?>(nil)

@@ -39,7 +39,7 @@ struct CommandContext: Sendable {
     /// A copy with the user's password. Prompts for the password if it is not given.
     func withPassword(for line: ParsedArguments) async throws -> CommandContext {
         guard let name = options.userToPrompt else { return self }
-        let secret = try await interruption.cancelling { try console.readSecret("Password of \(name): ") }
+        let secret = try await interruption.cancelling { try console.readPassword("Password of \(name): ") }
         guard let secret, !secret.isEmpty else {
             throw line.problem("missing password of \(name): set HOLDFAST_PASSWORD")
         }

@@ -1,9 +1,10 @@
+internal import LinuxSystem
 internal import TLS
 
 extension HoldfastClient {
     /// The endpoints, timeouts and credentials of a client.
     public struct Configuration: Sendable {
-        /// The members' addresses for clients, as `host:port`.
+        /// The members' addresses for clients, as `host:port` or `unix://path`.
         public let endpoints: [String]
         /// For each endpoint that was given with a scheme: whether it is `https://`.
         private let schemes: [String: Bool]
@@ -44,7 +45,7 @@ extension HoldfastClient {
             }
         }
 
-        /// - Parameter endpoints: `host:port`, with or without `http://` or `https://`.
+        /// - Parameter endpoints: `host:port`, with or without `http://` or `https://`; or a Unix socket, as `unix://path`, with TLS `unixs://path`.
         /// - Throws: ``HoldfastError`` if an endpoint is not valid.
         public init(endpoints: [String]) throws(HoldfastError) {
             guard !endpoints.isEmpty else {
@@ -53,6 +54,19 @@ extension HoldfastClient {
             var known: [String] = []
             var schemes: [String: Bool] = [:]
             for text in endpoints {
+                // gRPC also allows a path directly after the colon.
+                if let scheme = ["unix://", "unixs://", "unix:", "unixs:"].first(where: text.hasPrefix),
+                    scheme.hasSuffix("/") || UInt16(text.dropFirst(scheme.count)) == nil
+                {
+                    let path = String(text.dropFirst(scheme.count))
+                    guard SocketAddress(path: path) != nil else {
+                        throw Self.problem(
+                            "invalid endpoint \(text): a path has 1 to \(SocketAddress.pathBytesMax) bytes")
+                    }
+                    if !known.contains(Self.socketScheme + path) { known.append(Self.socketScheme + path) }
+                    schemes[Self.socketScheme + path] = scheme.hasPrefix("unixs")
+                    continue
+                }
                 let scheme = ["http://", "https://"].first(where: text.hasPrefix)
                 var endpoint = String(text.dropFirst(scheme?.count ?? 0))
                 if endpoint.hasSuffix("/") { endpoint.removeLast() }
@@ -75,8 +89,16 @@ extension HoldfastClient {
 
         /// The name or address that the certificate of this endpoint must have.
         package func certificateName(of endpoint: String) -> String {
-            tls.serverName
-                ?? endpoint[..<(endpoint.lastIndex(of: ":") ?? endpoint.endIndex)].filter { !"[]".contains($0) }
+            // As in etcd, the name of a socket's file stands for the host.
+            let place = Self.socketPath(of: endpoint).map { $0.split(separator: "/").last ?? "" } ?? endpoint[...]
+            return tls.serverName
+                ?? place[..<(place.lastIndex(of: ":") ?? place.endIndex)].filter { !"[]".contains($0) }
+        }
+
+        private static let socketScheme = "unix://"
+
+        package static func socketPath(of endpoint: String) -> String? {
+            endpoint.hasPrefix(socketScheme) ? String(endpoint.dropFirst(socketScheme.count)) : nil
         }
 
         private static func problem(_ text: String) -> HoldfastError {

@@ -16,4 +16,9 @@ extension HoldfastClient {
     public var connectionStates: AsyncStream<ConnectionState> {
         AsyncStream(bufferingPolicy: .bufferingNewest(64)) { runtime.reportStates(to: $0) }
     }
+
+    /// Whether any endpoint accepts a connection. One that is paused, or speaks another protocol, does too.
+    package func acceptsConnections() async -> Bool {
+        await withCheckedContinuation { continuation in runtime.probe { continuation.resume(returning: $0) } }
+    }
 }

@@ -162,6 +162,13 @@ final class ClientRuntime: Sendable {
         }
     }
 
+    func probe(_ deliver: @escaping @Sendable (Bool) -> Void) {
+        post { engine in
+            guard let engine else { return deliver(false) }
+            engine.probe(deliver)
+        }
+    }
+
     func giveBack(_ lease: LeaseID) { post { $0?.giveBack(lease) } }
 
     func withdraw(_ ticket: RoutedCallID) { post { $0?.withdraw(ticket) } }

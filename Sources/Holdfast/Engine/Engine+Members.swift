@@ -79,10 +79,27 @@ extension Engine {
         }
     }
 
+    /// Tells whether any endpoint accepts a connection, whatever it would speak there.
+    func probe(_ deliver: @escaping (Bool) -> Void) {
+        let destinations = configuration.endpoints.compactMap { Destination(endpoint: $0) }
+        var (left, isAccepted) = (destinations.count, false)
+        guard left > 0 else { return deliver(false) }
+        for destination in destinations {
+            loop.connect(to: destination, DestinationAttempt.Options(within: configuration.connectTimeout)) { result in
+                if case .success(let connection) = result {
+                    connection.close()
+                    isAccepted = true
+                }
+                left -= 1
+                if left == 0 { deliver(isAccepted) }
+            }
+        }
+    }
+
     /// Connects to the first address of the endpoint's host that accepts the connection. The name is resolved each time.
     private func connect(_ endpoint: EndpointID) {
         let text = configuration.endpoints[endpoint.index]
-        guard let destination = Destination(text) else {
+        guard let destination = Destination(endpoint: text) else {
             return feed(.disconnected(endpoint, reason: "\(text) is not a valid endpoint: use host:port"))
         }
         let name = configuration.certificateName(of: text)
@@ -96,10 +113,23 @@ extension Engine {
             switch result {
             case .success(let connection):
                 channels[endpoint.index] = Channel(
-                    connection, authority: text, isSecure: tls != nil, to: endpoint, of: self)
+                    connection,
+                    authority: HoldfastClient.Configuration.socketPath(of: text) == nil ? text : "localhost",
+                    isSecure: tls != nil, to: endpoint, of: self)
             case .failure(let failure):
                 feed(.disconnected(endpoint, reason: failure.isRefused ? "connection refused" : "\(failure)"))
             }
         }
+    }
+}
+
+extension Destination {
+    init?(endpoint: String) {
+        guard let path = HoldfastClient.Configuration.socketPath(of: endpoint) else {
+            self.init(endpoint)
+            return
+        }
+        guard let address = SocketAddress(path: path) else { return nil }
+        self.init(address)
     }
 }

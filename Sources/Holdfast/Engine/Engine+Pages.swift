@@ -9,7 +9,7 @@ extension Engine {
     ) {
         let timeout = configuration.requestTimeout
         func fail(_ text: String) { deliver(.failure(HoldfastError(.unavailable, .notApplied, text))) }
-        guard let destination = Destination(endpoint) else {
+        guard let destination = Destination(endpoint: endpoint) else {
             return fail("\(endpoint) is not a valid endpoint: use host:port")
         }
         var options = DestinationAttempt.Options(within: min(timeout, configuration.connectTimeout))
