@@ -78,8 +78,8 @@ extension Attempt {
     private func send(_ tables: MigrationTables) async throws {
         let bytes = tables.encode()
         guard bytes.count <= MigrationTables.bytesMax else { throw MigrationError.tablesTooLarge }
-        for offset in stride(from: 0, to: bytes.count, by: Self.stepBytes) {
-            try await send(.tables(Array(bytes[offset...].prefix(Self.stepBytes))))
+        for offset in stride(from: 0, to: bytes.count, by: VersionBatch.stepBytes) {
+            try await send(.tables(Array(bytes[offset...].prefix(VersionBatch.stepBytes))))
         }
     }
 

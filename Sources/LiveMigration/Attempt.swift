@@ -3,8 +3,6 @@ internal import MVCC
 
 /// The work of a ``Migrator`` under one claim of the target: copies keys and follows their changes.
 final class Attempt {
-    /// The size of a step, far below any usual limit of requests. A single version may be larger.
-    static let stepBytes = 256 << 10
     /// The target counts as level with the source if it was at most this many revisions behind in the last round.
     private static let levelRevisions: Int64 = 2_000
 
@@ -74,7 +72,7 @@ final class Attempt {
             guard complete < goal else { return }
             var batch = VersionBatch()
             var (revision, order) = (complete, UInt32(0))
-            for change in try await feed.next(through: goal, bytes: Self.stepBytes) {
+            for change in try await feed.next(through: goal, bytes: VersionBatch.stepBytes) {
                 // Every revision of etcd has a change.
                 if change.modified == revision.next {
                     (revision, order) = (change.modified, 0)

@@ -3,6 +3,8 @@ package import MVCC
 
 /// Collects the versions of one step.
 package struct VersionBatch {
+    /// The size of a step, far below any usual limit of requests. A single version may be larger.
+    package static let stepBytes = 256 << 10
     /// An upper bound for the encoded size of a version without its key and value.
     private static let overheadBytes = 56
 
@@ -10,7 +12,7 @@ package struct VersionBatch {
     private var bytes = 0
     private let bytesMax: Int
 
-    package init(bytesMax: Int? = nil) { self.bytesMax = bytesMax ?? Attempt.stepBytes }
+    package init(bytesMax: Int = Self.stepBytes) { self.bytesMax = bytesMax }
 
     /// Returns the earlier versions if this one does not fit into the same step.
     package mutating func add(_ version: StoredVersion) -> [StoredVersion]? {

@@ -11,22 +11,32 @@ internal import LiveMigration
 internal import MVCC
 internal import Protobuf
 
-/// One attempt of `mirror start`: claims the second site, copies the keys unless it can continue, and follows their changes.
+/// One attempt of `mirror start`: claims the second site, follows the changes of keys, and meanwhile copies the others unless it can continue.
 ///
 /// The second site is the target of a migration that does not end. So it serves no clients, and stores each change with its revision.
 final class MirrorCopy {
     private static let sendInterval = Duration.milliseconds(100)
     private static let reportInterval = Duration.milliseconds(500)
+    /// For how long pages are copied before the changes have their turn again. The history of busy registries lasts about a second.
+    private static let scanTime = Duration.milliseconds(150)
 
     private let source: HoldfastClient
     private let target: HoldfastClient
     private let clock = HoldfastClock()
-    private let prefix: [UInt8]
+    private let options: MirrorOptions
+    private var prefix: [UInt8] { options.prefix }
+    private let rulesReader: RulesReader
     private let observer: MirrorObserver
 
     private var sourceID: UInt64 = 0
     private var attempt: UInt64 = 0
     private var steps: UInt64 = 0
+    /// The second site, as it responded to the claim.
+    private var claimed = MigrationResponse()
+    /// The version of the rules that this attempt has sent, or has left out.
+    private var rulesVersion: UInt64?
+    /// Set until the second site has all keys.
+    private var scan: KeyScan?
     /// The second site has every change up to this revision.
     private var complete = MVCC.Revision.zero
     private let emptyBatch: VersionBatch
@@ -44,15 +54,15 @@ final class MirrorCopy {
     private var sourceTellsTime = true
 
     init(
-        from source: HoldfastClient, to target: HoldfastClient, prefix: [UInt8], stepBytes: Int?,
+        from source: HoldfastClient, to target: HoldfastClient, _ options: MirrorOptions, _ rulesReader: RulesReader,
         _ observer: MirrorObserver
     ) {
-        emptyBatch = VersionBatch(bytesMax: stepBytes)
+        emptyBatch = VersionBatch(bytesMax: options.stepBytes)
         batch = emptyBatch
-        (self.source, self.target, self.prefix, self.observer) = (source, target, prefix, observer)
+        (self.source, self.target, self.options) = (source, target, options)
+        (self.rulesReader, self.observer) = (rulesReader, observer)
     }
 
-    /// The registries come first: their history is short, and they must be read before it is gone.
     private var ranges: [Holdfast.KeyRange] {
         prefix.isEmpty ? [.prefix(Key(SystemKeyspace.prefix)), .all] : [.prefix(Key(prefix))]
     }
@@ -62,6 +72,8 @@ final class MirrorCopy {
         try await claim()
         if try await mayContinue() {
             observer.note("continuing after revision \(complete.number)")
+        } else if claimed.hasCorrectedRules {
+            try await beginScan()
         } else {
             try await copyAll()
         }
@@ -78,7 +90,7 @@ final class MirrorCopy {
             throw MirrorError("the second site has a copy of other keys: drop it with `holdfast mirror drop`")
         }
         let claimedAt = clock.now
-        let claimed = try await target.apply(.claim(source: sourceID))
+        claimed = try await target.apply(.claim(source: sourceID))
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
         if complete > .zero { history = claimed.sourceHistory }
         if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }
@@ -88,10 +100,50 @@ final class MirrorCopy {
         try await checkHistory()
         guard goal.revision >= complete else { throw Self.sourceWentBack }
         try await report()
+        rulesReader.begin()
+        try await checkSource()
+    }
+
+    /// Call this after anything is read from the first site, and before that is sent to the second. So no key arrives before the rules that protect it.
+    private func checkSource() async throws {
+        try await rulesReader.update()
+        try await checkHistory()
+        let rules = rulesReader.rules
+        guard rulesVersion != rules?.version ?? 0 else { return }
+        if let rules, claimed.hasCorrectedRules {
+            let bytes = rules.encode()
+            for offset in stride(from: 0, to: bytes.count, by: options.stepBytes) {
+                try await send(.tables(Array(bytes[offset...].prefix(options.stepBytes))))
+            }
+            try await send(.rules)
+            claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
+            if rules.auth.isEnabled, rulesVersion == nil, try await !target.users.status().mustLogIn {
+                observer.note(
+                    "the second site has no authentication until the takeover: whoever reaches it can change or drop the copy"
+                )
+            }
+        } else if rules?.auth.isEnabled != false {
+            try await goOnWithoutRules(
+                because: rules == nil
+                    ? "the user of the first site lacks the role root"
+                    : "the second site is below feature level \(Command.correctedRulesLevel)")
+        }
+        rulesVersion = rules?.version ?? 0
+    }
+
+    private func goOnWithoutRules(because reason: String) async throws {
+        // Earlier releases do not say it in their response.
+        let isProtected = claimed.authenticates ? true : try await target.users.status().mustLogIn
+        guard !isProtected, !options.allowsNoAuthentication else {
+            return observer.note("users, roles and quotas are not mirrored: \(reason)")
+        }
+        if complete == .zero { try await send(.abort) }
+        throw MirrorError(
+            "the first site has authentication, and the second would have none: users cannot be mirrored, because \(reason). "
+                + "Enable authentication at the second site before it becomes a mirror, or use --allow-no-auth")
     }
 
     /// A first site that was rebuilt with its usual flags has the same cluster ID, and soon the same revisions.
-    /// Call this after anything is read from it, and before that is sent to the second site.
     private func checkHistory() async throws {
         guard sourceTellsTime else { return }
         var time = TimeResponse()
@@ -149,7 +201,47 @@ final class MirrorCopy {
         }
     }
 
-    /// The old copy is dropped only when all keys are here, so that a failure of the first site meanwhile leaves it usable.
+    private func beginScan() async throws {
+        let revision = try await position().revision
+        try await checkSource()
+        try await send(.restart(compacted: revision))
+        (scan, complete) = (KeyScan(of: ranges, at: revision, pageBytes: options.stepBytes * 4), revision)
+    }
+
+    /// Copies pages for as long as the changes up to `known` are those up to the last page.
+    private func continueScan(known: MVCC.Revision) async throws {
+        while var scan, !scan.isDone, known >= scan.readAt {
+            let end = clock.now + (options.scansInTinySteps ? .zero : Self.scanTime)
+            repeat {
+                let page = try await scan.nextPage(of: source)
+                try await checkSource()
+                var part = emptyBatch
+                for version in page { if let full = part.add(version) { try await send(.fill(full)) } }
+                try await send(.fill(part.versions))
+            } while !scan.isDone && clock.now < end
+            self.scan = scan
+            observer.showProgress("copied \(scan.count) keys")
+        }
+        guard let scan, scan.isDone else { return }
+        var hasChanges = known >= scan.readAt
+        #if Mutations
+            if !hasChanges, hasMutation(.mirrorCompletesBeforeChanges) { hasChanges = true }
+        #endif
+        guard hasChanges else { return }
+        self.scan = nil
+        try await checkSource()
+        try await flush(through: known)
+        try await completed(keys: scan.count, since: scan.began)
+    }
+
+    private func completed(keys: Int, since began: HoldfastClock.Instant) async throws {
+        (caughtUpAt, goal) = (began, (complete, began))
+        try await report()
+        observer.showProgress("")
+        observer.note("copied \(keys) keys at revision \(complete.number), and following")
+    }
+
+    /// A second site below feature level 5 takes keys only in the order of their revisions.
     private func copyAll() async throws {
         let (began, revision) = (clock.now, try await position().revision)
         var keys: [MVCC.KeyValue] = []
@@ -160,7 +252,7 @@ final class MirrorCopy {
             }
         }
         keys.sort { $0.modified < $1.modified }
-        try await checkHistory()
+        try await checkSource()
         try await send(.restart(compacted: revision))
         complete = .zero
         for (count, key) in keys.enumerated() {
@@ -168,10 +260,7 @@ final class MirrorCopy {
             if count % 4_096 == 0 { observer.showProgress("copied \(count) of \(keys.count) keys") }
         }
         try await flush(through: revision)
-        (caughtUpAt, goal) = (began, (revision, began))
-        try await report()
-        observer.showProgress("")
-        observer.note("copied \(keys.count) keys at revision \(revision.number), and following")
+        try await completed(keys: keys.count, since: began)
     }
 
     private func withWatches(
@@ -190,6 +279,7 @@ final class MirrorCopy {
             (events: $0.makeAsyncIterator(), through: complete, waiting: ArraySlice<WatchEvent>())
         }
         var (sentAt, reportedAt) = (clock.now, clock.now)
+        try await continueScan(known: complete)
         while let index = readers.indices.min(by: { readers[$0].through < readers[$1].through }) {
             guard let next = try await readers[index].events.next() else { return }
             readers[index].waiting = next.events[...]
@@ -211,10 +301,11 @@ final class MirrorCopy {
                 try await add(MVCC.KeyValue(change), isChange: true)
             }
             if known > complete, clock.now - sentAt >= Self.sendInterval {
-                try await checkHistory()
+                try await checkSource()
                 try await flush(through: known)
                 sentAt = clock.now
             }
+            try await continueScan(known: known)
             if clock.now - reportedAt >= Self.reportInterval {
                 try await advanceGoal()
                 reportedAt = clock.now
@@ -233,11 +324,12 @@ final class MirrorCopy {
     private func advanceGoal() async throws {
         let (time, now) = (clock.now, try await position())
         guard now.cluster == sourceID else { throw MirrorError("another cluster now responds at --from") }
-        try await checkHistory()
+        try await checkSource()
         guard now.revision >= complete else { throw Self.sourceWentBack }
         if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (now.revision, time)) }
         if complete >= now.revision { caughtUpAt = time }
         try await report(sourceRevision: now.revision)
+        guard scan == nil else { return }
         observer.showProgress("at revision \(complete.number), \(now.revision.number - complete.number) behind")
     }
 
@@ -245,7 +337,7 @@ final class MirrorCopy {
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
         guard let full = batch.add(StoredVersion(keyValue, order: last.order)) else { return }
         if isChange {
-            try await checkHistory()
+            try await checkSource()
             complete = MVCC.Revision(keyValue.modified.number - 1)
             #if Mutations
                 if full.last?.keyValue.modified == keyValue.modified, hasMutation(.mirrorCompletesHalfRevision) {
@@ -253,11 +345,11 @@ final class MirrorCopy {
                 }
             #endif
         }
-        try await send(.mirror(full, completing: complete))
+        try await send(.mirror(full, completing: scan == nil ? complete : .zero))
     }
 
     private func flush(through revision: MVCC.Revision) async throws {
-        try await send(.mirror(batch.versions, completing: revision))
+        try await send(.mirror(batch.versions, completing: scan == nil ? revision : .zero))
         (batch, complete) = (emptyBatch, revision)
     }
 
@@ -275,6 +367,10 @@ final class MirrorCopy {
         steps += 1
         _ = try await target.apply(.step(attempt: attempt, number: steps, step), request)
     }
+}
+
+extension MigrationResponse {
+    var hasCorrectedRules: Bool { featureLevel >= Command.correctedRulesLevel }
 }
 
 extension HoldfastClient {

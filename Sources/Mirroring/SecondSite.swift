@@ -2,6 +2,7 @@ internal import Coordination
 internal import EtcdAPI
 package import Holdfast
 package import HoldfastAPI
+internal import LiveMigration
 
 /// What an operator can do with the cluster that is a mirror, or is to become one.
 package struct SecondSite: Sendable {
@@ -10,17 +11,12 @@ package struct SecondSite: Sendable {
     package init(_ client: HoldfastClient) { self.client = client }
 
     /// Copies the first site and follows it, through outages of both, until the task is cancelled.
-    ///
-    /// - Parameters:
-    ///   - prefix: empty for all keys and the registries.
-    ///   - stepBytes: the simulation makes steps tiny, so that revisions are split.
-    package func follow(_ source: HoldfastClient, prefix: [UInt8], stepBytes: Int? = nil, _ observer: MirrorObserver)
-        async throws
-    {
+    package func follow(_ source: HoldfastClient, _ options: MirrorOptions, _ observer: MirrorObserver) async throws {
+        let rules = RulesReader(of: source, observer)
         var lastProblem = ""
         while true {
             do {
-                try await MirrorCopy(from: source, to: client, prefix: prefix, stepBytes: stepBytes, observer).run()
+                try await MirrorCopy(from: source, to: client, options, rules, observer).run()
             } catch let error as HoldfastError {
                 if error.code == .staleToken {
                     throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
@@ -63,6 +59,9 @@ package struct SecondSite: Sendable {
         /// Every write that is older than this when the takeover returns is kept.
         package var lagMilliseconds: UInt64
         package var doesFirstSiteRespond: Bool
+        package var authenticates: Bool
+        /// False below feature level 5.
+        package var doSequencesJump: Bool
     }
 
     /// Opens the second site to clients, unless the first one responds.
@@ -79,6 +78,7 @@ package struct SecondSite: Sendable {
                 "\(text), and two sites that accept writes would give one lock to two clients. Stop it first, or use --force.\nNothing was changed."
             )
         }
+        let hadAuthentication = try await client.users.status().mustLogIn
         let askedAt = client.clock.now
         let before = try await status()
         let done = try await client.apply(.takeOver(source: id))
@@ -87,21 +87,36 @@ package struct SecondSite: Sendable {
             revision: done.header?.revision ?? 0, keptThrough: done.revision,
             knownLostRevisions: max(0, known - done.revision),
             lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
-            doesFirstSiteRespond: first != nil)
+            doesFirstSiteRespond: first != nil, authenticates: done.authenticates || hadAuthentication,
+            doSequencesJump: done.hasCorrectedRules)
     }
 }
 
 extension HoldfastClient {
-    /// The header of the cluster's status; an empty one if it rejects this client; nil if no member responds.
+    /// The header of the cluster's status; an empty one if an endpoint only accepts connections; nil if none does.
     fileprivate func askWhetherAlive() async throws(HoldfastError) -> ResponseHeader? {
+        let accepts = await acceptsConnections()
         do throws(HoldfastError) {
             let status: StatusResponse = try await ask(.status, StatusRequest())
             return status.header ?? ResponseHeader()
         } catch {
             guard error.kind != .cancelled else { throw error }
-            return error.code == .unavailable && !error.message.contains("TLS") ? nil : ResponseHeader()
+            return error.code == .unavailable && !accepts ? nil : ResponseHeader()
         }
     }
+}
+
+package struct MirrorOptions: Sendable {
+    /// Empty for all keys and the registries.
+    package var prefix: [UInt8] = []
+    /// Whether to go on although the first site has authentication, and the second will have none.
+    package var allowsNoAuthentication = false
+    /// The simulation makes steps tiny, so that revisions are split and pages meet changes.
+    package var stepBytes = VersionBatch.stepBytes
+
+    package init() {}
+
+    var scansInTinySteps: Bool { stepBytes < VersionBatch.stepBytes }
 }
 
 /// Why a mirror cannot go on, for the operator.

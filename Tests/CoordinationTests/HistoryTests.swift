@@ -39,7 +39,14 @@ import Testing
         try log.add(.registry(.topic(.configure(topic, TopicRetention())), nil))
         try log.add(.registry(.topic(.publish(topic, [[1]])), nil))
         let offset = try #require(TopicStatus(of: topic, in: log.state.view)).next
-        return [log.state.revision.number, Int64(log.state.leases.grants), Int64(log.state.operations.issued), offset]
+        try log.add(.registry(.unique(.allocate(sequence: [1], count: 1)), nil))
+        let sequence = try #require(log.state.view.get(ClaimName.sequenceKey([1]))).value.reduce(0) {
+            $0 << 8 | Int64($1)
+        }
+        return [
+            log.state.revision.number, Int64(log.state.leases.grants), Int64(log.state.operations.issued), offset,
+            sequence,
+        ]
     }
 
     @Test("each restore has higher numbers than all before, whichever of their backups it begins with")
@@ -111,7 +118,20 @@ import Testing
     func takeoverDelays(leaseHasEnded: Bool) throws {
         var claims = try holding()
         if leaseHasEnded { try claims.log.add(.revokeLease(LeaseID(1))) }
-        let source = claims.log.state
+        var log = try mirror(of: claims.log.state)
+        guard case .copying(let copy) = log.state.migration else { throw Log.NotUnderstood() }
+        // Cluster time has stood still for this minute.
+        #expect(
+            copy.mirror?.lagMilliseconds(at: log.state.time, unixNanoseconds: (Self.day + 60) * 1_000_000_000) == 60_000
+        )
+        try log.add(.migration(.takeOver(source: 1)))
+        #expect(log.state.revision.number == Int64(Self.day) * 1_000_000)
+        claims.log = log
+        try expectFree(from: 7_050, claims)
+    }
+
+    /// A second site at second 7,000, with a copy of the registries as of the source's second 100.
+    private func mirror(of source: CoordinationState) throws -> Log {
         let keys = try source.range(RangeQuery(.prefix(SystemKeyspace.prefix))).keyValues.sorted {
             $0.modified < $1.modified
         }
@@ -126,19 +146,53 @@ import Testing
             log.state.appliedIndex, keys.enumerated().map { StoredVersion($1, order: UInt32($0)) }
         )
         let steps: [MigrationStep] = [
-            .report(report), .restart(compacted: source.revision), .mirror(versions, completing: source.revision),
+            .report(report), .tables(source.accessRules.encode()), .rules, .restart(compacted: source.revision),
+            .fill(Array(versions.dropFirst())), .fill(Array(versions.prefix(1))),
+            .mirror([], completing: source.revision),
         ]
         for (number, step) in steps.enumerated() {
             try log.add(.migration(.step(attempt: attempt, number: UInt64(number + 1), step)))
         }
-        guard case .copying(let copy) = log.state.migration else { throw Log.NotUnderstood() }
-        // Cluster time has stood still for this minute.
-        #expect(
-            copy.mirror?.lagMilliseconds(at: log.state.time, unixNanoseconds: (Self.day + 60) * 1_000_000_000) == 60_000
-        )
+        return log
+    }
+
+    @Test("after a takeover messages have the age that they had, although the second site's clock is ahead")
+    func takeoverRetention() throws {
+        var source = Log(seconds: 100)
+        try source.add(.registry(.topic(.configure(topic, TopicRetention(milliseconds: 50_000))), nil))
+        try source.add(.registry(.topic(.publish(topic, [[1]])), nil))
+        var log = try mirror(of: source.state)
         try log.add(.migration(.takeOver(source: 1)))
-        #expect(log.state.revision.number == Int64(Self.day) * 1_000_000)
-        claims.log = log
-        try expectFree(from: 7_050, claims)
+        for (second, isKept) in [(UInt64(7_040), true), (7_060, false)] {
+            log.seconds = second
+            try log.add(.registry(.topic(.publish(topic, [[2]])), nil))
+            #expect((log.state.view.get(topic.key(of: 1)) != nil) == isKept)
+        }
+    }
+
+    @Test("a mirror keeps its copy and its quotas through --force-new-cluster, and stays closed")
+    func forcedMirror() throws {
+        var (source, quota) = (try holding().log, Quota(.prefix([1])))
+        quota.keys = 5
+        try source.add(.policy(.quota(quota)))
+        var log = try restore(try mirror(of: source.state).state, atUnixSecond: Self.day + 1)
+        #expect(log.state.migration?.status == .copying(source: 1, attempt: 0, complete: source.state.revision))
+        try log.add(.migration(.takeOver(source: 1)))
+        #expect(log.state.quotas.quotas == [quota])
+        #expect(queue.delayedUntil(in: log.state.view) == 7_050 * 1_000_000_000)
+    }
+
+    @Test("a cluster authenticates if it or the other one did", arguments: [false, true], [false, true])
+    func authentication(own: Bool, other: Bool) throws {
+        func store(_ name: String, _ isEnabled: Bool) throws -> AuthStore {
+            try AuthStore(isEnabled: isEnabled, revision: AuthRevision(5), users: [], roles: [AuthRole(RoleName(name))])
+        }
+        var log = Log()
+        try log.add(.raiseFeatureLevel(Command.correctedRulesLevel))
+        var state = log.state
+        state.auth = try store("own", own)
+        state.adopt(AccessRules(auth: try store("other", other)))
+        #expect(state.auth.isEnabled == (own || other))
+        #expect(state.auth.roles.map(\.name) == [RoleName(own && !other ? "own" : "other")])
     }
 }

@@ -33,7 +33,8 @@ import Testing
         let root: Set<EtcdMethod> = [
             .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .defragment, .hash, .hashKV, .snapshot,
             .moveLeader,
-            .downgrade, .migrationApply, .migrationDigest, .upgradeFinish, .auditConfigure, .auditRanges, .auditRead,
+            .downgrade, .migrationApply, .migrationDigest, .migrationRules, .upgradeFinish, .auditConfigure,
+            .auditRanges, .auditRead,
             .quotasSet, .quotasClear,
         ]
         #expect(Set(EtcdMethod.allCases.filter { $0.rule == .root }) == root)

@@ -54,6 +54,19 @@ import Testing
         #expect(events.map(\.kv) == read.kvs)
     }
 
+    @Test("users and quotas are sent only to a caller that lacks their version")
+    func rules() throws {
+        var request = MigrationRulesRequest()
+        let first = try MigrationRulesResponse(decoding: #require(call(.migrationRules, request).responses.first))
+        #expect(AccessRules(decoding: first.rules)?.version == first.version)
+        request.version = first.version
+        #expect(
+            try MigrationRulesResponse(decoding: #require(call(.migrationRules, request).responses.first)).rules == [])
+        _ = try call(.roleAdd, AuthRoleAddRequest(name: "reader"))
+        let next = try MigrationRulesResponse(decoding: #require(call(.migrationRules, request).responses.first))
+        #expect(AccessRules(decoding: next.rules)?.auth.roles.count == 1)
+    }
+
     @Test("no other command gets into the log through the migration service")
     func otherCommand() throws {
         var request = MigrationApplyRequest()

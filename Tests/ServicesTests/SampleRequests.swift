@@ -127,7 +127,8 @@ enum SampleRequests {
         case .reflection, .reflectionAlpha: #"{"list_services":"*"}"#
         case .leaseLeases, .status, .defragment, .hash, .hashKV, .snapshot, .authEnable, .authDisable, .authStatus,
             .userList, .roleList, .operationsOpen, .operationsTime, .uniqueNamespaces, .migrationStatus,
-            .migrationDigest, .upgradeStatus, .upgradeFinish, .inspectCluster, .inspectKeys, .inspectLocks,
+            .migrationDigest, .migrationRules, .upgradeStatus, .upgradeFinish, .inspectCluster, .inspectKeys,
+            .inspectLocks,
             .inspectLeases, .inspectGroups, .auditRanges, .auditRead, .quotasList, .healthCheck, .healthWatch:
             "{}"
         }

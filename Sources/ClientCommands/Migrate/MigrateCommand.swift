@@ -63,6 +63,11 @@ struct MigrateCommand: ClientCommand {
                     // The clients outlive the cancellation, so that the source can be opened again.
                     try await context.interruption.cancelling {
                         try await etcd.checkIsEtcd()
+                        if (try? await target.users.status().mustLogIn) == true {
+                            context.note(
+                                "the new cluster keeps its authentication; it takes the users of etcd only if etcd has it enabled too"
+                            )
+                        }
                         try await run(migrator, context)
                     }
                 }

@@ -56,6 +56,10 @@ struct MakeMirrorCommand: ClientCommand {
         other.options = try await destination.options(context)
         return try await context.withClient { source in
             try await other.withClient { target in
+                if context.options.user != nil, (try? await target.users.status().mustLogIn) == false {
+                    context.note(
+                        "the destination has no authentication: everybody who reaches it can read the copied keys")
+                }
                 let copy = MakeMirrorCopy(
                     source: source, target: target, prefix: prefix, newPrefix: newPrefix,
                     operationsMax: operationsMax)

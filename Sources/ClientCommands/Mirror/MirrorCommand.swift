@@ -10,20 +10,28 @@ struct MirrorCommand: ClientCommand {
     private static let prefix = Flag(
         "prefix", .text("PREFIX"),
         "mirror only the keys with this prefix (default: all keys, and topics, unique names and partitions)")
+    private static let allowsNoAuthentication = Flag(
+        "allow-no-auth", "go on although users cannot be mirrored, and the second site will have no authentication")
     private static let isForced = Flag("force", "take over although the first site responds, or without asking it")
 
     static let group = CommandEntry(
         group: "mirror", "keep a second site up to date, and take over there",
         details: """
             The second site is a new cluster, which serves no clients until the takeover. The flags for TLS and users apply to the first site; those that begin with
-            --dest- apply to the second. Users, roles, quotas and the audit log are not mirrored. To copy keys into a cluster that is in use, see `make-mirror`.
+            --dest- apply to the second. Users, roles and quotas take effect at the takeover; the audit log is not mirrored. To copy keys into a cluster that is in use, see `make-mirror`.
             """,
         [
             entry(
-                "start", "copy the first site to the second, and follow it until Ctrl-C", [from, prefix],
+                "start", "copy the first site to the second, and follow it until Ctrl-C",
+                [from, prefix, allowsNoAuthentication],
                 "It waits through outages of both sites. A later run continues where this one ended.",
                 .init("mirror start --from 10.0.0.1:2379 --to 10.1.0.1:2379", "run it as a service at the second site")
-            ) { line throws(UsageError) in .start(prefix: Array((try line.value(of: prefix) ?? "").utf8)) },
+            ) { line throws(UsageError) in
+                var options = MirrorOptions()
+                options.prefix = Array((try line.value(of: prefix) ?? "").utf8)
+                options.allowsNoAuthentication = try line.has(allowsNoAuthentication)
+                return .start(options)
+            },
             entry(
                 "status", "show how far the second site is behind", [], "",
                 .init("mirror status --to 10.1.0.1:2379", "needs only the second site")
@@ -32,7 +40,7 @@ struct MirrorCommand: ClientCommand {
                 "takeover", "open the second site to clients", [from, isForced],
                 """
                 As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, and all leases end. It prints what may be lost.
-                It is refused while the first site responds. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
+                It is refused while an address of the first site accepts connections. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
                 """, .init("mirror takeover --from 10.0.0.1:2379 --to 10.1.0.1:2379", "after the first site has failed")
             ) { line throws(UsageError) in .takeOver(isForced: try line.has(isForced)) },
             entry(
@@ -54,7 +62,7 @@ struct MirrorCommand: ClientCommand {
     }
 
     private enum Goal {
-        case start(prefix: [UInt8])
+        case start(MirrorOptions)
         case status
         case takeOver(isForced: Bool)
         case drop
@@ -87,11 +95,11 @@ struct MirrorCommand: ClientCommand {
         try await other.withClient { target in
             let site = SecondSite(target)
             switch goal {
-            case .start(let prefix):
+            case .start(let options):
                 let observer = MirrorObserver(note: { context.note($0) }, showProgress: { context.showProgress($0) })
                 try await context.withClient(of: sourceEndpoints) { source in
                     try await context.interruption.cancelling {
-                        try await site.follow(source, prefix: prefix, observer)
+                        try await site.follow(source, options, observer)
                     }
                 }
             case .status: try show(try await site.status(), context)
@@ -134,12 +142,19 @@ struct MirrorCommand: ClientCommand {
             "Kept: every write up to revision \(done.keptThrough) of the first site, which includes all that are older than \(lag).",
             "Lost: every write after that revision. The first site was last seen \(lost) revisions ahead, and may have gone on."
         )
+        lines.add(
+            done.doSequencesJump
+                ? "Sequences and the offsets of topics jump to higher numbers, so that none is used twice."
+                : "Sequences may repeat the numbers that the first site gave out after that revision.")
+        lines.add(
+            done.authenticates ? "Authentication is enabled: clients log in again." : "Authentication is not enabled.")
         if done.doesFirstSiteRespond { lines.add("The first site still responds: stop it now.") }
         try context.show(
             lines,
             json: .members([
                 "revision": .number(done.revision), "kept_through": .number(done.keptThrough),
                 "known_lost_revisions": .number(lost), "lag_milliseconds": .unsigned(done.lagMilliseconds),
+                "authenticates": .flag(done.authenticates),
             ]),
             table: TextTable(
                 ["revision", "kept through", "known lost", "lag"],

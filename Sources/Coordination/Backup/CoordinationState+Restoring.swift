@@ -22,14 +22,11 @@ extension CoordinationState {
     public func restored(
         from digest: SHA256Digest, raisedBy raise: Int64, keepingLeases: Bool = false
     ) throws(RestoreError) -> CoordinationState {
-        let raise = max(raise, Self.firstRaise(of: revision))
-        let (number, overflow) = revision.number.addingReportingOverflow(raise)
+        // The store of a mirror or a migration is empty until its copy takes that place.
+        guard !isMigrating else { return try restoredAtSameRevision(from: digest) }
+        let (number, overflow) = revision.number.addingReportingOverflow(max(raise, Self.firstRaise(of: revision)))
         guard !overflow, number <= VersionedStore.revisionMax else { throw .numbersExhausted }
-        var keys: [[UInt8]] = []
-        for lease in leases.attached.leases where !keepingLeases { keys += leases.attached.keys(of: lease) }
-        keys.sort { KeyRange.precedes($0, $1) }
-        let store = store(goingOnFrom: view, at: Revision(number), ending: keys, time: time)
-        return try restored(from: digest, store: store, keepingLeases: keepingLeases)
+        return try restored(from: digest, raisedTo: Revision(number), keepingLeases: keepingLeases)
     }
 
     /// This state as the start of another cluster: at index 1, before the first term. It keeps its revisions and their history,
@@ -39,39 +36,39 @@ extension CoordinationState {
     /// - Later grants of leases have higher generations than all earlier ones, including those after the backup.
     /// - Results of requests from before the backup are kept. New client IDs are higher than all that were ever issued.
     /// - There are no members, removed members or alarms.
+    /// - The target of a mirror or a migration keeps its copy, and stays closed to clients.
     ///
     /// The hash depends on `digest`, the revision and the leases, so that members which were restored differently detect it.
     public func restoredAtSameRevision(from digest: SHA256Digest) throws(RestoreError) -> CoordinationState {
-        try restored(from: digest, store: store, keepingLeases: true)
+        try restored(from: digest, raisedTo: nil, keepingLeases: true)
     }
 
     private func restored(
-        from digest: SHA256Digest, store: VersionedStore, keepingLeases: Bool
+        from digest: SHA256Digest, raisedTo first: Revision?, keepingLeases: Bool
     ) throws(RestoreError) -> CoordinationState {
         guard leases.grants <= Self.grantsMax, operations.issued <= Self.grantsMax else { throw .numbersExhausted }
         var hash = StableHash()
         hash.add(digest.bytes)
-        hash.add(UInt64(bitPattern: store.revision.number))
-        var restored = self
-        // The first leader raises a counter that follows the time of day, unless the revisions stay.
-        func raised(_ counter: UInt64) -> UInt64 {
-            counter
-                + UInt64(
-                    store.revision == revision ? Self.restoreRaiseMin : Self.firstRaise(of: Revision(Int64(counter))))
-        }
-        restored.leases = LeaseTable(grants: raised(leases.grants))
-        if keepingLeases, leases.count > 0 {
-            hash.add(UInt64(leases.count))
+        hash.add(UInt64(bitPattern: (first ?? revision).number))
+        var new = NewHistory(keys: view, raisedTo: first)
+        if keepingLeases {
+            if leases.count > 0 { hash.add(UInt64(leases.count)) }
+            var table = LeaseTable(grants: leases.grants)
             for (id, lease) in leases.byDeadline {
                 let deadline = Lease.deadline(lease.timeToLive, from: time)
-                restored.leases.insert(
-                    id, Lease(generation: lease.generation, timeToLive: lease.timeToLive, deadline: deadline))
+                table.insert(id, Lease(generation: lease.generation, timeToLive: lease.timeToLive, deadline: deadline))
             }
-            restored.leases.attach(leases.attached)
+            new.leases = table
         }
-        restored.startOver(at: 1, hash: hash.value, store: store, awaitsRevision: store.revision != revision)
-        restored.alarms = AlarmTable()
+        var restored = self
+        restored.begin(new, at: time)
+        // The first leader raises a counter that follows the time of day, unless the revisions stay.
+        func raised(_ counter: UInt64) -> UInt64 {
+            counter + UInt64(first == nil ? Self.restoreRaiseMin : Self.firstRaise(of: Revision(Int64(counter))))
+        }
+        restored.leases.raiseGrants(to: raised(leases.grants))
         if !operations.isPristine { restored.operations.issued = raised(operations.issued) }
+        restored.startOver(hash: hash.value)
         return restored
     }
 

@@ -26,7 +26,7 @@ extension CoordinationState {
         return finish(.stamp, at: place, about: payload)
     }
 
-    /// Also raises the other numbers that must not repeat: generations of leases, client IDs and offsets of topics.
+    /// Also raises the other numbers that must not repeat: generations of leases, client IDs, offsets of topics and sequences.
     mutating func chooseFirstRevision(at place: Place) {
         history.awaitsRevision = false
         var first = Int64((history.unixNanoseconds(at: time(at: place)) ?? 0) / 1_000)
@@ -44,35 +44,5 @@ extension CoordinationState {
         }
         leases.raiseGrants(to: raised(leases.grants))
         operations.issued = raised(operations.issued)
-    }
-
-    /// A store that goes on at a later revision, at which these keys are deleted as at the end of their leases.
-    func store(goingOnFrom view: StoreView, at revision: Revision, ending keys: [[UInt8]], time: UInt64)
-        -> VersionedStore
-    {
-        let before = VersionedStore(goingOnFrom: view, at: Revision(revision.number - 1), deleting: []).view
-        var puts = registryView(of: before, time: time).aftermath(of: keys.filter(SystemKeyspace.contains))
-        #if Mutations
-            if !puts.isEmpty, hasMutation(.recoverySkipsLockDelays) { puts = [] }
-        #endif
-        return VersionedStore(goingOnFrom: before, at: revision, deleting: keys, putting: puts)
-    }
-
-    /// The view with later ends of lock delays, reservations and quarantines, for a cluster whose time is `ahead` of that at which they were set.
-    func postponing(_ view: StoreView, endsAfter time: UInt64, by ahead: UInt64) -> StoreView {
-        let registry = registryView(of: view, time: time)
-        var (deleted, puts): ([[UInt8]], [PutOperation]) = ([], registry.delays(postponedBy: ahead))
-        for operation in registry.claimEnds(postponedBy: ahead) {
-            if case .put(let put) = operation { puts.append(put) }
-            if case .deleteRange(let deletion) = operation { deleted.append(deletion.range.key) }
-        }
-        var (store, unlimited) = (VersionedStore(view), Int.max)
-        _ = store.delete(deleted.sorted(by: KeyRange.precedes), putting: puts, budget: &unlimited)
-        return store.view
-    }
-
-    private func registryView(of view: StoreView, time: UInt64) -> RegistryView {
-        RegistryView(
-            store: view, leases: leases, time: time, user: UserName(""), operation: nil, featureLevel: featureLevel)
     }
 }

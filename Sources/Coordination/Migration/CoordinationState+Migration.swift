@@ -20,8 +20,7 @@ extension CoordinationState {
             case .claim(let source): try claim(source, at: place)
             case .takeOver(let source): try takeOver(from: source, at: place)
             case .step(let attempt, let number, let step):
-                if case .add(let versions, _) = step { budget -= versions.count }
-                if case .mirror(let versions, _) = step { budget -= versions.count }
+                budget -= step.versions.count
                 try take(step, number, of: attempt, at: place)
             }
         } catch {
@@ -71,6 +70,15 @@ extension CoordinationState {
         case .mirror(let versions, let complete):
             for version in versions { _ = copy.keys.addToItsKeyspace(version) }
             copy.complete = complete
+        case .fill(let versions):
+            for version in versions { copy.keys.fill(version) }
+            copy.keys.compact(to: Revision(copy.keys.last.revision))
+        case .rules:
+            guard let rules = AccessRules(decoding: copy.tables) else {
+                migration = .copying(copy)
+                throw Self.contradiction
+            }
+            (copy.rules, copy.tables) = (rules, [])
         case .report(let report):
             copy.mirror = MirrorState(report, at: time(at: place))
             // A takeover keeps no history.
@@ -100,10 +108,7 @@ extension CoordinationState {
         var keys = copy.keys
         _ = keys.detachKeys { table[$0] != nil }
         guard let view = StoreView(emptyAt: revision).withUsersKeys(keys, at: revision) else { return false }
-        table.attach(view.leasedKeys())
-        replaceStore(with: view)
-        leases = table
-        if let imported = tables.auth { auth = imported.replacing(auth) }
+        begin(NewHistory(keys: view, leases: table, rules: tables.auth.map { AccessRules(auth: $0) }), at: time)
         return true
     }
 
@@ -122,6 +127,8 @@ extension MigrationCopy {
         case .restart, .abort: true
         case .add(let versions, let next): mirror == nil && follows(versions, completing: next)
         case .mirror(let versions, let next): mirror != nil && follows(versions, completing: next)
+        case .fill: mirror != nil && complete == .zero
+        case .rules: mirror != nil
         case .report(let report): mirror.map { $0.report.prefix == report.prefix } ?? (complete == .zero)
         case .compact(let revision): revision <= complete
         case .tables(let piece): tables.count + piece.count <= MigrationTables.bytesMax
@@ -131,15 +138,6 @@ extension MigrationCopy {
 
     private func follows(_ versions: [StoredVersion], completing next: Revision) -> Bool {
         next >= complete && versions.first.map { $0.keyValue.modified > complete } ?? true
-    }
-}
-
-extension AuthStore {
-    /// These users and roles instead of `old` ones. The revision rises, so that no token of an old user passes for a new user of the same name.
-    fileprivate func replacing(_ old: AuthStore) -> AuthStore {
-        var store = self
-        if !old.isPristine { store.revision = AuthRevision(max(revision.number, old.revision.number &+ 1)) }
-        return store
     }
 }
 

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 public import MVCC
 
@@ -12,6 +16,16 @@ public enum Migration: Sendable {
         case .copying(let copy): .copying(source: copy.source, attempt: copy.attempt, complete: copy.complete)
         case .finished(let source, let revision): .finished(source: source, revision: revision)
         }
+    }
+
+    /// What a new cluster keeps of it: the copy, without the claim, which is an index of the old log.
+    var inAnotherLog: Migration? {
+        guard case .copying(var copy) = self else { return nil }
+        #if Mutations
+            if hasMutation(.forcedClusterDropsCopy) { return nil }
+        #endif
+        (copy.attempt, copy.steps, copy.tables) = (0, 0, [])
+        return .copying(copy)
     }
 }
 
@@ -40,12 +54,14 @@ public struct MigrationCopy: Sendable {
 
     /// Nil for a migration from etcd.
     public internal(set) var mirror: MirrorState?
+    /// Those of a mirror's first site. They take effect at the takeover.
+    var rules: AccessRules?
 
     public var view: StoreView { keys.view }
 }
 
 /// The section of a snapshot: 1 · source · revision for a finished migration, otherwise
-/// 0 · source · attempt · steps · complete · revision and order of the last version · tables · for a mirror its state.
+/// 0, or 2 with rules · source · attempt · steps · complete · revision and order of the last version · tables · rules · for a mirror its state.
 /// The copied keys take the place of the store.
 extension Migration {
     func encode() -> [UInt8] {
@@ -56,11 +72,13 @@ extension Migration {
         case .copying(let copy):
             let (complete, last) = (UInt64(copy.complete.number), copy.keys.last)
             for field in [
-                0, copy.source, copy.attempt, copy.steps, complete, UInt64(last.revision), UInt64(last.order),
+                copy.rules == nil ? 0 : 2, copy.source, copy.attempt, copy.steps, complete, UInt64(last.revision),
+                UInt64(last.order),
             ] {
                 bytes.appendVarint(field)
             }
             bytes.appendLengthPrefixed(copy.tables)
+            if let rules = copy.rules { bytes.appendLengthPrefixed(rules.encode()) }
             copy.mirror?.encode(to: &bytes)
         }
         return bytes
@@ -68,8 +86,9 @@ extension Migration {
 
     /// A copy has no keys until `MigrationCopy.with(_:)`.
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let (isFinished, source) = (try reader.flags(1) != 0, try reader.varint())
-        guard !isFinished else {
+        let (kind, source) = (try reader.flags(3), try reader.varint())
+        guard kind != 3 else { throw CommandReader.Malformed() }
+        guard kind != 1 else {
             self = .finished(source: source, revision: try reader.revision(atLeast: .initial))
             return
         }
@@ -78,6 +97,10 @@ extension Migration {
         let last = (try reader.revision(atLeast: .zero).number, try reader.uint32())
         copy.keys = KeyspaceImport(resuming: StoreView(), after: last)
         copy.tables = try reader.bytes()
+        if kind == 2 {
+            guard let rules = AccessRules(decoding: try reader.bytes()) else { throw CommandReader.Malformed() }
+            copy.rules = rules
+        }
         if !reader.cursor.isAtEnd { copy.mirror = try MirrorState(&reader) }
         self = .copying(copy)
     }

@@ -28,6 +28,25 @@ public enum MigrationStep: Hashable, Sendable {
     case report(MirrorReport)
     /// Like `add`, for a mirror. The versions may be those of registries too.
     case mirror([StoredVersion], completing: Revision)
+    /// Adds keys that have not changed since the revision of `restart`, between the changes that followed it. The copy must not be complete.
+    case fill([StoredVersion])
+    /// Takes the bytes of `tables` as the ``AccessRules`` of a mirror.
+    case rules
+
+    public var versions: [StoredVersion] {
+        switch self {
+        case .add(let versions, _), .mirror(let versions, _), .fill(let versions): versions
+        case .restart, .compact, .tables, .finish, .abort, .report, .rules: []
+        }
+    }
+
+    /// Whether members below ``Command/correctedRulesLevel`` cannot decode it.
+    public var needsCorrectedRules: Bool {
+        switch self {
+        case .fill, .rules: true
+        case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: false
+        }
+    }
 
     /// The maximum number of versions in one step, which is applied at once.
     public static let versionsMax = 2_048
@@ -36,7 +55,7 @@ public enum MigrationStep: Hashable, Sendable {
 /// The format: action (1 byte) · source for a claim or a takeover, otherwise attempt · number · the fields of the step, all as varints or length-prefixed bytes.
 extension MigrationCommand {
     private enum Action: UInt8 {
-        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver
+        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver, fill, rules
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -63,6 +82,10 @@ extension MigrationCommand {
                 bytes.appendLengthPrefixed(piece)
             case .finish(let revision, let grace): begin(.finish, revision.number, Int64(grace.milliseconds))
             case .abort: begin(.abort)
+            case .rules: begin(.rules)
+            case .fill(let versions):
+                begin(.fill, Int64(versions.count))
+                for version in versions { version.encode(to: &bytes) }
             case .report(let report):
                 begin(.report)
                 report.encode(to: &bytes)
@@ -104,6 +127,8 @@ extension MigrationCommand {
             guard grace <= TimeToLive.millisecondsMax else { throw CommandReader.Malformed() }
             step = .finish(at: revision, leaseGrace: TimeToLive(milliseconds: grace))
         case .abort: step = .abort
+        case .rules: step = .rules
+        case .fill: step = .fill(try reader.versions(ofRegistriesToo: true))
         }
         self = .step(attempt: first, number: number, step)
     }

@@ -102,21 +102,21 @@ extension CoordinationState {
         guard complete > .zero, view.revision <= complete.next,
             complete.number <= VersionedStore.revisionMax - Self.restoreRaiseMin
         else { throw RegistryError(.stalePlan, "the mirror has no complete copy yet") }
-        var whole = Self.withoutChanges(after: complete, view)
-        let leased = whole.leasedKeys()
-        let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
+        var new = NewHistory(keys: Self.withoutChanges(after: complete, view), rules: copy.rules)
         migration = .finished(source: source, revision: complete)
-        guard hasCorrectedRules else { return takeOverAtLevel4(whole, complete, ended) }
+        guard hasCorrectedRules else { return takeOverAtLevel4(new.keys, complete) }
         if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {
-            whole = postponing(whole, endsAfter: theirs * 1_000_000, by: mirror.reportedAt - theirs * 1_000_000)
+            new.clocks = (theirs * 1_000_000, mirror.reportedAt)
         }
-        // The two steps above may have taken a revision each.
-        let raised = Revision(complete.number + max(Self.firstRaise(of: complete), 4))
-        replaceStore(with: store(goingOnFrom: whole, at: raised, ending: ended, time: time(at: place)).view)
+        // Undoing changes and postponing may take a revision each.
+        new.raisedTo = Revision(complete.number + max(Self.firstRaise(of: complete), 4))
+        begin(new, at: time(at: place))
         chooseFirstRevision(at: place)
     }
 
-    private mutating func takeOverAtLevel4(_ whole: StoreView, _ complete: Revision, _ ended: [[UInt8]]) {
+    private mutating func takeOverAtLevel4(_ whole: StoreView, _ complete: Revision) {
+        let leased = whole.leasedKeys()
+        let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
         let raised = Revision(complete.number + Self.restoreRaiseMin)
         replaceStore(with: VersionedStore(goingOnFrom: whole, at: raised, deleting: ended).view)
         // The source's counters are not mirrored. They rise more slowly than by 2⁴⁰, and each restore has raised them with the revision.

@@ -272,17 +272,13 @@ public struct CoordinationState: Sendable {
     }
 
     /// Makes the state the start of another log, for a cluster that has no members yet.
-    mutating func startOver(at index: UInt64, hash: UInt64, store: VersionedStore, awaitsRevision: Bool) {
+    mutating func startOver(hash: UInt64) {
         invariant(unfinished == nil, "a whole state begins anew")
-        appliedIndex = index
-        appliedTerm = 0
-        self.hash = hash
-        self.store = store
-        quotas.recount(in: view)
-        members = MemberTable()
-        migration = nil
-        history = ClusterHistory(awaitsRevision: awaitsRevision)
-        if awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
+        (appliedIndex, appliedTerm, self.hash) = (1, 0, hash)
+        (members, alarms) = (MemberTable(), AlarmTable())
+        migration = migration?.inAnotherLog
+        history = ClusterHistory(awaitsRevision: history.awaitsRevision)
+        if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 
     /// For a state that is being put together from a backup.

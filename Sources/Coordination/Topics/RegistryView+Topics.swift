@@ -7,7 +7,7 @@ extension RegistryView {
         _ payloads: [[UInt8]], to topic: Topic, _ tail: TopicTail, _ changes: inout [MVCC.Operation]
     ) -> Int64 {
         var end = tail.end
-        end.milliseconds = time / 1_000_000
+        end.milliseconds = TopicClock.milliseconds(at: time, in: store)
         let first = max(end.next, TopicEnd.floor(at: revision, in: store))
         var leftOut = UInt64(first - end.next)
         end.next = first

@@ -7,7 +7,7 @@ struct TopicEnd: Hashable, Sendable {
     var next: Int64
     /// The bytes of all payloads that were ever published.
     var bytes: UInt64
-    /// Cluster time at which the last message was published.
+    /// When the last message was published, by the ``TopicClock``.
     var milliseconds: UInt64
 
     /// The end of a topic without messages.
@@ -30,6 +30,9 @@ struct TopicEnd: Hashable, Sendable {
 
     /// The key with the lowest offset of this history.
     private static let floorKey = SystemKeyspace.prefix + Array("topic-floor".utf8)
+
+    /// The first revision of the history, if a restore or a takeover began it.
+    static func firstRevision(in store: StoreView) -> Revision? { store.get(floorKey)?.modified }
 
     /// The lowest offset that can be assigned at this revision. It is higher than all that earlier histories have assigned.
     static func floor(at revision: Revision, in store: StoreView) -> Int64 {

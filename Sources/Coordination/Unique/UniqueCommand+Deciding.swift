@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -72,7 +76,7 @@ extension UniqueCommand {
         _ count: UInt64, of sequence: [UInt8], in registry: RegistryView
     ) -> RegistryDecision {
         let key = ClaimName.sequenceKey(sequence)
-        let last = registry[key]?.value.reduce(0 as UInt64) { $0 << 8 | UInt64($1) } ?? 0
+        let last = lastNumber(of: registry[key], in: registry.store)
         let (next, isOver) = last.addingReportingOverflow(count)
         guard !isOver, next <= UInt64(Int64.max) else {
             return .rejected(RegistryError(.limit, "the sequence has not so many left", current: Int64(last)))
@@ -80,6 +84,19 @@ extension UniqueCommand {
         var value: [UInt8] = []
         value.appendBigEndian(next)
         return .done([.put(PutOperation(key: key, value: value))], .unique(.allocated(last + 1)))
+    }
+
+    /// In a new history a sequence jumps to the first revision, which is a time in microseconds: an earlier history may have gone on,
+    /// also with a sequence that the copy lacks. One that is beyond it already jumps by the microseconds since its last use.
+    private static func lastNumber(of sequence: KeyValue?, in store: StoreView) -> UInt64 {
+        let last = sequence?.value.reduce(0 as UInt64) { $0 << 8 | UInt64($1) } ?? 0
+        let used = sequence?.modified ?? .zero
+        guard let first = TopicEnd.firstRevision(in: store), used < first else { return last }
+        #if Mutations
+            if hasMutation(.sequenceGoesOnAfterRecovery) { return last }
+        #endif
+        return last < first.number
+            ? UInt64(first.number) : min(last, UInt64(Int64.max)) + UInt64(first.number - used.number)
     }
 
     private static func standStill(_ name: [UInt8], _ version: UInt64, in registry: RegistryView) -> RegistryDecision {

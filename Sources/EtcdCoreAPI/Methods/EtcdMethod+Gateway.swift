@@ -60,6 +60,7 @@ extension EtcdMethod {
         case .migrationStatus: ["/holdfast/v1/migration/status"]
         case .migrationApply: ["/holdfast/v1/migration/apply"]
         case .migrationDigest: ["/holdfast/v1/migration/digest"]
+        case .migrationRules: ["/holdfast/v1/migration/rules"]
         case .upgradeStatus: ["/holdfast/v1/upgrade/status"]
         case .upgradeFinish: ["/holdfast/v1/upgrade/finish"]
         case .inspectCluster: ["/holdfast/v1/inspect/cluster"]

@@ -111,6 +111,7 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case migrationStatus = "/holdfast.v1.Migration/Status"
     case migrationApply = "/holdfast.v1.Migration/Apply"
     case migrationDigest = "/holdfast.v1.Migration/Digest"
+    case migrationRules = "/holdfast.v1.Migration/Rules"
 
     // holdfast.v1.Upgrade
     case upgradeStatus = "/holdfast.v1.Upgrade/Status"

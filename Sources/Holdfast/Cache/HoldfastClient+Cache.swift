@@ -1,7 +1,12 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 extension HoldfastClient {
     /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
     ///
     /// If changes are compacted before the cache has read them, it reads all keys again. The listener then does not get the changes in between.
+    /// It also does so when the cluster was restored or rebuilt, and the listener gets the differences.
     ///
     /// - Parameters:
     ///   - path: a file in which the cache is saved, at most once a second. If the cluster does not respond within a second, `body` begins with
@@ -65,8 +70,8 @@ extension HoldfastClient {
     }
 
     private func fill(_ cache: KeyCache, _ range: KeyRange) async throws(HoldfastError) -> [WatchEvent] {
-        let time = KeyCache.now
-        return cache.replace(with: try await list(range), readAt: time)
+        let (time, history) = (KeyCache.now, try await history())
+        return cache.replace(with: try await list(range), of: history, readAt: time)
     }
 
     private func update(_ cache: KeyCache, _ range: KeyRange, _ listener: (WatchEvent) async -> Void) async throws {
@@ -77,11 +82,14 @@ extension HoldfastClient {
                 isBehind = false
                 try await withWatch(of: range, after: cache.revision) { changes in
                     async let _ = checkAge(of: cache, range, changes)
-                    for try await batch in changes {
-                        cache.take(batch)
-                        for change in batch.events { await listener(change) }
+                    while try await isSameHistory(as: cache) {
+                        while let batch = try await changes.reader.nextUnlessResumed() {
+                            cache.take(batch)
+                            for change in batch.events { await listener(change) }
+                        }
                     }
                 }
+                isBehind = true
             } catch let error as HoldfastError {
                 guard error.code == .compacted || error.isOutage else { throw error }
                 isBehind = isBehind || error.code == .compacted
@@ -89,6 +97,15 @@ extension HoldfastClient {
                 if error.isOutage { try await pauseBeforeRestart() }
             }
         }
+    }
+
+    /// A cluster that was rebuilt at the same addresses accepts the watch, and soon has the same revisions.
+    private func isSameHistory(as cache: KeyCache) async throws(HoldfastError) -> Bool {
+        let isSame = try await history() == cache.current.history
+        #if Mutations
+            if !isSame, hasMutation(.cacheIgnoresHistory) { return true }
+        #endif
+        return isSame
     }
 
     /// A silent watch proves nothing: its member may be cut off from the others. A linearizable read does.

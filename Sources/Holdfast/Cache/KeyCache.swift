@@ -12,6 +12,8 @@ public final class KeyCache: Sendable {
         var isFromFile = false
         /// Rises with each change of the keys.
         var changes = 0
+        /// That of the cluster, if it has one.
+        var history: UInt64?
     }
 
     private let contents: Mutex<Contents>
@@ -44,17 +46,19 @@ public final class KeyCache: Sendable {
 
     var current: Contents { contents.withLock { $0 } }
 
-    /// Returns the differences if the keys were those of the file.
-    func replace(with snapshot: Read<[KeyValue]>, readAt time: UInt64) -> [WatchEvent] {
+    /// Returns the differences if the keys were those of the file, or of another history.
+    func replace(with snapshot: Read<[KeyValue]>, of history: UInt64?, readAt time: UInt64) -> [WatchEvent] {
         let keys = Dictionary(snapshot.content.map { ($0.key, $0) }) { _, last in last }
         let old = contents.withLock { contents in
             defer {
                 contents = Contents(
-                    keys: keys, revision: snapshot.revision, checkedAt: time, changes: contents.changes + 1)
+                    keys: keys, revision: snapshot.revision, checkedAt: time, changes: contents.changes + 1,
+                    history: history)
             }
             return contents
         }
-        guard old.isFromFile else { return [] }
+        goal.withLock { $0 = nil }
+        guard old.isFromFile || (old.changes > 0 && old.history != history) else { return [] }
         return old.keys.keys.filter { keys[$0] == nil }.sorted().map {
             .deleted($0, at: snapshot.revision, previous: nil)
         }

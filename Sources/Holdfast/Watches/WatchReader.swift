@@ -24,8 +24,14 @@ final class WatchReader: Sendable {
     }
 
     func next() async throws(HoldfastError) -> WatchEventBatch {
+        while true { if let batch = try await nextUnlessResumed() { return batch } }
+    }
+
+    /// Nil when the watch has moved to another connection.
+    func nextUnlessResumed() async throws(HoldfastError) -> WatchEventBatch? {
         while true {
             switch try await step() {
+            case .begun: return nil
             case .changes(var events, let revision):
                 if let prefix {
                     for index in events.indices {

@@ -60,6 +60,9 @@ public struct MigrationResponse: DescribedMessage {
     public var lagMilliseconds: UInt64 = 0
     /// The history from which the copy is; 0 if that is not known.
     public var sourceHistory: UInt64 = 0
+    /// Whether clients must log in; for a mirror, after the takeover. This and the level are set in every state.
+    public var authenticates = false
+    public var featureLevel: UInt64 = 0
 
     public init() {}
 
@@ -69,6 +72,7 @@ public struct MigrationResponse: DescribedMessage {
         .uint64(3, "source", \.source), .uint64(4, "attempt", \.attempt), .int64(5, "revision", \.revision),
         .bool(6, "mirror", \.mirror), .bytes(7, "prefix", \.prefix), .int64(8, "source_revision", \.sourceRevision),
         .uint64(9, "lag_milliseconds", \.lagMilliseconds), .uint64(10, "source_history", \.sourceHistory),
+        .bool(11, "authenticates", \.authenticates), .uint64(12, "feature_level", \.featureLevel),
     ]
 }
 
@@ -94,5 +98,30 @@ public struct MigrationDigestResponse: DescribedMessage {
     public static let name = "holdfast.v1.MigrationDigestResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .bytes(2, "range_end", \.rangeEnd), .int64(3, "count", \.count), .uint64(4, "hash", \.hash),
+    ]
+}
+
+/// Requests the users, roles and quotas.
+public struct MigrationRulesRequest: DescribedMessage {
+    /// The version that the caller has; 0 for none.
+    public var version: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationRulesRequest"
+    public static let fields: MessageFields<Self> = [.uint64(1, "version", \.version)]
+}
+
+public struct MigrationRulesResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    public var version: UInt64 = 0
+    /// As the log stores them; empty if the caller has this version.
+    public var rules: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationRulesResponse"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .uint64(2, "version", \.version), .bytes(3, "rules", \.rules),
     ]
 }

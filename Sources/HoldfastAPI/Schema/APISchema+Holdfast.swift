@@ -40,6 +40,7 @@ extension APISchema {
     private static let messagesOfMigration = [
         MigrationStatusRequest.descriptor, MigrationApplyRequest.descriptor, MigrationResponse.descriptor,
         MigrationDigestRequest.descriptor, MigrationDigestResponse.descriptor,
+        MigrationRulesRequest.descriptor, MigrationRulesResponse.descriptor,
     ]
 
     private static let messagesOfUpgrade = [

@@ -76,6 +76,7 @@ extension EtcdMethod {
         case .migrationStatus: Messages(MigrationStatusRequest.name, MigrationResponse.name)
         case .migrationApply: Messages(MigrationApplyRequest.name, MigrationResponse.name)
         case .migrationDigest: Messages(MigrationDigestRequest.name, MigrationDigestResponse.name)
+        case .migrationRules: Messages(MigrationRulesRequest.name, MigrationRulesResponse.name)
         case .upgradeStatus, .upgradeFinish: Messages(UpgradeRequest.name, UpgradeResponse.name)
         case .inspectCluster: Messages(InspectRequest.name, ClusterOverview.name)
         case .inspectKeys: Messages(InspectRequest.name, KeyListing.name)

@@ -40,6 +40,23 @@ public struct KeyspaceImport: Sendable {
 
     /// The same, but it may also be a version of a registry's key.
     public mutating func addToItsKeyspace(_ version: StoredVersion) -> Bool {
+        let position = (version.keyValue.modified.number, version.order)
+        guard version.isValidInItsKeyspace, last < position else { return false }
+        last = position
+        insert(version)
+        return true
+    }
+
+    /// Adds a key whose last change is at or before the compacted revision, in any order. Does nothing for other versions, or if the key is known.
+    public mutating func fill(_ version: StoredVersion) {
+        let key = version.keyValue.key
+        guard version.isValidInItsKeyspace, !version.isDeletion, version.keyValue.modified <= keyspace.floor,
+            view.versions(of: key, through: view.revision, atMost: 1).isEmpty
+        else { return }
+        insert(version)
+    }
+
+    private mutating func insert(_ version: StoredVersion) {
         let (key, new) = (version.keyValue.key, version.keyValue)
         let record =
             version.isDeletion
@@ -47,14 +64,11 @@ public struct KeyspaceImport: Sendable {
             : VersionRecord(
                 value: new.value, created: new.created.number, modified: new.modified.number, version: new.version,
                 lease: new.lease.rawValue, order: version.order)
-        guard version.isValidInItsKeyspace, last < (record.modified, record.order) else { return false }
-        last = (record.modified, record.order)
         if SystemKeyspace.contains(key) {
             key.withUnsafeBytes { system.import(record, of: $0) }
         } else {
             key.withUnsafeBytes { keyspace.import(record, of: $0) }
         }
-        return true
     }
 
     /// Removes keys from their leases if these do not exist. Returns the number of such keys.

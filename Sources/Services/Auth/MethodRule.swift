@@ -47,7 +47,7 @@ extension EtcdMethod {
         case .operationsOpen, .operationsClose, .operationsOutcome, .operationsTime: .anyUser
         // A finished migration has replaced the users, and `holdfast migrate` must still be able to learn that.
         case .migrationStatus: .everybody
-        case .migrationApply, .migrationDigest, .upgradeFinish: .root
+        case .migrationApply, .migrationDigest, .migrationRules, .upgradeFinish: .root
         case .upgradeStatus: .anyUser
         // Lists leave out what the user may not read.
         case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups: .anyUser

@@ -10,9 +10,9 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 
-/// holdfast.v1.Migration: the target's side of `holdfast migrate` and `holdfast mirror`.
+/// holdfast.v1.Migration: the members' side of `holdfast migrate` and `holdfast mirror`.
 final class MigrationService: Service {
-    static let methods: [EtcdMethod] = [.migrationStatus, .migrationApply, .migrationDigest]
+    static let methods: [EtcdMethod] = [.migrationStatus, .migrationApply, .migrationDigest, .migrationRules]
 
     /// A step may be this much longer than `--max-request-bytes`, so that every value fits which an etcd with the same limit has accepted.
     private static let stepOverheadBytes = 4 << 10
@@ -27,6 +27,9 @@ final class MigrationService: Service {
         case .migrationDigest:
             let request: MigrationDigestRequest = try member.decode(message)
             member.list(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
+        case .migrationRules:
+            let request: MigrationRulesRequest = try member.decode(message)
+            member.read(call) { [unowned self] in respondWithRules(unless: request.version, call) }
         default: member.read(call) { [unowned self] in respond(member.node?.state.migration?.status ?? .none, call) }
         }
     }
@@ -43,6 +46,13 @@ final class MigrationService: Service {
         }
         guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
             throw RequestError(.requestTooLarge)
+        }
+        if case .step(_, _, let step) = command, step.needsCorrectedRules, member.node?.state.hasCorrectedRules != true
+        {
+            throw RequestError(
+                .failedPrecondition,
+                "holdfast: this step of a mirror needs feature level \(Command.correctedRulesLevel): run `holdfast upgrade finish`"
+            )
         }
         if command.addsVersions, let copy, !member.quota.hasRoom(for: request.command.count, in: copy) {
             throw RequestError(
@@ -102,6 +112,8 @@ final class MigrationService: Service {
     private func respond(_ status: MigrationStatus, at revision: Revision? = nil, _ call: Call) {
         var response = MigrationResponse()
         response.header = member.header(revision)
+        response.authenticates = member.node?.state.willAuthenticate ?? false
+        response.featureLevel = UInt64(member.node?.state.featureLevel ?? 0)
         switch status {
         case .none: break
         case .copying(let source, let attempt, let complete):
@@ -118,6 +130,14 @@ final class MigrationService: Service {
         call.respond(response.encoded())
     }
 
+    private func respondWithRules(unless known: UInt64, _ call: Call) {
+        guard let rules = member.node?.state.accessRules else { return call.fail(.memberIsStarting) }
+        var response = MigrationRulesResponse()
+        (response.header, response.version) = (member.header(), rules.version)
+        if response.version != known { response.rules = rules.encode() }
+        call.respond(response.encoded())
+    }
+
     private func digest(from key: [UInt8], _ call: Call) throws(RequestError) {
         guard let copy else { throw RequestError(.failedPrecondition, "holdfast: no migration is in progress") }
         let digest = RangeDigest(copy, from: key.isEmpty ? RangeDigest.unbounded : key)
@@ -131,7 +151,7 @@ final class MigrationService: Service {
 extension MigrationCommand {
     fileprivate var addsVersions: Bool {
         switch self {
-        case .step(_, _, .add), .step(_, _, .mirror): true
+        case .step(_, _, .add), .step(_, _, .mirror), .step(_, _, .fill): true
         default: false
         }
     }

@@ -184,6 +184,13 @@ extension Mutation {
         case .createReplacesSettings: "createIfMissing replaces the settings of an operator"
         case .returnsShortenedResult: "a repeated compare-and-set says that a key with a long value does not exist"
         case .failedComparisonCountsAsApplied: "outcome says that a compare-and-set was applied although it lost"
+        case .sequenceGoesOnAfterRecovery: "a sequence goes on from its copy after a restore or a takeover"
+        case .takeoverDropsUsers: "a takeover leaves out the users of the first site"
+        case .forcedClusterDropsCopy: "--force-new-cluster drops the copy of a mirror"
+        case .mirrorCompletesBeforeChanges:
+            "a first copy counts as complete before it has the changes of the keys that it left out"
+        case .restoreKeepsClusterID: "a cluster that is restored with its usual flags has the ID of the old one"
+        case .cacheIgnoresHistory: "a cache goes on with the changes of a rebuilt cluster"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -207,6 +207,12 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case createReplacesSettings = 355
     case returnsShortenedResult = 356
     case failedComparisonCountsAsApplied = 357
+    case sequenceGoesOnAfterRecovery = 358
+    case takeoverDropsUsers = 359
+    case forcedClusterDropsCopy = 360
+    case mirrorCompletesBeforeChanges = 361
+    case restoreKeepsClusterID = 362
+    case cacheIgnoresHistory = 363
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

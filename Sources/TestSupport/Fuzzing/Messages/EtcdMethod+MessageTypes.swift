@@ -63,6 +63,7 @@ extension EtcdMethod {
         case .migrationStatus: [MigrationStatusRequest.self, MigrationResponse.self]
         case .migrationApply: [MigrationApplyRequest.self, MigrationResponse.self]
         case .migrationDigest: [MigrationDigestRequest.self, MigrationDigestResponse.self]
+        case .migrationRules: [MigrationRulesRequest.self, MigrationRulesResponse.self]
         case .upgradeStatus, .upgradeFinish: [UpgradeRequest.self, UpgradeResponse.self]
         case .inspectCluster: [InspectRequest.self, ClusterOverview.self]
         case .inspectKeys: [InspectRequest.self, KeyListing.self]

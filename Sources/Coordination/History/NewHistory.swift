@@ -1,0 +1,71 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import MVCC
+
+/// The data with which a restore, `--force-new-cluster`, a takeover or a migration goes on.
+struct NewHistory {
+    var keys: StoreView
+    /// Nil if the revisions go on as they are, which is safe only if no other history has used the next ones.
+    /// Otherwise a provisional first revision, which the time of day raises further.
+    var raisedTo: Revision?
+    /// Nil if all leases end, as they do by expiry. That needs `raisedTo`.
+    var leases: LeaseTable?
+    /// Those of the cluster that the keys are from, if it is another one.
+    var rules: AccessRules?
+    /// The last known cluster time of that cluster, and this one's at the same moment.
+    var clocks: (theirs: UInt64, ours: UInt64)?
+}
+
+extension CoordinationState {
+    /// The only way in which a state gets other keys than by writes.
+    mutating func begin(_ new: NewHistory, at time: UInt64) {
+        var keys = new.keys
+        // A clock that was behind has been advanced. One that is ahead cannot be set back.
+        if let (theirs, ours) = new.clocks, theirs < ours {
+            keys = postponing(keys, endsAfter: theirs, by: ours - theirs)
+        }
+        if let revision = new.raisedTo {
+            let leased = new.leases == nil ? keys.leasedKeys() : LeasedKeys()
+            let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
+            keys = store(goingOnFrom: keys, at: revision, ending: ended, time: time).view
+        }
+        history.awaitsRevision = new.raisedTo != nil
+        leases = new.leases ?? LeaseTable(grants: leases.grants)
+        if leases.count > 0 { leases.attach(keys.leasedKeys()) }
+        if let rules = new.rules { adopt(rules) }
+        replaceStore(with: keys)
+    }
+
+    /// A store that goes on at a later revision, at which these keys are deleted as at the end of their leases.
+    private func store(goingOnFrom view: StoreView, at revision: Revision, ending keys: [[UInt8]], time: UInt64)
+        -> VersionedStore
+    {
+        let before = VersionedStore(goingOnFrom: view, at: Revision(revision.number - 1), deleting: []).view
+        var puts = registryView(of: before, time: time).aftermath(of: keys.filter(SystemKeyspace.contains))
+        #if Mutations
+            if !puts.isEmpty, hasMutation(.recoverySkipsLockDelays) { puts = [] }
+        #endif
+        return VersionedStore(goingOnFrom: before, at: revision, deleting: keys, putting: puts)
+    }
+
+    /// The view in which lock delays, reservations, quarantines and messages have the time left that they had at `time`. It takes one revision.
+    private func postponing(_ view: StoreView, endsAfter time: UInt64, by ahead: UInt64) -> StoreView {
+        let registry = registryView(of: view, time: time)
+        var (deleted, puts): ([[UInt8]], [PutOperation]) = ([], registry.delays(postponedBy: ahead))
+        for operation in registry.claimEnds(postponedBy: ahead) {
+            if case .put(let put) = operation { puts.append(put) }
+            if case .deleteRange(let deletion) = operation { deleted.append(deletion.range.key) }
+        }
+        puts.append(TopicClock.settingBack(by: ahead, in: view))
+        var (store, unlimited) = (VersionedStore(view), Int.max)
+        _ = store.delete(deleted.sorted(by: KeyRange.precedes), putting: puts, budget: &unlimited)
+        return store.view
+    }
+
+    private func registryView(of view: StoreView, time: UInt64) -> RegistryView {
+        RegistryView(
+            store: view, leases: leases, time: time, user: UserName(""), operation: nil, featureLevel: featureLevel)
+    }
+}

@@ -1,0 +1,23 @@
+internal import Bytes
+internal import MVCC
+
+/// The time by which messages age: cluster time, less what a second site's was ahead of the first one's at a takeover.
+enum TopicClock {
+    private static let key = SystemKeyspace.prefix + Array("topic-clock".utf8)
+
+    static func milliseconds(at time: UInt64, in store: StoreView) -> UInt64 {
+        // A takeover raises the revision, so other stores need no lookup.
+        let behind = store.revision.number < CoordinationState.restoreRaiseMin ? 0 : nanosecondsBehind(in: store)
+        return (time - min(time, behind)) / 1_000_000
+    }
+
+    static func settingBack(by nanoseconds: UInt64, in store: StoreView) -> PutOperation {
+        var value: [UInt8] = []
+        value.appendBigEndian(min(nanosecondsBehind(in: store), .max - nanoseconds) + nanoseconds)
+        return PutOperation(key: key, value: value)
+    }
+
+    private static func nanosecondsBehind(in store: StoreView) -> UInt64 {
+        store.get(key)?.value.reduce(0) { $0 << 8 | UInt64($1) } ?? 0
+    }
+}
