@@ -52,6 +52,17 @@ public struct RecoveryPoint: Sendable {
             )
     }
 
+    /// Whether authentication is enabled in the latest state that the files give.
+    public static func isAuthenticatingAtEnd(of path: String) -> Bool {
+        for range in ((try? RestorableRange.all(at: path)) ?? []).reversed() {
+            guard let start = try? ArchiveFolder.read(File.open(range.path, .read)) else { continue }
+            var replay = Replay(state: start.state, target: .revision(.max))
+            try? replay.applyLog(of: range.folder)
+            return replay.state.auth.isEnabled
+        }
+        return false
+    }
+
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {
         let start = try ArchiveError.translating { try ArchiveFolder.read(File.open(range.path, .read)) }
         var replay = Replay(state: start.state, target: target)

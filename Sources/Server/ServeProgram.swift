@@ -65,10 +65,17 @@ public enum ServeProgram {
     @_optimize(none)
     private static func serve(_ settings: ServerSettings, _ notes: [SettingsNote]) -> Int32 {
         Signal.ignoreBrokenPipe()
+        let sinks: [LogSink]
+        do throws(SystemError) {
+            sinks = try settings.logOutputs.map(LogSink.init)
+        } catch {
+            Terminal.write("holdfast: --log-outputs: \(error)\n", to: .error)
+            return 1
+        }
         let log = Logger(
             component: "holdfast", level: settings.logLevel, format: settings.logFormat,
             now: { Int64(clamping: Clocks.realtime() / 1_000_000) },
-            sink: { line in _ = line.withUnsafeBytes { Terminal.write($0, to: .error) } })
+            sink: { line in for sink in sinks { sink.write(line) } })
         for note in notes {
             switch note.severity {
             case .information: log.info("settings", ["note": .text(note.text)])
@@ -76,6 +83,9 @@ public enum ServeProgram {
             }
         }
         guard let failure = serve(settings, log: log) else { return 0 }
+        if !settings.logOutputs.contains(.standardError) {
+            log.error("stopped by an error", ["error": .text(failure.message)])
+        }
         Terminal.write("holdfast: \(failure.message)\n", to: .error)
         return failure.code
     }
@@ -93,5 +103,22 @@ public enum ServeProgram {
         } catch {
             return error
         }
+    }
+}
+
+/// An open output of the log. A line that cannot be written is lost.
+private final class LogSink: Sendable {
+    private let file: File?
+    private let stream: Terminal.Stream?
+
+    init(_ output: LogOutput) throws(SystemError) {
+        stream = output == .standardOutput ? .output : output == .standardError ? .error : nil
+        if case .file(let path) = output { file = try File.open(path, .append) } else { file = nil }
+    }
+
+    func write(_ line: [UInt8]) {
+        // The offset of a file that is open for appending does not matter.
+        try? file?.write(line, at: 0)
+        if let stream { _ = line.withUnsafeBytes { Terminal.write($0, to: stream) } }
     }
 }

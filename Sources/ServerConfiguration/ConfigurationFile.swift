@@ -51,7 +51,14 @@ public struct ConfigurationFile {
                 }
             case .unknown(let near):
                 let hint = near.isEmpty ? "" : "; did you mean \(near.joined(separator: " or "))?"
-                throw SettingsError(subject, "is not known\(hint)")
+                var isOff = false
+                if case .scalar(let scalar) = entry.value.content {
+                    isOff = scalar.isNull || scalar.text.isEmpty || scalar.boolean == false
+                }
+                guard isOff || !ConfigurationKeys.mayProtect(in: section, near: near) else {
+                    throw SettingsError(subject, "is not known\(hint)")
+                }
+                notes.append(SettingsNote(.warning, "\(subject): is not known and is ignored\(hint)"))
             }
         }
     }
@@ -85,14 +92,14 @@ public struct ConfigurationFile {
             guard let boolean = scalar.boolean ?? SettingsText.readBool(text) else { break }
             return boolean ? "true" : "false"
         case .integer:
-            guard let integer = scalar.integer else { break }
-            return String(integer)
+            if let integer = scalar.wholeNumber { return String(integer) }
+            if SettingsText.readInteger(text) != nil, !text.hasPrefix("0") { return text }
         case .time:
-            if let integer = scalar.integer { return String(integer) }
+            if let integer = scalar.wholeNumber { return String(integer) }
             if DurationText.nanoseconds(text) != nil, rule.accepts(text) { return text }
         case .duration:
             // A number without a unit is in nanoseconds, as in Go's decoder.
-            if let nanoseconds = scalar.integer { return nanoseconds == 0 ? "0" : "\(nanoseconds)ns" }
+            if let nanoseconds = scalar.wholeNumber { return nanoseconds == 0 ? "0" : "\(nanoseconds)ns" }
             if DurationText.nanoseconds(text) != nil { return text }
         }
         throw SettingsError(subject, "needs \(rule.shapeText), not \(SettingsText.quoted(text))")

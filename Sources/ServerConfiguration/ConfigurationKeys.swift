@@ -14,6 +14,12 @@ enum ConfigurationKeys {
             return .flag(rule)
         }
         if flagsByKey.keys.contains(where: { $0.hasPrefix(path + ".") }) { return .section }
+        // etcd ignores the name of a flag in the section of that flag, though installers write it.
+        if let rule = FlagTable.rule(named: key),
+            flagsByKey.contains(where: { $0.value == key && $0.key.hasPrefix(section) }), !section.isEmpty
+        {
+            return .flag(rule)
+        }
         // A configuration file cannot name another one.
         if section.isEmpty, key != SupportedFlag.configFile.rawValue, let rule = FlagTable.rule(named: key) {
             return .flag(rule)
@@ -22,11 +28,18 @@ enum ConfigurationKeys {
         return .unknown(FlagTable.namesNear(path, among: candidates.filter { $0 != SupportedFlag.configFile.rawValue }))
     }
 
+    /// Whether an unknown key may be a misspelled one that protects data. etcd would ignore it, like all others.
+    static func mayProtect(in section: String, near: [String]) -> Bool {
+        let protecting =
+            FlagTable.security.map(\.name) + sections.prefix(2) + ["data-dir", "initial-cluster", "backup-directory"]
+        return section.hasSuffix("-security.") || near.contains(where: protecting.contains)
+    }
+
     /// Flags with comma-separated values, which may also be lists in a file.
     static let listed: Set = [
         "listen-peer-urls", "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls",
         "initial-advertise-peer-urls", "advertise-client-urls", "initial-cluster", "cors", "host-whitelist",
-        "log-outputs", "cipher-suites", "client-cert-allowed-hostname", "peer-cert-allowed-cn",
+        "log-outputs", "log-output", "cipher-suites", "client-cert-allowed-hostname", "peer-cert-allowed-cn",
         "peer-cert-allowed-hostname", "discovery-endpoints", allowedNames,
     ]
 
@@ -39,9 +52,6 @@ enum ConfigurationKeys {
 
     /// Keys without a flag.
     static let withoutFlag: [String: FlagRule] = [
-        "next-cluster-version-compatible": FlagRule(
-            "next-cluster-version-compatible", .boolean, meaningless: "members of several releases always work together"
-        ),
         allowedNames: FlagRule(
             allowedNames, .text, only: "", because: "common names of clients are not checked; use allowed-hostname"),
         "client-transport-security.skip-client-san-verification": FlagRule(
@@ -55,9 +65,7 @@ enum ConfigurationKeys {
 
     /// The flags for keys with other names.
     private static let flagsByKey: [String: String] = [
-        "log-output": "log-outputs",
         "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
-        "next-cluster-version-compatible": "next-cluster-version-compatible",
 
         "client-transport-security.cert-file": "cert-file",
         "client-transport-security.key-file": "key-file",

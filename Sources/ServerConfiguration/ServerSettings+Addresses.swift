@@ -55,7 +55,7 @@ extension ServerSettings {
         let given = try values.endpoints(.initialAdvertisePeerURLs, hosts: .anyName)
         statedPeerURLs = given
         if let domain = values.text(.discoveryDomain), !domain.isEmpty {
-            guard !values.isSet(.initialCluster) else {
+            guard values.text(.initialCluster)?.isEmpty != false else {
                 throw SettingsError(values.subject(.discoveryDomain), "cannot be combined with --initial-cluster")
             }
             discovery = ServiceDiscovery(
@@ -64,13 +64,18 @@ extension ServerSettings {
         }
         // Only this member, unless a list is given.
         initialCluster = InitialCluster(token: token, members: [.init(name: name, peerURLs: given ?? listenPeerURLs)])
-        if let text = values.text(.initialCluster) {
+        if let text = values.text(.initialCluster), discovery == nil {
             do throws(SettingsError) {
                 let subject = values.subject(.initialCluster)
                 try take(try InitialCluster.read(text, token: token, subject: subject, for: name), given, subject)
             } catch {
                 firstStartError = error
             }
+        }
+        // Alone, each member would start a cluster of its own.
+        if let service = [SupportedFlag.discoveryURL, .discoveryEndpoints].first(where: values.isSet) {
+            firstStartError = SettingsError(values.subject(service), "not supported: \(FlagTable.noDiscovery)")
+            notes.append(SettingsNote(.warning, "\(values.subject(service)) has no effect: \(FlagTable.noDiscovery)"))
         }
         guard initialCluster.members.count == 1, let useless = advertisePeerURLs.first(where: \.isUnreachable) else {
             return

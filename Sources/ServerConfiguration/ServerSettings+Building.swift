@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Observability
 
 extension ServerSettings {
@@ -13,11 +14,17 @@ extension ServerSettings {
             notes.append(
                 SettingsNote(.information, "--data-dir is not given; the data is kept in \(settings.dataDirectory)"))
         }
+        settings.etcdLogDirectory = values.text(.etcdLogDirectory)
+        if settings.etcdLogDirectory != nil {
+            notes.append(
+                SettingsNote(
+                    .warning, "\(values.subject(.etcdLogDirectory)) has no effect: the log is always in --data-dir"))
+        }
         try settings.readAddresses(values, &notes)
         try settings.readCluster(values, &notes)
-        try settings.readTimes(values)
+        try settings.readTimes(values, &notes)
         try settings.readSizes(values, &notes)
-        try settings.readQuota(values)
+        try settings.readQuota(values, &notes)
         try settings.readWeb(values)
         settings.backups = try BackupSettings.read(values)
         try settings.readTLS(values, &notes)
@@ -26,7 +33,7 @@ extension ServerSettings {
                 values.subject(.listenClientURLs),
                 "\(secure) requires TLS: set --cert-file and --key-file, or use unix://")
         }
-        try settings.readUsers(values)
+        try settings.readUsers(values, &notes)
         try settings.readLogging(values, &notes)
         settings.warnAboutReach(&notes)
         return settings
@@ -41,7 +48,7 @@ extension ServerSettings {
         return name
     }
 
-    private mutating func readTimes(_ values: FlagValues) throws(SettingsError) {
+    private mutating func readTimes(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
         heartbeatMilliseconds = try values.integer(
             .heartbeatInterval, in: SettingsLimits.heartbeatMilliseconds, unit: " milliseconds",
             else: heartbeatMilliseconds)
@@ -57,8 +64,9 @@ extension ServerSettings {
         }
         finishesUpgrades = try Self.boolean(.autoFinishUpgrade, values) ?? finishesUpgrades
         leaderLeaseReads = try Self.boolean(.leaderLeaseReads, values) ?? leaderLeaseReads
-        watchProgressMilliseconds = try values.milliseconds(
-            .watchProgressInterval, in: SettingsLimits.watchProgressMilliseconds, else: watchProgressMilliseconds)
+        watchProgressMilliseconds = values.integer(
+            .watchProgressInterval, near: SettingsLimits.watchProgressMilliseconds, else: watchProgressMilliseconds,
+            &notes)
         if values.text(.leaseMinimum) != nil {
             leaseMinMilliseconds = try values.milliseconds(
                 .leaseMinimum, in: SettingsLimits.leaseMinMilliseconds, else: 0)
@@ -66,17 +74,19 @@ extension ServerSettings {
     }
 
     private mutating func readSizes(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
-        snapshotCount = try values.integer(
-            .snapshotCount, in: SettingsLimits.snapshotCount, unit: " entries", else: snapshotCount)
+        snapshotCount = values.integer(.snapshotCount, near: SettingsLimits.snapshotCount, else: snapshotCount, &notes)
         logVerifyMilliseconds = try values.milliseconds(
             .logVerifyInterval, in: SettingsLimits.logVerifyMilliseconds, else: logVerifyMilliseconds)
-        requestBytesMax = try values.integer(
-            .maxRequestBytes, in: SettingsLimits.requestBytes, unit: " bytes", else: requestBytesMax)
-        transactionOperationsMax = try values.integer(
-            .maxTransactionOperations, in: SettingsLimits.transactionOperations, unit: " operations",
-            else: transactionOperationsMax)
+        requestBytesMax = values.integer(
+            .maxRequestBytes, near: SettingsLimits.requestBytes, else: requestBytesMax, &notes)
+        transactionOperationsMax = values.integer(
+            .maxTransactionOperations, near: SettingsLimits.transactionOperations, else: transactionOperationsMax,
+            &notes)
         streamsMax = try values.integer(
             .maxConcurrentStreams, in: SettingsLimits.streams, unit: " streams", else: streamsMax)
+        if let count = values.text(.learnersMax).flatMap(SettingsText.readInteger) {
+            learnersMax = Int(min(max(count, 0), Int64(SettingsLimits.membersMax)))
+        }
         if let text = values.text(.connectionThreads), text != "auto" {
             connectionThreads = try values.integer(
                 .connectionThreads, in: SettingsLimits.connectionThreads, unit: " threads, or auto", else: 0)
@@ -91,11 +101,11 @@ extension ServerSettings {
         return isOn
     }
 
-    private mutating func readQuota(_ values: FlagValues) throws(SettingsError) {
-        let bytes = try values.integer(
-            .quotaBytes, in: SettingsLimits.quotaBytes,
-            unit: " bytes; 0 selects the default, a negative number removes the limit", else: 0)
-        quotaBytes = bytes < 0 ? nil : bytes == 0 ? Self.quotaDefault : bytes
+    private mutating func readQuota(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
+        let isUnlimited = values.text(.quotaBytes).flatMap(SettingsText.readInteger) ?? 0 < 0
+        quotaBytes =
+            isUnlimited
+            ? nil : values.integer(.quotaBytes, near: SettingsLimits.quotaBytes, else: Self.quotaDefault, &notes)
         compactsNearQuota = try Self.boolean(.compactsNearQuota, values) ?? compactsNearQuota
         let size = values.text(.memoryLimit) ?? "auto"
         guard let limit = MemoryLimit(size) else {
@@ -106,11 +116,18 @@ extension ServerSettings {
         }
         memoryLimit = limit
         let mode = values.text(.autoCompactionMode) ?? "periodic"
-        guard ["periodic", "revision"].contains(mode) else {
+        let retention = values.text(.autoCompactionRetention) ?? "0"
+        guard ["periodic", "revision"].contains(mode) || retention == "0" else {
             throw SettingsError(
                 values.subject(.autoCompactionMode), "must be periodic or revision, not \(SettingsText.quoted(mode))")
         }
-        let retention = values.text(.autoCompactionRetention) ?? "0"
+        // etcd takes the nanoseconds of a duration as a number of revisions, which is never reached.
+        if mode == "revision", SettingsText.readInteger(retention) == nil, DurationText.nanoseconds(retention) != nil {
+            return notes.append(
+                SettingsNote(
+                    .warning,
+                    "\(values.subject(.autoCompactionRetention)) has no effect: the mode revision needs a number"))
+        }
         guard let kept = AutoCompactionMode(mode, retention: retention) else {
             throw SettingsError(
                 values.subject(.autoCompactionRetention),
@@ -125,7 +142,10 @@ extension ServerSettings {
         hosts = try AllowedHosts.read(values)
         servesGateway = values.text(.enableGateway).flatMap { SettingsText.readBool($0) } ?? servesGateway
         servesWebPage = try Self.boolean(.webPage, values) ?? servesWebPage
-        guard let text = values.text(.listenMetricsURLs), !text.isEmpty else { return }
+        // The ports for clients serve HTTP anyway.
+        listenHTTPURLs = (try values.endpoints(.listenHTTPURLs, hosts: .numeric) ?? []).filter {
+            !listenClientURLs.contains($0)
+        }
         listenMetricsURLs = try values.endpoints(.listenMetricsURLs, hosts: .numeric) ?? []
         for endpoint in listenMetricsURLs
         where (listenClientURLs + listenPeerURLs).contains(where: { $0.collides(with: endpoint) }) {
@@ -135,19 +155,27 @@ extension ServerSettings {
         }
     }
 
-    private mutating func readUsers(_ values: FlagValues) throws(SettingsError) {
-        let seconds = try values.integer(
-            .authTokenTTL, in: SettingsLimits.tokenSeconds, unit: " seconds", else: TokenSettings.simpleSeconds)
+    private mutating func readUsers(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
+        let seconds = values.integer(
+            .authTokenTTL, near: SettingsLimits.tokenSeconds, else: TokenSettings.simpleSeconds, &notes)
         tokens = try TokenSettings.read(
             values.text(.authToken) ?? "simple", simpleSeconds: seconds, subject: values.subject(.authToken))
+        // As in etcd, the default replaces a cost that bcrypt does not have. A lower one than was asked for would be less safe.
+        if let cost = values.text(.bcryptCost).flatMap(SettingsText.readInteger), !(4...31).contains(cost) {
+            return notes.append(
+                SettingsNote(.warning, "\(values.subject(.bcryptCost)) is not from 4 to 31: using \(bcryptCost)"))
+        }
         bcryptCost = try values.integer(.bcryptCost, in: SettingsLimits.bcryptCost, unit: "", else: bcryptCost)
     }
 
     private mutating func readLogging(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
-        if let text = values.text(.logLevel) {
-            if let level = Logger.Level(name: text) {
+        logOutputs = LogOutput.read(values.text(.logOutputs) ?? "")
+        if try Self.boolean(.debug, values) == true {
+            logLevel = .debug
+        } else if let text = values.text(.logLevel)?.lowercased() {
+            if let level = Logger.Level(name: text == "warning" ? "warn" : text) {
                 logLevel = level
-            } else if text == "panic" || text == "fatal" {
+            } else if ["dpanic", "panic", "fatal"].contains(text) {
                 logLevel = .error
                 notes.append(
                     SettingsNote(
@@ -158,7 +186,7 @@ extension ServerSettings {
             }
         }
         if let text = values.text(.logFormat) {
-            guard let format = Logger.Format(rawValue: text) else {
+            guard let format = Logger.Format(rawValue: text == "console" ? "text" : text) else {
                 throw SettingsError(
                     values.subject(.logFormat), "must be text or json, not \(SettingsText.quoted(text))")
             }
@@ -169,7 +197,7 @@ extension ServerSettings {
     private func warnAboutReach(_ notes: inout [SettingsNote]) {
         for (flag, endpoints) in [
             (SupportedFlag.listenClientURLs, listenClientURLs), (SupportedFlag.listenPeerURLs, listenPeerURLs),
-            (SupportedFlag.listenMetricsURLs, listenMetricsURLs),
+            (SupportedFlag.listenMetricsURLs, listenMetricsURLs), (SupportedFlag.listenHTTPURLs, listenHTTPURLs),
         ] {
             for endpoint in endpoints where !endpoint.isLoopback && !endpoint.isSecure {
                 notes.append(

@@ -5,12 +5,20 @@ extension ServerSettings {
     /// Without such a URL the certificates have no effect, and the log says so.
     mutating func readTLS(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
         let clients = try TLSFlags.clients.read(
-            values, for: listenClientURLs + listenMetricsURLs, advertised: advertiseClientURLs, in: dataDirectory,
+            values, for: listenClientURLs + listenHTTPURLs + listenMetricsURLs, advertised: advertiseClientURLs,
+            in: dataDirectory,
             &notes)
         let peers = try TLSFlags.peers.read(
             values, for: listenPeerURLs, advertised: advertisePeerURLs, in: dataDirectory, &notes)
         clientTLS = try clients.map { (options) throws(SettingsError) in try Self.finish(options, values) }
         peerTLS = try peers.map { (options) throws(SettingsError) in try Self.finish(options, values) }
+        for suite in (clientTLS ?? peerTLS)?.cipherSuites.filter(TLSOptions.isRetired) ?? [] {
+            notes.append(
+                SettingsNote(
+                    .warning,
+                    "\(values.subject(.cipherSuites)): \(SettingsText.plain(suite)) has no effect: it is too weak to be offered"
+                ))
+        }
         authenticatesByCertificate = clientTLS?.requiresPeerCertificate ?? false
         if let peerTLS, peerTLS.trustedCAFile == nil {
             notes.append(
@@ -23,6 +31,7 @@ extension ServerSettings {
         }
         for (listen, endpoints, options, certificate) in [
             (SupportedFlag.listenClientURLs, listenClientURLs, clientTLS, SupportedFlag.certificateFile),
+            (.listenHTTPURLs, listenHTTPURLs, clientTLS, .certificateFile),
             (.listenMetricsURLs, listenMetricsURLs, clientTLS, .certificateFile),
             (.listenPeerURLs, listenPeerURLs, peerTLS, .peerCertificateFile),
         ] {
@@ -53,7 +62,7 @@ extension ServerSettings {
     /// Adds the options that are the same for clients and peers.
     private static func finish(_ given: TLSOptions, _ values: FlagValues) throws(SettingsError) -> TLSOptions {
         var options = given
-        options.cipherSuites = (values.text(.cipherSuites) ?? "").split(separator: ",").map(String.init)
+        options.cipherSuites = (values.text(.cipherSuites) ?? "").split(separator: ",").map(SettingsText.trimmed)
         let lowest = try version(.lowestTLS, values) ?? .tls12
         let highest = try version(.highestTLS, values) ?? .tls13
         guard lowest <= highest else {

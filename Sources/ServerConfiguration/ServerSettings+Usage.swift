@@ -36,8 +36,8 @@ extension ServerSettings {
             A data directory that is not empty defines the member: --initial-cluster, --initial-cluster-state,
             --initial-cluster-token and --initial-advertise-peer-urls only matter at the first start.
 
-            All other flags of etcd 3.4 to 3.6 are known. Flags that Holdfast does not need are ignored, with a log message; a
-            flag that Holdfast cannot support is an error, and the member does not start.
+            All other flags of etcd 3.4 to 3.6 are known. One without an effect here is ignored, with a log message. It is an
+            error only if ignoring it would be less safe or less durable than what it asks for.
 
             """
     }

@@ -8,6 +8,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var name: String
     /// The directory for log and snapshots, relative to the working directory unless it starts with a slash.
     public var dataDirectory: String
+    /// etcd's `--wal-dir`. Only an import of etcd's files reads it.
+    public var etcdLogDirectory: String?
     public var listenClientURLs: [Endpoint]
     /// The client URLs in the member list. They may contain names, which clients resolve.
     public var advertiseClientURLs: [Endpoint]
@@ -27,6 +29,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var discovery: ServiceDiscovery?
     /// Whether this member starts a new cluster alone, because its cluster is lost. See ``ForceNewCluster``.
     public var forcesNewCluster: Bool
+    /// How many learners this member allows while it is the leader.
+    public var learnersMax = 1
     /// The time between two heartbeats of a leader, in milliseconds.
     public var heartbeatMilliseconds: Int
     /// The time without a leader after which a member may start an election, in milliseconds.
@@ -64,6 +68,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var backups: BackupSettings?
     /// Whether the client port serves the web page.
     public var servesWebPage = true
+    /// Additional addresses that serve everything but gRPC.
+    public var listenHTTPURLs: [Endpoint] = []
     /// Additional addresses that serve only health and metrics.
     public var listenMetricsURLs: [Endpoint]
     /// TLS for clients: the member's certificate, and the CAs that verify theirs; nil if no certificate is given.
@@ -80,6 +86,7 @@ public struct ServerSettings: Hashable, Sendable {
     public var serviceManager: ServiceManager?
     public var logLevel: Logger.Level
     public var logFormat: Logger.Format
+    public var logOutputs = [LogOutput.standardError]
 
     /// The settings of a member named `name` that forms the cluster alone, on this machine.
     public init(name: String = "default", dataDirectory: String? = nil) {

@@ -1,4 +1,4 @@
-/// Limits for the values of flags, with units in their names. A member does not start with other values.
+/// Limits for the values of flags, with units in their names. Where etcd accepts more, a member uses the nearest limit; otherwise it does not start.
 public enum SettingsLimits {
     public static let heartbeatMilliseconds: ClosedRange<Int64> = 1...10_000
     public static let watchProgressMilliseconds: ClosedRange<Int64> = 100...86_400_000
@@ -21,7 +21,7 @@ public enum SettingsLimits {
     public static let connectionThreads: ClosedRange<Int64> = 0...64
     /// More threads than this produce requests faster than the member's loop can execute them.
     public static let automaticConnectionThreadsMax = 4
-    public static let quotaBytes: ClosedRange<Int64> = -1...1 << 50
+    public static let quotaBytes: ClosedRange<Int64> = 1...1 << 50
     static let tokenSeconds: ClosedRange<Int64> = 1...31_536_000
     /// Each step doubles the time: 10 takes about 60 ms, and 16 four seconds. bcrypt allows up to 31, which would take a day.
     public static let bcryptCost: ClosedRange<Int64> = 4...16

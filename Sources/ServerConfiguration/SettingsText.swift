@@ -1,4 +1,5 @@
 internal import Bytes
+internal import YAML
 
 /// Parses and prints the values of flags. All functions are total.
 public enum SettingsText {
@@ -31,9 +32,9 @@ public enum SettingsText {
         }
     }
 
-    /// A decimal integer with an optional sign.
+    /// An integer with an optional sign: decimal, or as in Go with `0x`, `0o`, `0b` or `_`. Unsigned ones of 64 bits become the highest signed one.
     static func readInteger(_ text: String) -> Int64? {
-        guard (1...20).contains(text.utf8.count) else { return nil }
-        return Int64(text)
+        guard (1...80).contains(text.utf8.count) else { return nil }
+        return Int64(text) ?? UInt64(text).map { Int64(clamping: $0) } ?? YAMLScalar(text).integer
     }
 }

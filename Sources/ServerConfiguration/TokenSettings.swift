@@ -28,7 +28,7 @@ public enum TokenSettings: Hashable, Sendable {
         var parts = text.split(separator: ",", omittingEmptySubsequences: false)[...]
         switch parts.popFirst() {
         case "simple":
-            guard parts.isEmpty else { throw SettingsError(subject, "simple has no options") }
+            // etcd ignores options of simple tokens too.
             return .simple(seconds: simpleSeconds)
         case "jwt": return try jsonWebToken(parts, subject)
         default:

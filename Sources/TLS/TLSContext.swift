@@ -73,7 +73,11 @@ public final class TLSContext {
 
     @_optimize(none)
     private static func make(_ options: TLSOptions) throws(TLSError) -> OpaquePointer {
-        let (lowest, highest) = (options.versions.lowerBound.rawValue, options.versions.upperBound.rawValue)
+        var (lowest, highest) = (options.versions.lowerBound.rawValue, options.versions.upperBound.rawValue)
+        if !options.cipherSuites.isEmpty, try openSSLNames(of: options.cipherSuites).isEmpty {
+            lowest = TLSOptions.Version.tls13.rawValue
+            guard lowest <= highest else { throw TLSError("none of the cipher suites can be offered with TLS 1.2") }
+        }
         guard let raw = copenssl_context_new(options.role == .server ? 1 : 0, Int32(lowest), Int32(highest)) else {
             throw .last()
         }
@@ -94,7 +98,8 @@ public final class TLSContext {
         } else if options.role == .server {
             throw TLSError("a TLS server requires a certificate")
         }
-        if !options.cipherSuites.isEmpty { try choose(options.cipherSuites, raw) }
+        let suites = try openSSLNames(of: options.cipherSuites)
+        guard suites.isEmpty || copenssl_context_choose(raw, suites.joined(separator: ":")) == 1 else { throw .last() }
         let mustVerify =
             switch options.role {
             case .client: !options.skipsCertificateVerification
@@ -150,15 +155,16 @@ public final class TLSContext {
     }
 
     @_optimize(none)
-    private static func choose(_ suites: [String], _ raw: OpaquePointer) throws(TLSError) {
+    private static func openSSLNames(of suites: [String]) throws(TLSError) -> [String] {
         var names: [String] = []
-        for suite in suites {
+        for suite in suites where !TLSOptions.isRetired(suite) {
             // Go, and therefore etcd, omits the suffix `_SHA256` of some names.
             guard let name = copenssl_suite(suite) ?? copenssl_suite(suite + "_SHA256") else {
                 throw TLSError("unknown cipher suite \(suite)")
             }
-            names.append(String(cString: name))
+            // Those of TLS 1.3 keep their names, and are always on.
+            if case let name = String(cString: name), !name.hasPrefix("TLS_") { names.append(name) }
         }
-        guard copenssl_context_choose(raw, names.joined(separator: ":")) == 1 else { throw .last() }
+        return names
     }
 }

@@ -45,6 +45,11 @@ public struct TLSOptions: Hashable, Sendable {
     /// IANA names; empty for OpenSSL's defaults. TLS 1.3 cipher suites cannot be configured.
     public var cipherSuites: [String] = []
 
+    /// Whether a suite is one that Go knows, and that OpenSSL 3 leaves out.
+    public static func isRetired(_ suite: String) -> Bool {
+        suite.hasPrefix("TLS_") && (suite.hasSuffix("_WITH_3DES_EDE_CBC_SHA") || suite.hasSuffix("_WITH_RC4_128_SHA"))
+    }
+
     /// Whether a client offers HTTP/2 (ALPN). Without it, servers use HTTP/1.
     public var offersHTTP2 = true
 

@@ -49,6 +49,11 @@ public struct BackupFile: Sendable {
     public let detachedKeys: Int
     /// The last entry of etcd's log that the database includes; 0 in files of Holdfast.
     public let consistentIndex: UInt64
+    /// The members that etcd has recorded, each in JSON.
+    public internal(set) var etcdMembers: [[UInt8]] = []
+
+    /// Further ones are not read.
+    static let etcdMembersMax = 128
 
     /// The SHA-256 that identifies ``state``: members that were restored with different options must not form a cluster.
     public var stateDigest: SHA256Digest {

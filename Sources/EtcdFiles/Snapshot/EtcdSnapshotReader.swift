@@ -10,7 +10,7 @@ struct EtcdSnapshotReader {
     private var compacted = Revision.nothingCompacted
     private var lastRevision = Revision.initial
     private var consistentIndex: UInt64 = 0
-    private var hasMembers = false
+    private var members: [[UInt8]] = []
     private var keys = KeyspaceImport(compacted: .nothingCompacted)
     private var leases: [(id: LeaseID, timeToLive: TimeToLive)] = []
     private var isAuthEnabled = false
@@ -51,7 +51,7 @@ struct EtcdSnapshotReader {
         return BackupFile(
             state: state, source: source, revision: revision, clusterID: backup?.header.clusterID, digest: digest,
             statusHash: checksum.value, statusBytes: database.databaseBytes, detachedKeys: detachedKeys,
-            consistentIndex: consistentIndex)
+            consistentIndex: consistentIndex, etcdMembers: members)
     }
 
     private func ownBackup(through revision: Revision) throws(BackupFileError) -> Backup? {
@@ -69,7 +69,7 @@ struct EtcdSnapshotReader {
         _ own: CoordinationState?, at revision: Revision, _ options: BackupFile.Options
     ) throws(BackupFileError) -> (CoordinationState, BackupFile.Source, detachedKeys: Int) {
         // etcd's restore adds the members. So etcd never ran with a file that has none, and our bucket has everything but the keys.
-        if let own, own.revision == revision, !hasMembers {
+        if let own, own.revision == revision, members.isEmpty {
             guard let state = own.withUsersKeys(keys) else { throw .backup(.contradiction) }
             return (state, .holdfast, 0)
         }
@@ -140,7 +140,7 @@ struct EtcdSnapshotReader {
         case .holdfast:
             if own == nil { own = BackupReader() }
             own?.add(Array(value))
-        case .members: hasMembers = true
+        case .members: if members.count < BackupFile.etcdMembersMax { members.append(Array(value)) }
         case .alarm, .auth, .cluster, .membersRemoved, .meta: break
         }
     }

@@ -5,9 +5,10 @@ internal import Protobuf
 ///
 ///     frame:  length (8, little-endian; if its top bit is set, bits 56 to 58 count the padding) · record · padding
 ///     record: type (field 1) · CRC-32C of all data so far (2) · data (3)
-///     entry:  term (field 2) · index (3) · data (4)
+///     entry:  type (field 1) · term (2) · index (3) · data (4)
+///     metadata: member (field 1) · cluster (2)
 ///
-/// The data of entries is not decoded: nothing in the log shows which of them were committed.
+/// The data of ordinary entries is not decoded: nothing in the log shows which of them were committed.
 public struct WALTail: Hashable, Sendable {
     /// The index of the last entry.
     public private(set) var lastIndex: UInt64
@@ -16,7 +17,16 @@ public struct WALTail: Hashable, Sendable {
     /// No entry after this index has data. The empty entry with which a term begins changes no database.
     public private(set) var lastIndexWithData: UInt64
 
+    public private(set) var memberID: UInt64 = 0
+    public private(set) var clusterID: UInt64 = 0
+    /// The members that the entries of the first term add, each in JSON.
+    public private(set) var firstMembers: [[UInt8]] = []
+
+    /// Whether the log has nothing but its members, as `etcdutl snapshot restore` leaves it. The first election begins term 2.
+    public var isFromRestore: Bool { lastTerm == 1 && lastIndex == firstMembers.count }
+
     private enum RecordType: UInt64 {
+        case metadata = 1
         case entry = 2
         /// Continues the checksum of the previous file.
         case checksum = 4
@@ -56,9 +66,18 @@ public struct WALTail: Hashable, Sendable {
         if record.type == RecordType.checksum.rawValue { checksum = CRC32C(continuing: record.checksum) }
         checksum.add(record.data)
         guard checksum.value == record.checksum else { return false }
+        if record.type == RecordType.metadata.rawValue {
+            // Its two numbers have the places of an entry's first two.
+            let metadata = try Entry(decoding: record.data)
+            (memberID, clusterID) = (metadata.type, metadata.term)
+        }
         guard record.type == RecordType.entry.rawValue else { return true }
         let entry = try Entry(decoding: record.data)
         (lastIndex, lastTerm) = (entry.index, entry.term)
+        if entry.term == 1, entry.type == Entry.configuration, firstMembers.count < BackupFile.etcdMembersMax {
+            // So has the context of a change, which describes the member.
+            firstMembers.append((try? Entry(decoding: entry.data))?.data ?? [])
+        }
         // An entry replaces those from its index on.
         lastIndexWithData = entry.data.isEmpty ? min(lastIndexWithData, max(entry.index, 1) - 1) : entry.index
         return true
@@ -88,6 +107,9 @@ public struct WALTail: Hashable, Sendable {
     }
 
     struct Entry: ProtobufMessage {
+        static let configuration: UInt64 = 1
+
+        var type: UInt64 = 0
         var term: UInt64 = 0
         var index: UInt64 = 0
         var data: [UInt8] = []
@@ -95,6 +117,7 @@ public struct WALTail: Hashable, Sendable {
         mutating func merge(from reader: inout ProtobufReader) throws(ProtobufError) {
             while let field = try reader.nextField() {
                 switch field {
+                case 1: try reader.read(into: &type)
                 case 2: try reader.read(into: &term)
                 case 3: try reader.read(into: &index)
                 case 4: try reader.read(into: &data)
@@ -104,6 +127,7 @@ public struct WALTail: Hashable, Sendable {
         }
 
         func encode(to bytes: inout [UInt8]) {
+            bytes.appendField(1, type)
             bytes.appendField(2, term)
             bytes.appendField(3, index)
             bytes.appendField(4, data)

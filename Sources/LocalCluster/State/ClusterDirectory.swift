@@ -31,7 +31,9 @@ public struct ClusterDirectory: ~Copyable {
     /// The size of a member's files in bytes; nil if there are none.
     borrowing func dataBytes(of member: MemberSpec) -> Int? {
         // An unreadable directory must not prevent the rest of the status from being shown.
-        (try? Directory.open(dataPath(of: member)).items())?.reduce(0) { $0 + $1.size }
+        let path = dataPath(of: member)
+        let items = (try? Directory.open("\(path)/member").items()) ?? (try? Directory.open(path).items())
+        return items?.reduce(0) { $0 + $1.size }
     }
 
     /// Prevents other supervisors from using the directory as long as the lock exists.

@@ -14,6 +14,8 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     /// Which requests a connection serves.
     enum Scope {
         case everything
+        /// Everything but gRPC.
+        case http
         /// Only health and metrics.
         case probes
     }
@@ -261,11 +263,11 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
 
     private func begin(_ request: HTTP1Request) {
         // As in etcd, the port for health and metrics does not check the host.
-        if scope == .everything, let rejection = member.settings.hosts.rejection(of: request) {
+        if scope != .probes, let rejection = member.settings.hosts.rejection(of: request) {
             commonFields = []
             return respond(rejection)
         }
-        if scope == .everything, member.settings.servesWebPage,
+        if scope != .probes, member.settings.servesWebPage,
             let route = PageRoute(request.path, member.gateway.routes)
         {
             commonFields = member.pageFields

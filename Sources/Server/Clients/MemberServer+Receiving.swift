@@ -6,7 +6,7 @@ internal import Reactor
 /// Accepts, delays and rejects client connections.
 extension MemberServer {
     /// Gives a new connection its session. A connection without one is closed.
-    func receive(_ connection: Connection) {
+    func receive(_ connection: Connection, _ scope: HTTPSession.Scope = .everything) {
         let decision = abuse.evaluate(connection.peer, now: loop.now)
         guard decision != .rejected else {
             return recordRejected(connection.peer, because: "too many protocol errors from its address")
@@ -15,13 +15,15 @@ extension MemberServer {
             if case .waits = decision { abuse.hasWaited(connection.peer) }
             return recordRejected(connection.peer, because: "too many connections")
         }
-        guard case .waits(let wait) = decision else { return serve(connection) }
-        connection.handler = HeldBackConnection(connection, for: wait, member: self)
+        guard case .waits(let wait) = decision else { return serve(connection, scope) }
+        connection.handler = HeldBackConnection(connection, scope, for: wait, member: self)
     }
 
     /// Serves an admitted connection: on a connection thread, if there are any.
-    func serve(_ connection: Connection) {
-        guard let connectionThreads, let detached = connection.detach() else { return sniff(connection, .everything) }
+    func serve(_ connection: Connection, _ scope: HTTPSession.Scope) {
+        guard scope == .everything, let connectionThreads, let detached = connection.detach() else {
+            return sniff(connection, scope)
+        }
         connectionThreads.serve(detached)
     }
 
@@ -74,7 +76,7 @@ private final class HeldBackConnection: ConnectionHandler {
     private unowned let member: MemberServer
     private var timer: TimerID?
 
-    init(_ connection: Connection, for wait: Duration, member: MemberServer) {
+    init(_ connection: Connection, _ scope: HTTPSession.Scope, for wait: Duration, member: MemberServer) {
         self.member = member
         connection.pauseReading()
         timer = member.loop.schedule(after: wait) { [unowned member] in
@@ -82,7 +84,7 @@ private final class HeldBackConnection: ConnectionHandler {
             guard connection.isOpen else { return }
             member.abuse.hasWaited(connection.peer)
             connection.resumeReading()
-            member.serve(connection)
+            member.serve(connection, scope)
         }
     }
 

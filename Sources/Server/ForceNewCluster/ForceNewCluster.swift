@@ -18,16 +18,12 @@ enum ForceNewCluster {
     /// The marker file: the flag has taken effect.
     static let markName = "force-new-cluster.done"
 
-    /// Call this at every start, before anything else in the directory is read.
+    /// Call this at every start, before the log is read.
     @_optimize(none)
     static func prepare(
         _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(StartError) {
         do throws(SystemError) {
-            if try AtomicDirectorySwap.finish(in: directory) {
-                log.warn(
-                    "completed --force-new-cluster, which the last stop had interrupted")
-            }
             let isMarked = try directory.items().contains { $0.name == markName }
             guard settings.forcesNewCluster else {
                 if isMarked {
@@ -65,7 +61,7 @@ enum ForceNewCluster {
         _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(SnapshotError) {
         let old = try origin(in: directory, settings)
-        let survivingState = try survivingState(old, settings)
+        let survivingState = try survivingState(old, in: directory.path, settings)
         let own = survivingState.configuration.addresses.filter { $0.member == old.member }
         let new = MemberIdentity(
             clusterID: SystemRandom.seed(), member: old.member, way: .forced,
@@ -77,7 +73,7 @@ enum ForceNewCluster {
             throw SnapshotError("the revision \(survivingState.state.revision.number) cannot be raised any further")
         }
         let kept = "before-force-new-cluster-\(String(old.clusterID, radix: 16))"
-        try replace(directory, with: state, as: new, keeping: kept, settings)
+        try RestoredDirectory.commit(state, as: new, in: directory, settings, keeping: kept, mark: markName)
         log.warn(
             "created a new cluster with only this member, as --force-new-cluster says; data that only other members had is not in it. Never start the others with their old directories again: add them as new members.",
             [
@@ -86,8 +82,13 @@ enum ForceNewCluster {
                 "last_term": .unsigned(survivingState.term.number),
                 "old_revision": .integer(survivingState.state.revision.number),
                 "revision": .integer(state.revision.number),
-                "old_files": .text("\(settings.dataDirectory)/\(kept)"),
+                "old_files": .text("\(directory.path)/\(kept)"),
             ])
+        if state.isMigrating {
+            log.warn(
+                "the new cluster keeps its copy, and serves no clients until `holdfast mirror takeover` or the end of `holdfast migrate`"
+            )
+        }
     }
 
     /// The member's identity. The one in its directory has precedence over the flags, whatever `--initial-cluster-state` is.
@@ -116,14 +117,13 @@ enum ForceNewCluster {
     /// Opens the log as every start does.
     @_optimize(none)
     private static func survivingState(
-        _ old: MemberIdentity, _ settings: ServerSettings
+        _ old: MemberIdentity, in path: String, _ settings: ServerSettings
     ) throws(SnapshotError) -> SurvivingState {
-        let path = settings.dataDirectory
         let executor: DiskExecutor
         let options: StorageOptions
         do throws(SystemError) {
             let directory = try Directory.open(path)
-            options = MemberServer.storageOptions(settings, freeBytes: try directory.freeBytes())
+            options = MemberServer.storageOptions(settings, in: path, freeBytes: try directory.freeBytes())
             executor = DiskExecutor(directory)
         } catch {
             throw SnapshotError("\(error)")
@@ -168,33 +168,6 @@ enum ForceNewCluster {
         case .notAMember: "according to its log, this member is not part of the cluster; \(waysBack)"
         case .notUnderstood(let index, let failure):
             "log entry \(index.position): \(failure.message); use the release that wrote it"
-        }
-    }
-
-    /// Creates the new files and replaces the old ones.
-    @_optimize(none)
-    private static func replace(
-        _ directory: borrowing Directory, with state: CoordinationState, as origin: MemberIdentity,
-        keeping kept: String,
-        _ settings: ServerSettings
-    ) throws(SnapshotError) {
-        try SnapshotError.translating { () throws(SystemError) in
-            try AtomicDirectorySwap.removeUnfinished(in: directory)
-        }
-        let new = try SnapshotError.translating { () throws(SystemError) in try AtomicDirectorySwap.begin(in: directory)
-        }
-        do throws(SnapshotError) {
-            try RestoredDirectory.fill(new, with: state, as: origin, settings)
-            try SnapshotError.translating { () throws(SystemError) in
-                let new = try AtomicDirectorySwap.begin(in: directory)
-                try origin.write(in: new)
-                try new.open(markName, .create).flush()
-                try AtomicDirectorySwap.commit(in: directory, keeping: kept)
-            }
-        } catch {
-            // The next start removes what remains.
-            try? AtomicDirectorySwap.removeUnfinished(in: directory)
-            throw error
         }
     }
 }

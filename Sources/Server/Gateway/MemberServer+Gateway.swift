@@ -12,7 +12,7 @@ extension MemberServer {
         // As in etcd, the response to OPTIONS is the same for every path.
         if request.method == "OPTIONS" { return session.respond(HTTP1Response(status: 200)) }
         if request.path == "/metrics" { return serveMetrics(request, of: session) }
-        guard session.scope == .everything, GatewayRoutes.claims(request.path) else {
+        guard session.scope != .probes, GatewayRoutes.claims(request.path) else {
             return serveHealth(request, of: session)
         }
         guard settings.servesGateway, let method = gateway.routes.method(at: request.path) else {

@@ -31,7 +31,9 @@ extension MemberServer {
         }
         host.submit(.read, deadline: loop.now + Self.probeTimeout) { [unowned self] reply in
             switch reply {
-            case .readable where host.node?.state.isMigrating == true:
+            // For Kubernetes, whose services and drains need ready pods also while the cluster is a mirror.
+            case .readable
+            where host.node?.state.isMigrating == true && !request.queryValues("exclude").contains("migration"):
                 facts.linearizableRead = .failed(reason: "no clients are served until `holdfast migrate` has finished")
             case .readable: facts.linearizableRead = .succeeded
             case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)

@@ -1,3 +1,9 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
+internal import Coordination
 internal import Raft
 internal import Replica
 internal import ServerConfiguration
@@ -14,6 +20,10 @@ struct MemberIdentity: Hashable {
         case joining = 2
         /// It continued alone after its cluster was lost. The ID of the new cluster cannot be derived from flags.
         case forced = 3
+        /// It is an initial member of a cluster that was restored. The ID of the cluster also depends on the data.
+        case restored = 4
+        /// Its data and the list of members are from a data directory of etcd.
+        case imported = 5
     }
 
     var clusterID: UInt64
@@ -37,9 +47,21 @@ struct MemberIdentity: Hashable {
         self.configuration = configuration
     }
 
+    /// The ID of a cluster that begins with this state. Members of the cluster that the state is from know each other by another one,
+    /// also if the flags are the same.
+    static func clusterID(from other: UInt64, beginningWith state: CoordinationState) -> UInt64 {
+        #if Mutations
+            if hasMutation(.restoreKeepsClusterID) { return other }
+        #endif
+        var hash = StableHash()
+        hash.add(other)
+        hash.add(state.hash)
+        return max(hash.value, 1)
+    }
+
     var start: ClusterStart {
         switch way {
-        case .bootstrapping, .forced: .newCluster(configuration)
+        case .bootstrapping, .forced, .restored, .imported: .newCluster(configuration)
         case .joining: .existingCluster
         }
     }
@@ -55,6 +77,7 @@ struct MemberIdentity: Hashable {
         case .bootstrapping:
             if isOtherList { return ["--initial-cluster"] }
             return settings.initialCluster.clusterID == clusterID ? [] : ["--initial-cluster-token"]
+        case .restored, .imported: return isOtherList ? ["--initial-cluster"] : []
         case .joining:
             return (isOtherList ? ["--initial-cluster"] : [])
                 + (settings.clusterState == .new ? ["--initial-cluster-state"] : [])

@@ -25,7 +25,7 @@ extension MemberServer {
             throw StartError("--data-dir: \(error)", code: 1)
         }
         guard !DurableLog.isUnused(items.map { FileName($0.name) }) else {
-            return try firstOrigin(in: directory, items, settings, log)
+            return try firstOrigin(in: directory, settings, log)
         }
         let kept: MemberIdentity?
         do throws(StartError) {
@@ -57,13 +57,8 @@ extension MemberServer {
 
     @_optimize(none)
     private static func firstOrigin(
-        in directory: borrowing Directory, _ items: [DirectoryItem], _ settings: ServerSettings, _ log: Logger
+        in directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(StartError) -> MemberIdentity? {
-        guard !items.contains(where: { $0.name == "member" && $0.kind == .directory }) else {
-            throw StartError(
-                "--data-dir: \(directory.path) holds the data of an etcd member (member/), which cannot be opened directly; nothing was changed; convert it with \"holdfast snapshot restore\", or choose another directory and copy the keys with \"holdfast make-mirror\"",
-                code: 1)
-        }
         let bootstrapping = try bootstrapping(settings)
         try PeerURLComparison.check(settings, log)
         guard settings.clusterState == .new else { return nil }
@@ -105,14 +100,15 @@ extension MemberServer {
     @_optimize(none)
     func checkFlags(against node: ReplicaNode) throws(StartError) {
         // The opened log proves that a directory without this file is this member's.
-        if let origin, let directory = try? Directory.open(settings.dataDirectory),
+        if let origin, let directory = try? Directory.open(folder),
             let items = try? directory.items(), !items.contains(where: { $0.name == MemberIdentity.fileName })
         {
             try Self.keep(origin, in: directory)
         }
         // Restored alone on each of three machines, such members would serve as three clusters.
         let isRestored = node.raft.lastTerm.number == 0 && node.raft.lastIndex.position > 0
-        if isRestored, origin?.way == .bootstrapping, node.raft.configuration.addresses.count == 1,
+        if isRestored, origin?.way == .bootstrapping || origin?.way == .restored,
+            node.raft.configuration.addresses.count == 1,
             settings.initialCluster.members.count > 1
         {
             throw StartError(
@@ -159,7 +155,7 @@ extension MemberServer {
     @_optimize(none)
     private func joined(_ origin: MemberIdentity) {
         do throws(SystemError) {
-            try origin.write(in: try Directory.open(settings.dataDirectory))
+            try origin.write(in: try Directory.open(folder))
         } catch {
             return stop(.failed(code: 1, "--data-dir: \(error)"))
         }

@@ -36,6 +36,7 @@ extension MemberServer {
             (UInt64(settings.logVerifyMilliseconds) * 1_000_000 + options.tickNanoseconds - 1)
             / options.tickNanoseconds
         options.membershipRules = .etcd
+        options.membershipRules.learnersMax = settings.learnersMax
         options.finishesUpgrades = settings.finishesUpgrades
         options.pledgesVote = settings.leaderLeaseReads
         // The log takes about an eighth of the memory at most, and as much when a start reads it.
@@ -67,13 +68,13 @@ extension MemberServer {
     ///
     /// Segments are preallocated, so a small disk gets small ones: three of them should take at most half of the free space.
     @_optimize(none)
-    static func storageOptions(_ settings: ServerSettings, freeBytes: Int) -> StorageOptions {
+    static func storageOptions(_ settings: ServerSettings, in folder: String, freeBytes: Int) -> StorageOptions {
         var options = StorageOptions()
         options.entryBytesMax =
             min(settings.requestBytesMax, Int(SettingsLimits.ordinaryRequestBytes)) + requestOverheadBytes
         // Entries that other members accept from their clients must fit as well.
         options.longEntryBytesMax = Int(SettingsLimits.requestBytes.upperBound) + requestOverheadBytes
-        options.keepsIncarnation = StaleDirectoryMarker.incarnation(in: settings.dataDirectory) != nil
+        options.keepsIncarnation = StaleDirectoryMarker.incarnation(in: folder) != nil
         let smallest = 2 * options.entryBytesMax + segmentOverheadBytes
         let affordable = freeBytes / 6
         let segment = max(smallest, min(options.segmentBytes, affordable))

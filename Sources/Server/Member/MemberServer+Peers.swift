@@ -15,17 +15,21 @@ extension MemberServer {
     static let replicaFrame = FrameKind(rawValue: 16)
     /// The ID of the Raft group. This release runs only one.
     static let group: UInt32 = 0
+    private static let restoreAdvice =
+        "; stop the members of the old cluster, and restore all members from the same backup, with the same flags"
 
     @_optimize(none)
     func openPeerPort() throws(StartError) {
         guard let node = host.node else { return }
-        if StaleDirectoryMarker.exists(in: settings.dataDirectory) { markOutdated(node.incarnation) }
+        if StaleDirectoryMarker.exists(in: folder) { markOutdated(node.incarnation) }
         let identity = PeerIdentity(
             cluster: clusterID, member: id, store: node.storeID, incarnation: node.incarnation,
             nonce: node.attributes.incarnation.nonce)
         let linkLog = log.scoped(to: "transport")
+        let isRestored = origin?.way == .restored || origin?.way == .imported
         let links = PeerLinks(identity, on: loop, limits: transportLimits, seed: SystemRandom.seed()) {
-            linkLog.warn("peer connection", ["what": .text($0)])
+            let isOtherStart = isRestored && $0.contains(HandshakeError.wrongCluster.description)
+            linkLog.warn("peer connection", ["what": .text($0 + (isOtherStart ? Self.restoreAdvice : ""))])
         }
         links.handler = self
         links.admission = { [unowned self] peer in
@@ -93,7 +97,7 @@ extension MemberServer {
     /// Records on disk that the other members rejected this directory as an older copy.
     func markOutdated(_ incarnation: UInt64) {
         do throws(SystemError) {
-            try StaleDirectoryMarker.leave(incarnation, in: settings.dataDirectory)
+            try StaleDirectoryMarker.leave(incarnation, in: folder)
         } catch {
             log.error(
                 "cannot mark this data directory as an old copy: do not start it again",
@@ -103,9 +107,9 @@ extension MemberServer {
 
     /// The cluster has recorded this process, so the directory is the member's current one: removes the mark of an older copy.
     func registered() {
-        guard StaleDirectoryMarker.exists(in: settings.dataDirectory) else { return }
+        guard StaleDirectoryMarker.exists(in: folder) else { return }
         do throws(SystemError) {
-            try StaleDirectoryMarker.remove(in: settings.dataDirectory)
+            try StaleDirectoryMarker.remove(in: folder)
             log.info("the cluster accepts this data directory again, after it was rejected as an old copy")
         } catch {
             log.warn(

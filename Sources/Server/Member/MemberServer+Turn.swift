@@ -199,7 +199,7 @@ extension MemberServer {
             log.error("this member was removed from the cluster; stopping")
         case .failed(let failure):
             if case .directoryOutdated = failure, let node = host.node { markOutdated(node.incarnation) }
-            stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
+            stop(MemberExit(failure, member: id, directory: folder))
         case .closed: stop(exitWhenClosed)
         }
     }

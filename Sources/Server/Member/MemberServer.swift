@@ -39,6 +39,8 @@ final class MemberServer {
     var clusterID: UInt64 { origin?.clusterID ?? 0 }
 
     let certificates: Certificates
+    /// The path of the member's files, see ``MemberFolder``.
+    let folder: String
     private let directoryLock: DirectoryLock
     private let freeBytes: Int
     var disk: DiskThreads?
@@ -132,7 +134,8 @@ final class MemberServer {
         host = try ServiceHost(
             settings, loop, self.log, responseBytesMax: limits.sentMessageBytesMax,
             memoryLimit: settings.memoryLimit.bytes(available: resources.memoryBytes))
-        let directory = try Self.openDirectory(settings.dataDirectory)
+        folder = try MemberFolder.path(in: settings.dataDirectory)
+        let directory = try Self.openDirectory(folder)
         freeBytes = (try? directory.freeBytes()) ?? .max
         do throws(DirectoryLock.Failure) {
             directoryLock = try DirectoryLock(directory, name: DiskExecutor.lockName)
@@ -140,8 +143,11 @@ final class MemberServer {
             let hint = if case .inUse = error { "; a directory serves one member at a time" } else { "" }
             throw StartError("--data-dir: \(error)\(hint)", code: 1)
         }
+        try Self.finishReplacement(in: directory, self.log)
+        try EtcdImport.prepare(directory, settings, self.log)
         try ForceNewCluster.prepare(directory, settings, self.log)
         origin = try Self.origin(in: directory, settings, self.log)
+        MemberFolder.protect(folder, in: settings.dataDirectory)
         do throws(SystemError) {
             disk = try DiskThreads(DiskExecutor(directory), on: loop) { [unowned self] completions in
                 if host.node == nil {
@@ -163,6 +169,25 @@ final class MemberServer {
         } catch {
             throw StartError("--data-dir: \(error)", code: 1)
         }
+    }
+
+    @_optimize(none)
+    private static func finishReplacement(in directory: borrowing Directory, _ log: Logger) throws(StartError) {
+        let items: [DirectoryItem]
+        do throws(SystemError) {
+            items = try directory.items()
+            if MemberFolder.hasLog(items) || MemberFolder.hasEtcdFiles(items) {
+                guard try AtomicDirectorySwap.finish(in: directory) else { return }
+                return log.warn(
+                    "completed a restore, an import or --force-new-cluster, which the last stop had interrupted")
+            }
+        } catch {
+            throw StartError("--data-dir: \(error)", code: 1)
+        }
+        guard items.contains(where: { $0.name == AtomicDirectorySwap.making }) else { return }
+        throw StartError(
+            "--data-dir: a restore into \(directory.path) was interrupted; run it again, or delete that folder to start without data",
+            code: 1)
     }
 
     /// etcd allows a message to exceed the maximum request size by this much, for fields of the transport.
@@ -240,7 +265,7 @@ final class MemberServer {
     func startRecovery() {
         guard let origin else { return }
         let identity = Identity(clusterID: clusterID, memberID: id, storeID: SystemRandom.seed())
-        var storage = Self.storageOptions(settings, freeBytes: freeBytes)
+        var storage = Self.storageOptions(settings, in: folder, freeBytes: freeBytes)
         limitChanges.storage(&storage)
         var recovery = ReplicaRecovery(
             member: id, options: replicaOptions,
@@ -282,7 +307,7 @@ final class MemberServer {
                     "disk full: this member starts when there is free space",
                     ["directory": .text(settings.dataDirectory)])
             }
-        case .failed(let failure): stop(MemberExit(failure, member: id, directory: settings.dataDirectory))
+        case .failed(let failure): stop(MemberExit(failure, member: id, directory: folder))
         case .ready(let node, let recovered, let operations):
             recovery = nil
             host.start(node, entries: recovered.entries, clusterID: clusterID)
@@ -358,6 +383,7 @@ final class MemberServer {
                 listeners.append(try listen(file, "--listen-client-urls"))
                 clientURLs.append(file.description)
             }
+            for endpoint in settings.listenHTTPURLs { listeners.append(try listenForHTTP(endpoint)) }
             for endpoint in settings.listenMetricsURLs { listeners.append(try listenForProbes(endpoint)) }
             log.info(
                 "memory limit",
@@ -392,6 +418,15 @@ final class MemberServer {
     }
 
     private func tls(_ endpoint: Endpoint) -> TLSContext? { endpoint.isSecure ? certificates.clients : nil }
+
+    @_optimize(none)
+    private func listenForHTTP(_ endpoint: Endpoint) throws(StartError) -> Listener {
+        let flag = "--listen-client-http-urls"
+        let address = try endpoint.socketAddress(flag)
+        return try MemberServer.listening(at: address, flag) { () throws(SystemError) in
+            try loop.listen(on: address, tls: tls(endpoint)) { [unowned self] in receive($0, .http) }
+        }
+    }
 
     /// Serves health and metrics on a separate port.
     @_optimize(none)

@@ -166,7 +166,7 @@ extension MemberServer {
     private func measureResources() {
         if overviewState.thread == nil { overviewState.thread = try? WorkerThread(name: "resources", for: loop) }
         guard let thread = overviewState.thread, thread.outstanding == 0 else { return }
-        let path = settings.dataDirectory
+        let path = folder
         thread.submit {
             try? Directory.open(path).freeBytes()
         } then: { [unowned self] free in

@@ -1,64 +1,96 @@
 internal import Bytes
-package import Coordination
+internal import Coordination
 internal import LinuxSystem
 internal import MVCC
-package import Raft
+internal import Raft
 internal import Replica
-package import ServerConfiguration
+internal import ServerConfiguration
 internal import Storage
 
-/// Creates a member's data directory atomically: under a temporary name beside its place, and then renames it.
+/// Gives a member the files with which it starts a new cluster from a state.
 package enum RestoredDirectory {
-    /// Rejects a path that exists already, unless it is an empty directory.
+    /// Rejects a data directory that has the data of a member. Other files do not matter.
     @_optimize(none)
     package static func checkIsFree(_ path: String) throws(SnapshotError) {
         do throws(SystemError) {
-            let directory = try Directory.open(path)
-            guard try directory.items().isEmpty else {
-                throw SystemError(.directoryNotEmpty, call: "restore", subject: path)
-            }
+            _ = try Directory.open(path).items()
         } catch {
-            if error.errno == .noSuchFile { return }
-            throw SnapshotError("--data-dir: \(error); nothing was changed")
+            guard error.errno == .noSuchFile else { throw SnapshotError("--data-dir: \(error); nothing was changed") }
         }
+        guard MemberFolder.hasData(in: path) else { return }
+        throw SnapshotError(
+            "--data-dir: \(path) is not empty: it has the data of a member. Move that away; nothing was changed")
     }
 
     @_optimize(none)
-    package static func make(
-        at path: String, with state: CoordinationState, member: MemberID, settings: ServerSettings,
-        limits: MemberLimits = MemberLimits()
+    static func make(
+        with state: CoordinationState, as origin: MemberIdentity, _ settings: ServerSettings, limits: MemberLimits
     ) throws(SnapshotError) {
-        let (parentPath, name) = split(path)
-        guard !name.isEmpty, name != ".", name != ".." else {
-            throw SnapshotError("--data-dir \(path): use the path of a new directory, such as /var/lib/holdfast")
-        }
-        try checkSpace(for: state, in: parentPath)
-        let temporary = "\(name).restoring-\(String(SystemRandom.seed(), radix: 36))"
+        let path = settings.dataDirectory
+        let folder = "\(path)/\(MemberFolder.name)"
+        try checkIsFree(path)
+        try checkSpace(for: state, in: folder)
+        let created = [folder, path].filter { (try? Directory.open($0)) == nil }
         do throws(SnapshotError) {
-            let parent = try SnapshotError.translating { () throws(SystemError) in try Directory.create(parentPath) }
+            let directory = try SnapshotError.translating { () throws(SystemError) in try Directory.create(folder) }
+            let lock: DirectoryLock
+            do { lock = try DirectoryLock(directory, name: DiskExecutor.lockName) } catch {
+                throw SnapshotError("\(error)")
+            }
+            try checkIsFree(path)
             do throws(SnapshotError) {
-                let directory = try SnapshotError.translating { () throws(SystemError) in
-                    try parent.createDirectory(temporary)
-                }
-                let cluster = settings.initialCluster
-                let origin = MemberIdentity(
-                    clusterID: cluster.clusterID, member: member, way: .bootstrapping,
-                    configuration: cluster.configuration)
-                try fill(directory, with: state, as: origin, settings, limits: limits)
-                try SnapshotError.translating { () throws(SystemError) in
-                    // With this file the directory defines the member, whatever the flags of its first start are.
-                    try origin.write(in: try parent.createDirectory(temporary))
-                    try parent.rename(temporary, to: name)
-                    try parent.flush()
-                }
+                try commit(state, as: origin, in: directory, settings, limits: limits)
             } catch {
-                // A directory that cannot be removed has a name that shows what it is.
-                try? remove(temporary, in: parent)
+                if !created.isEmpty { try? directory.remove(DiskExecutor.lockName) }
                 throw error
             }
+            // The member's first start completes this too.
+            _ = try? AtomicDirectorySwap.finish(in: directory)
+            MemberFolder.protect(folder, in: path)
+            _ = consume lock
         } catch {
+            for (parent, name) in created.map(split) { try? Directory.open(parent).removeDirectory(name) }
             throw SnapshotError("--data-dir \(path): \(error.message); nothing was changed")
         }
+    }
+
+    /// Makes the new files the valid ones of a locked folder; ``AtomicDirectorySwap/finish(in:)`` puts them in place. An error changes nothing.
+    ///
+    /// - Parameters:
+    ///   - kept: the name of a directory for the old files.
+    ///   - mark: the name of an empty file that comes with the new ones.
+    @_optimize(none)
+    static func commit(
+        _ state: CoordinationState, as origin: MemberIdentity, in directory: borrowing Directory,
+        _ settings: ServerSettings,
+        keeping kept: String? = nil, mark: String? = nil, limits: MemberLimits = MemberLimits()
+    ) throws(SnapshotError) {
+        do throws(SnapshotError) {
+            let (new, kept) = try SnapshotError.translating { () throws(SystemError) in
+                try AtomicDirectorySwap.removeUnfinished(in: directory)
+                return (try AtomicDirectorySwap.begin(in: directory).path, try unused(kept, in: directory))
+            }
+            try fill(
+                try SnapshotError.translating { () throws(SystemError) in try Directory.open(new) }, with: state,
+                as: origin, settings, limits: limits)
+            try SnapshotError.translating { () throws(SystemError) in
+                let new = try AtomicDirectorySwap.begin(in: directory)
+                // With this file the directory defines the member, whatever the flags of its first start are.
+                try origin.write(in: new)
+                if let mark { try new.open(mark, .create).flush() }
+                try AtomicDirectorySwap.commit(in: directory, keeping: kept)
+            }
+        } catch {
+            // The next attempt removes what remains.
+            try? AtomicDirectorySwap.removeUnfinished(in: directory)
+            throw error
+        }
+    }
+
+    private static func unused(_ name: String?, in directory: borrowing Directory) throws(SystemError) -> String? {
+        guard let name else { return nil }
+        let taken = Set(try directory.items().map(\.name))
+        return ([name] + (0..<taken.count).map { "\(name)-\($0 + 2)" }).first { !taken.contains($0) }
     }
 
     /// Rejects a state whose keys and values alone are more than the disk has free, before anything is created.
@@ -75,11 +107,12 @@ package enum RestoredDirectory {
     }
 
     /// Creates a log in an empty directory that starts with this state.
-    static func fill(
+    private static func fill(
         _ directory: consuming Directory, with state: CoordinationState, as origin: MemberIdentity,
         _ settings: ServerSettings, limits: MemberLimits = MemberLimits()
     ) throws(SnapshotError) {
-        var options = MemberServer.storageOptions(settings, freeBytes: (try? directory.freeBytes()) ?? .max)
+        var options = MemberServer.storageOptions(
+            settings, in: directory.path, freeBytes: (try? directory.freeBytes()) ?? .max)
         limits.storage(&options)
         let identity = Identity(clusterID: origin.clusterID, memberID: origin.member, storeID: SystemRandom.seed())
         let executor = DiskExecutor(directory)
@@ -99,12 +132,6 @@ package enum RestoredDirectory {
                 throw SnapshotError(failure.map { "\($0.call): \(Errno(rawValue: $0.errno))" } ?? "the disk is full")
             }
         }
-    }
-
-    private static func remove(_ name: String, in parent: borrowing Directory) throws(SystemError) {
-        let directory = try parent.createDirectory(name)
-        for item in try directory.items() { try directory.remove(item.name) }
-        try parent.removeDirectory(name)
     }
 
     private static func split(_ path: String) -> (parent: String, name: String) {

@@ -1,4 +1,5 @@
 package import BackupArchive
+internal import Bytes
 package import Coordination
 package import EtcdFiles
 internal import LinuxSystem
@@ -30,8 +31,11 @@ package struct StoredBackup {
     /// Reads the whole file. Error messages begin with its path.
     ///
     /// - Parameter path: a file, a data directory of etcd, or the file `member/snap/db` in one.
+    /// - Parameter logDirectory: etcd's `--wal-dir`, if it had one.
     @_optimize(none)
-    package init(_ path: String, _ options: BackupFile.Options = BackupFile.Options()) throws(SnapshotError) {
+    package init(_ path: String, _ options: BackupFile.Options = BackupFile.Options(), logDirectory: String? = nil)
+        throws(SnapshotError)
+    {
         self.path = path
         let isDirectory = (try? Directory.open(path)) != nil
         let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path
@@ -51,7 +55,7 @@ package struct StoredBackup {
                 "\(filePath): an etcd that is running uses it. Stop that member, or restore a file from `holdfast snapshot save`"
             )
         }
-        let logPath = String(filePath.dropLast("snap/db".count)) + "wal"
+        let logPath = logDirectory ?? String(filePath.dropLast("snap/db".count)) + "wal"
         let hasLog = filePath.hasSuffix("snap/db") && (try? Directory.open(logPath)) != nil
         var reading = options
         if hasLog, options.hash == .required { reading.hash = .verifiedIfPresent }
@@ -92,30 +96,32 @@ package struct StoredBackup {
     )
         throws(SnapshotError) -> CoordinationState
     {
-        // Members of the old and the new cluster recognize each other only by the cluster ID.
-        guard contents.clusterID != settings.initialCluster.clusterID else {
-            throw SnapshotError(
-                "--initial-cluster and --initial-cluster-token are the same as in the cluster that was backed up; use another --initial-cluster-token"
-            )
-        }
-        let state: CoordinationState
-        do throws(CoordinationState.RestoreError) {
-            switch continuation {
-            case .sameRevision: state = try contents.state.restoredAtSameRevision(from: contents.stateDigest)
-            case .newHistory(let raise, let keepsLeases):
-                state = try contents.state.restored(
-                    from: contents.stateDigest, raisedBy: raise, keepingLeases: keepsLeases)
-            }
-        } catch {
-            throw SnapshotError("\(path): its revision cannot be raised by that much")
-        }
+        let (state, cluster) = (try state(continuation, digest: contents.stateDigest), settings.initialCluster)
+        let origin = MemberIdentity(
+            clusterID: Self.clusterID(of: cluster, restoredTo: state), member: member, way: .restored,
+            configuration: cluster.configuration)
         do throws(SnapshotError) {
-            try RestoredDirectory.make(
-                at: settings.dataDirectory, with: state, member: member, settings: settings, limits: limits)
+            try RestoredDirectory.make(with: state, as: origin, settings, limits: limits)
         } catch {
             throw SnapshotError("\(path) cannot be restored: \(error.message)")
         }
         return state
+    }
+
+    package static func clusterID(of cluster: InitialCluster, restoredTo state: CoordinationState) -> UInt64 {
+        MemberIdentity.clusterID(from: cluster.clusterID, beginningWith: state)
+    }
+
+    func state(_ continuation: Continuation, digest: SHA256Digest) throws(SnapshotError) -> CoordinationState {
+        do throws(CoordinationState.RestoreError) {
+            switch continuation {
+            case .sameRevision: return try contents.state.restoredAtSameRevision(from: digest)
+            case .newHistory(let raise, let keepsLeases):
+                return try contents.state.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases)
+            }
+        } catch {
+            throw SnapshotError("\(path): its revision cannot be raised by that much")
+        }
     }
 
     /// etcd writes its database up to 100 ms after it has acknowledged a write.
@@ -123,7 +129,7 @@ package struct StoredBackup {
 
     private static let remedy =
         "Start etcd on a copy of the data directory with --force-new-cluster, save a snapshot and restore that. "
-        + "--skip-hash-check accepts the database as it is"
+        + "`holdfast snapshot restore` with --skip-hash-check accepts the database as it is"
 
     private static func readLog(in path: String) throws(SnapshotError) -> WALTail? {
         let items = try SnapshotError.translating { () throws(SystemError) in try Directory.open(path).items() }

@@ -239,7 +239,7 @@ final class ScheduledBackups {
     }
 
     private func space(for state: CoordinationState) -> SpaceGuard {
-        SpaceGuard(dataDirectory: member.settings.dataDirectory, storeBytes: member.host.quota.bytes(of: state.view))
+        SpaceGuard(dataDirectory: member.folder, storeBytes: member.host.quota.bytes(of: state.view))
     }
 
     private func submit<Output: Sendable>(

@@ -20,12 +20,16 @@ struct RestoreReport {
         let leases =
             options.keepsLeases(of: stored.contents.source)
             ? "leases start with their full TTL (\(restored.leases.count) of them)" : "leases have expired"
-        return "\(revisions); \(leases); request IDs that were used after the backup may be used again"
+        let sequences = options.keepsRevisions ? "" : "sequences and the offsets of topics jump too; "
+        let authentication = "authentication is \(restored.auth.isEnabled ? "enabled" : "not enabled")"
+        return
+            "\(revisions); \(sequences)\(leases); \(authentication); request IDs that were used after the backup may be used again"
     }
 
     /// Further lines, about things that the operator has to check.
     var notes: [String] {
         var notes: [String] = []
+        if options.ignoresLogDirectory { notes.append("--wal-dir has no effect: the log is in --data-dir") }
         if let point = stored.point {
             notes.append(
                 "rebuilt from \(point.backup) and \(point.entries) log entries; the hashes of the state match the member's"

@@ -13,10 +13,10 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     private enum Flags {
         static let name = Flag("name", .text("NAME"), "name of the member, as for serve")
         static let directory = Flag(
-            "data-dir", .text("DIRECTORY"), "the directory to create; it may exist if it is empty")
+            "data-dir", .text("DIRECTORY"), "the member's directory; it may exist if it has no member's data")
         static let cluster = Flag("initial-cluster", .text("NAME=URL,…"), "all members of the new cluster")
         static let token = Flag(
-            "initial-cluster-token", .text("TOKEN"), "must differ from the token of the cluster that was backed up")
+            "initial-cluster-token", .text("TOKEN"), "as for serve; it may be that of the old cluster")
         static let peerURLs = Flag(
             "initial-advertise-peer-urls", .text("URL,…"), "this member's URLs in --initial-cluster")
         static let isSingle = Flag("single-member", "replaces --initial-cluster for a cluster of one member")
@@ -44,7 +44,9 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         static let marksCompacted = Flag(
             "mark-compacted", "no effect: raising revisions always compacts the older ones")
         static let mapSize = Flag("initial-memory-map-size", .text("N"), "no effect: there is no memory map")
-        static let logDirectory = Flag("wal-dir", .text("DIRECTORY"), "not supported: the log is always in --data-dir")
+        static let logDirectory = Flag("wal-dir", .text("DIRECTORY"), "no effect: the log is always in --data-dir")
+        static let allowsNoAuthentication = Flag(
+            "allow-no-auth", "restore a moment from before authentication was enabled")
 
         /// The flags of `serve` that identify the member and its directory.
         static let ofServe = [name, directory, cluster, token, peerURLs]
@@ -53,7 +55,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     static let flags: [any FlagDescription] =
         Flags.ofServe + [
             Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions, Flags.expiresLeases,
-            Flags.keepsRegistries, Flags.skipsHash, Flags.marksCompacted, Flags.mapSize, Flags.logDirectory,
+            Flags.keepsRegistries, Flags.allowsNoAuthentication, Flags.skipsHash, Flags.marksCompacted, Flags.mapSize,
+            Flags.logDirectory,
         ]
 
     static func entry(hasEtcdDefaults: Bool) -> CommandEntry {
@@ -65,12 +68,12 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
 
                 Revisions go on from the microseconds since 1970, so that none is used twice, and older ones are compacted.
                 Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
-                Request IDs that were used after the backup may be used again.
+                Sequences and the offsets of topics jump too. Request IDs that were used after the backup may be used again.
                 """,
             flags: flags,
             examples: [
                 .init(
-                    "snapshot restore backup.db --name m1 --single-member --initial-cluster-token second",
+                    "snapshot restore backup.db --name m1 --single-member",
                     "restore a cluster of one member")
             ]
         ) { given throws(UsageError) in try Self(given, hasEtcdDefaults: hasEtcdDefaults) }
@@ -83,6 +86,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     let raise: Int64
     let checksHash: Bool
     let keepsRevisions: Bool
+    let ignoresLogDirectory: Bool
+    private let allowsNoAuthentication: Bool
     private let keepsRegistries: Bool
     private let expiresLeases: Bool
     /// The moment to restore, if `file` is a directory of scheduled backups.
@@ -90,9 +95,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
 
     private init(_ given: GivenArguments, hasEtcdDefaults: Bool) throws(UsageError) {
         file = try SnapshotPath.read(given)
-        guard !given.contains(Flags.logDirectory) else {
-            throw given.problem("--wal-dir is not supported: the log is always in --data-dir. Remove the flag.")
-        }
+        ignoresLogDirectory = given.contains(Flags.logDirectory)
+        allowsNoAuthentication = try given.has(Flags.allowsNoAuthentication)
         // Without this check, the command could create three clusters with the same ID if it runs on three machines.
         let hasCluster = given.contains(Flags.cluster)
         guard try hasCluster != (given.has(Flags.isSingle) || (hasEtcdDefaults && !hasCluster)) else {
@@ -145,6 +149,13 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let reading = BackupFile.Options(
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
         let stored = if let target { try StoredBackup(file, at: target) } else { try StoredBackup(file, reading) }
+        if target != nil, !allowsNoAuthentication, !stored.contents.state.auth.isEnabled,
+            RecoveryPoint.isAuthenticatingAtEnd(of: file)
+        {
+            throw SnapshotError(
+                "authentication was enabled after this moment, so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
+            )
+        }
         let continuation: StoredBackup.Continuation =
             keepsRevisions
             ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
@@ -152,7 +163,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let report = RestoreReport(stored: stored, restored: state, options: self)
         return """
             restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \
-            \(String(settings.initialCluster.clusterID, radix: 16)) into \(settings.dataDirectory): \(report.summary)
+            \(String(StoredBackup.clusterID(of: settings.initialCluster, restoredTo: state), radix: 16)) into \(settings.dataDirectory): \(report.summary)
 
             """ + report.notes.map { "note: \($0)\n" }.joined()
     }

@@ -31,6 +31,11 @@ enum CommandLineFlags {
             }
             if name == "help" || name == "h" { return .usage }
             if name == "version" { return .version }
+            if FlagTable.retired.contains(name) {
+                let rule = FlagRule(name, .text, meaningless: "etcd ignores it too")
+                given.append(GivenFlag(rule: rule, value: value ?? "", subject: "--\(name)"))
+                continue
+            }
             guard let rule = FlagTable.rule(named: name) else {
                 return .rejected(SettingsError(flagSubject(name), unknown(name)))
             }

@@ -17,7 +17,9 @@ struct FlagRule: Hashable, Sendable {
         case supported(SupportedFlag)
         /// Any well-formed value is accepted. A log line explains why it has no effect.
         case withoutMeaning(String)
-        /// Only values that describe what the member does anyway are accepted, without a log line. Others are rejected.
+        /// These values describe what the member does anyway. Others are accepted with a warning that they have no effect.
+        case fixed([String], String)
+        /// The same, but others are rejected, because ignoring them would be less safe than what was asked for.
         case only([String], String)
     }
 
@@ -48,6 +50,12 @@ struct FlagRule: Hashable, Sendable {
         self.name = name
         self.shape = shape
         treatment = .only(values, reason)
+    }
+
+    init(_ name: String, _ shape: Shape, always values: String..., because reason: String) {
+        self.name = name
+        self.shape = shape
+        treatment = .fixed(values, reason)
     }
 
     /// The name of the setting: the same for the older and the newer name of a flag.

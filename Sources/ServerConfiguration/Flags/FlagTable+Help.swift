@@ -18,6 +18,9 @@ extension FlagTable {
             .init(
                 .dataDirectory, "DIR", "directory for the Raft log and snapshots",
                 default: .text("NAME\(dialect.directorySuffix)")),
+            .init(
+                .etcdLogDirectory, "DIR",
+                "where an import finds the log of etcd; this member's log is always in --data-dir"),
             .init(.configFile, "FILE", "YAML or JSON file with all settings; flags and variables are then ignored"),
             .init(
                 .snapshotCount, "N", "minimum number of applied entries between two snapshots, 1 or more",
@@ -99,6 +102,9 @@ extension FlagTable {
             "host names allowed in the Host field of HTTP/1.1 requests, separated by commas, or *",
             default: .value("*")),
         .init(
+            .listenHTTPURLs, "URLS", "additional URLs to listen on that serve everything but gRPC",
+            default: .text("none")),
+        .init(
             .listenMetricsURLs, "URLS", "additional URLs to listen on that serve only /health and /metrics",
             default: .text("none")),
     ]
@@ -118,6 +124,8 @@ extension FlagTable {
             .discoveryDomain, "DOMAIN",
             "find all members by the SRV records _etcd-server-ssl._tcp.DOMAIN (https) and _etcd-server._tcp.DOMAIN (http), instead of --initial-cluster"
         ),
+        .init(.discoveryURL, "URL", "not supported: rejected at a first start, and ignored later"),
+        .init(.discoveryEndpoints, "LIST", "the same"),
         .init(.discoveryService, "NAME", "ask for _etcd-server-ssl-NAME and _etcd-server-NAME instead"),
         .init(
             .initialClusterToken, "TEXT", "distinguishes clusters that use the same URLs",
@@ -125,6 +133,7 @@ extension FlagTable {
         .init(
             .forceNewCluster, "",
             "start a new cluster with only this member and its data; only if the other members are lost permanently"),
+        .init(.learnersMax, "N", "maximum number of learners; the leader's value counts", default: .value("1")),
         .init(
             .heartbeatInterval, "MS",
             "milliseconds between two heartbeats of the leader, \(range(SettingsLimits.heartbeatMilliseconds))",
@@ -187,7 +196,7 @@ extension FlagTable {
     private static let users: [FlagDescription] = [
         .init(
             .authToken, "KIND",
-            "kind of login tokens: simple, or jwt,sign-method=METHOD,priv-key=FILE,ttl=TIME; METHOD, such as RS256, is HS, RS, PS or ES with 256, 384 or 512",
+            "kind of login tokens: simple, or jwt,sign-method=METHOD,priv-key=FILE,ttl=TIME; METHOD, such as RS256, is HS, RS, PS or ES with 256, 384 or 512, or EdDSA",
             default: .value("simple")),
         .init(
             .authTokenTTL, "SECONDS",
@@ -201,7 +210,9 @@ extension FlagTable {
 
     private static let log: [FlagDescription] = [
         .init(.logLevel, "LEVEL", "debug, info, warn or error", default: .value("info")),
-        .init(.logFormat, "FORMAT", "text or json, on standard error", default: .value("text")),
+        .init(.logFormat, "FORMAT", "text or json", default: .value("text")),
+        .init(.debug, "", "the same as --log-level debug"),
+        .init(.logOutputs, "LIST", "stderr, stdout, or files to append to", default: .value("stderr")),
     ]
 
     private static func times(_ milliseconds: ClosedRange<Int64>) -> String {

@@ -2,14 +2,21 @@ internal import Arguments
 
 /// All flags that a member knows: its own, and those of etcd 3.4 to 3.6, so that none of these is ignored silently.
 ///
-/// A flag that is not in the table is rejected. A flag in the table has an effect,
-/// or is accepted with a log line that explains why it has none, or is accepted only with values that describe what the member does anyway.
+/// A flag that is not in the table is rejected. A flag in the table has an effect, or is accepted with a log line that explains why it has none.
+/// It is rejected only if ignoring it would be less safe or less durable than what it asks for.
 enum FlagTable {
     static let rules: [FlagRule] = supported + storage + network + cluster + security + operation + experimental
 
     private static let rulesByName = Dictionary(rules.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
 
     static func rule(named name: String) -> FlagRule? { rulesByName[name] }
+
+    /// Flags of etcd's first releases, which it still accepts on the command line, with or without a value.
+    static let retired: Set = [
+        "cluster-active-size", "cluster-remove-delay", "cluster-sync-interval", "config", "force", "max-result-buffer",
+        "max-retry-attempts", "peer-heartbeat-interval", "peer-election-timeout", "retry-interval", "snapshot", "v",
+        "vv",
+    ]
 
     static let supported: [FlagRule] = [
         FlagRule(.configFile),
@@ -56,6 +63,10 @@ enum FlagTable {
         FlagRule(.bcryptCost, .integer),
         FlagRule(.logLevel),
         FlagRule(.logFormat),
+        FlagRule(.logOutputs),
+        FlagRule("log-output", .text, sameAs: .logOutputs),
+        FlagRule(.debug, .boolean),
+        FlagRule(.listenHTTPURLs),
     ]
 
     /// The names most similar to `name`: at most three, with the smallest edit distance, which is limited to a third of the name's length.
@@ -114,18 +125,16 @@ extension FlagTable {
 }
 
 extension FlagTable {
-    private static let samePort = "HTTP and gRPC share the ports of --listen-client-urls"
     private static let fixedKeepAlive = "the keepalive times of connections are fixed"
 
     /// Listeners, connections and protocols.
     static let network: [FlagRule] = [
-        FlagRule("listen-client-http-urls", .text, only: "", because: samePort),
         FlagRule(
             "grpc-keepalive-min-time", .duration,
             meaningless: "pings share one limit with the other control frames of a connection"),
-        FlagRule("grpc-keepalive-interval", .duration, only: "2h", because: fixedKeepAlive),
-        FlagRule("grpc-keepalive-timeout", .duration, only: "20s", because: fixedKeepAlive),
-        FlagRule("socket-reuse-port", .boolean, only: "false", because: "a port that is in use is never shared"),
+        FlagRule("grpc-keepalive-interval", .duration, always: "2h", because: fixedKeepAlive),
+        FlagRule("grpc-keepalive-timeout", .duration, always: "20s", because: fixedKeepAlive),
+        FlagRule("socket-reuse-port", .boolean, always: "false", because: "a port that is in use is never shared"),
         FlagRule(
             "socket-reuse-address", .boolean,
             meaningless: "listeners always reuse an address whose old connections are in TIME_WAIT"),
@@ -133,8 +142,8 @@ extension FlagTable {
             "raft-read-timeout", .duration, meaningless: "connections between members have fixed timeouts"),
         FlagRule(
             "raft-write-timeout", .duration, meaningless: "connections between members have fixed timeouts"),
-        FlagRule("enable-v2", .boolean, only: "false", because: "there is no v2 API"),
-        FlagRule("experimental-enable-v2v3", .text, only: "", because: "there is no v2 API"),
+        FlagRule("enable-v2", .boolean, always: "false", because: "there is no v2 API"),
+        FlagRule("experimental-enable-v2v3", .text, always: "", because: "there is no v2 API"),
         FlagRule("v2-deprecation", .text, meaningless: "there is no v2 store"),
     ]
 }
@@ -148,7 +157,7 @@ extension FlagTable {
 
     /// Disk, log and old revisions.
     static let storage: [FlagRule] = [
-        FlagRule("wal-dir", .text, only: "", because: "the log is always in --data-dir"),
+        FlagRule(.etcdLogDirectory),
         FlagRule("max-snapshots", .integer, meaningless: ownTidying),
         FlagRule("max-wals", .integer, meaningless: ownTidying),
         FlagRule("snapshot-catchup-entries", .integer, meaningless: retainedBySize),
@@ -165,27 +174,25 @@ extension FlagTable {
         FlagRule("experimental-compaction-batch-limit", .integer, meaningless: noBatches),
         FlagRule("compaction-sleep-interval", .duration, meaningless: noBatches),
         FlagRule("experimental-compaction-sleep-interval", .duration, meaningless: noBatches),
-        FlagRule("memory-mlock", .boolean, only: "false", because: "memory is not locked"),
-        FlagRule("experimental-memory-mlock", .boolean, only: "false", because: "memory is not locked"),
+        FlagRule("memory-mlock", .boolean, always: "false", because: "memory is not locked"),
+        FlagRule("experimental-memory-mlock", .boolean, always: "false", because: "memory is not locked"),
         FlagRule(
-            "unsafe-no-fsync", .boolean, only: "false",
+            "unsafe-no-fsync", .boolean, always: "false",
             because: "every write is durable on a majority before it is acknowledged"),
     ]
 }
 
 extension FlagTable {
-    private static let oneLog = "the log goes to standard error, in the format of --log-format"
-    private static let noRotation = "log rotation is left to the program that reads standard error"
+    private static let oneLog = "there is one kind of log, in the format of --log-format"
+    private static let noRotation = "log files are not rotated; use logrotate with copytruncate"
     private static let noTracing = "there is no distributed tracing"
     private static let noSlowWarning = "slow requests are not logged; /metrics has their durations"
 
     /// Logging, metrics, tracing and profiling.
     static let operation: [FlagRule] = [
         FlagRule("logger", .text, meaningless: oneLog),
-        FlagRule("log-outputs", .text, only: "default", "stderr", because: oneLog),
-        FlagRule("log-package-levels", .text, only: "", because: "one level applies to everything; use --log-level"),
-        FlagRule("debug", .boolean, only: "false", because: "use --log-level=debug"),
-        FlagRule("enable-log-rotation", .boolean, only: "false", because: noRotation),
+        FlagRule("log-package-levels", .text, always: "", because: "one level applies to everything; use --log-level"),
+        FlagRule("enable-log-rotation", .boolean, always: "false", because: noRotation),
         FlagRule("log-rotation-config-json", .text, meaningless: noRotation),
         FlagRule("disable-log-sampling", .boolean, meaningless: "every line is logged"),
         FlagRule("metrics", .text, meaningless: "all metrics are always served"),
@@ -194,8 +201,8 @@ extension FlagTable {
         FlagRule("experimental-warning-apply-duration", .duration, meaningless: noSlowWarning),
         FlagRule("warning-unary-request-duration", .duration, meaningless: noSlowWarning),
         FlagRule("experimental-warning-unary-request-duration", .duration, meaningless: noSlowWarning),
-        FlagRule("enable-distributed-tracing", .boolean, only: "false", because: noTracing),
-        FlagRule("experimental-enable-distributed-tracing", .boolean, only: "false", because: noTracing),
+        FlagRule("enable-distributed-tracing", .boolean, always: "false", because: noTracing),
+        FlagRule("experimental-enable-distributed-tracing", .boolean, always: "false", because: noTracing),
         FlagRule("distributed-tracing-address", .text, meaningless: noTracing),
         FlagRule("experimental-distributed-tracing-address", .text, meaningless: noTracing),
         FlagRule("distributed-tracing-service-name", .text, meaningless: noTracing),

@@ -32,6 +32,24 @@ struct FlagValues {
         return Int(value)
     }
 
+    /// The same for a flag of which etcd accepts any value: 0 and less select `fallback`, and the nearest limit replaces a value beyond the range.
+    func integer(
+        _ flag: SupportedFlag, near range: ClosedRange<Int64>, else fallback: Int, _ notes: inout [SettingsNote]
+    ) -> Int {
+        guard let given = given[flag] else { return fallback }
+        let nanoseconds = given.rule.shape == .duration ? DurationText.nanoseconds(given.value) : nil
+        guard let value = nanoseconds.map({ $0 > 0 ? max($0 / 1_000_000, 1) : 0 }) ?? given.rule.integer(given.value),
+            value > 0
+        else { return fallback }
+        let used = min(max(value, range.lowerBound), range.upperBound)
+        if used != value {
+            notes.append(
+                SettingsNote(
+                    .warning, "\(given.subject) is beyond its limit: using \(used)\(nanoseconds == nil ? "" : "ms")"))
+        }
+        return Int(used)
+    }
+
     /// The flag's duration in milliseconds, rounded down, or `fallback` when it was not given.
     func milliseconds(
         _ flag: SupportedFlag, in range: ClosedRange<Int64>, else fallback: Int
@@ -64,6 +82,7 @@ struct FlagValues {
                     rest.append(item)
                     continue
                 }
+                guard !files.contains(file) else { continue }
                 guard !files.contains(where: { $0.path == file.path }) else {
                     throw Endpoint.Malformed(reason: "\(file) is listed twice")
                 }
@@ -90,10 +109,7 @@ struct FlagValues {
             } catch {
                 throw SettingsError(subject(flag), error.reason)
             }
-            guard !endpoints.contains(endpoint) else {
-                throw SettingsError(subject(flag), "\(endpoint) is listed twice")
-            }
-            endpoints.append(endpoint)
+            if !endpoints.contains(endpoint) { endpoints.append(endpoint) }
             guard endpoints.count <= SettingsLimits.urlsPerListMax else {
                 throw SettingsError(subject(flag), "at most \(SettingsLimits.urlsPerListMax) URLs are allowed")
             }

@@ -35,7 +35,11 @@ public struct GivenFlag: Hashable, Sendable {
         try checkShape()
         switch rule.treatment {
         case .supported(let supported):
-            values.set(supported, self)
+            // As in etcd, an empty text selects the default.
+            if !value.isEmpty || supported.hasEmptyValue { values.set(supported, self) }
+        case .fixed(let usual, let reason):
+            guard !usual.contains(where: { rule.areEqual($0, value) }) else { return }
+            notes.append(SettingsNote(.warning, "\(subject) has no effect: \(reason)"))
         case .withoutMeaning(let reason):
             notes.append(SettingsNote(.information, "\(subject) is ignored: \(reason)"))
         case .only(let allowed, let reason):

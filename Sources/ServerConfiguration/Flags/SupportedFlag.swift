@@ -65,4 +65,17 @@ enum SupportedFlag: String, CaseIterable {
     case bcryptCost = "bcrypt-cost"
     case logLevel = "log-level"
     case logFormat = "log-format"
+    case logOutputs = "log-outputs"
+    case debug = "debug"
+    case listenHTTPURLs = "listen-client-http-urls"
+    case learnersMax = "max-learners"
+    case etcdLogDirectory = "wal-dir"
+    case discoveryURL = "discovery"
+    case discoveryEndpoints = "discovery-endpoints"
+
+    /// Whether an empty text does not select the default: it has a meaning, or the default would be less safe than what was meant.
+    var hasEmptyValue: Bool {
+        [.crossOrigins, .hostWhitelist, .initialCluster, .backupDirectory, .backupCommand].contains(self)
+    }
+
 }

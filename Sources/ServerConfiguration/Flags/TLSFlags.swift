@@ -84,8 +84,8 @@ struct TLSFlags {
         _ values: FlagValues, for listening: [Endpoint], advertised: [Endpoint], in dataDirectory: String,
         _ options: inout TLSOptions, _ notes: inout [SettingsNote]
     ) throws(SettingsError) {
-        let years = try values.integer(.selfSignedValidity, in: 1...100, unit: " years", else: 1)
         guard isTrue(selfSigned, values) else { return }
+        let years = values.integer(.selfSignedValidity, near: 1...100, else: 1, &notes)
         guard options.certificateFile == nil, options.keyFile == nil else {
             notes.append(
                 SettingsNote(

@@ -19,5 +19,10 @@ enum Format {
 
 extension DurableLog {
     /// The newest version of a data directory that this release opens.
-    public static let newestDirectoryVersion = Format.longRecordsVersion
+    public static let newestDirectoryVersion: UInt32 = 4
+
+    /// The identity file of a data directory of version 4, whose log is in a folder below it. Earlier releases stop at its version.
+    public static let pointerFile = (
+        name: FileName.identity.rawValue, bytes: IdentityFile.versionOnly(newestDirectoryVersion)
+    )
 }

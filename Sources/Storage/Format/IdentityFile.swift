@@ -38,6 +38,14 @@ struct IdentityFile: Equatable, Sendable {
         return bytes
     }
 
+    static func versionOnly(_ version: UInt32) -> [UInt8] {
+        var bytes = magic
+        bytes.appendBigEndian(version)
+        bytes.appendBigEndian(UInt32(bytes.count + 8))
+        bytes.appendBigEndian(CRC32C.of(bytes))
+        return bytes
+    }
+
     /// Magic, version, length and the checksum in the last four bytes have the same positions in every version,
     /// so that a newer format can be distinguished from a damaged file.
     init(_ bytes: [UInt8]) throws(Failure) {

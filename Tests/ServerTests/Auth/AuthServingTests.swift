@@ -409,7 +409,7 @@ import TimeTestKit
             #expect(tokens.allSatisfy { $0.utf8.count == CallToken.letterCount })
             let secrets = tokens + ["the root's password", "the user's password", "a wrong password"]
             var bytes = 0
-            let folder = try Directory.open(directory)
+            let folder = try Directory.open("\(directory)/member")
             for item in try folder.items() where item.kind == .file {
                 let content = try folder.open(item.name, .read).readAll(bytesMax: 1 << 30)
                 bytes += content.count

@@ -118,11 +118,9 @@ import TimeTestKit
                 let bytes = try pieces.flatMap { try SnapshotResponse(decoding: $0, limits: .response).blob }
                 try File.open(file, .create).write(bytes, at: 0)
             }
-            let backup = try StoredBackup(file).contents
             let settings = ServedMember.settings("\(directory)/new", token: "another")
-            let state = try backup.state.restored(from: backup.digest, raisedBy: 0)
-            try RestoredDirectory.make(
-                at: settings.dataDirectory, with: state, member: try #require(settings.memberID), settings: settings)
+            try StoredBackup(file).restore(
+                .newHistory(raisedBy: 0, keepsLeases: false), as: try #require(settings.memberID), settings)
             // The restored member can be stopped and started like any other.
             for _ in 0..<2 {
                 let member = try ServedMember(in: settings.dataDirectory, token: "another")
@@ -131,7 +129,7 @@ import TimeTestKit
                     RangeRequest(key: Array("key".utf8), rangeEnd: Array("kez".utf8)), timeout: Self.timeLimit)
                 #expect(response.count == 10)
                 #expect((response.header?.revision ?? 0) >= revision + 1 << 40)
-                #expect(response.header?.clusterID == settings.initialCluster.clusterID)
+                #expect(response.header?.clusterID != settings.initialCluster.clusterID)
                 let leased = try client.range(RangeRequest(key: Array("leased".utf8)), timeout: Self.timeLimit)
                 #expect(leased.count == 0)
                 let incarnation: LeaseTimeToLiveResponse = try client.call(
@@ -142,8 +140,7 @@ import TimeTestKit
             }
             #expect(throws: SnapshotError.self) { try RestoredDirectory.checkIsFree(settings.dataDirectory) }
             #expect(throws: SnapshotError.self) {
-                try RestoredDirectory.make(
-                    at: settings.dataDirectory, with: state, member: MemberID(1), settings: settings)
+                try StoredBackup(file).restore(.sameRevision, as: MemberID(1), settings)
             }
             #expect(try Directory.open(directory).items().map(\.name) == ["backup", "new"])
         }

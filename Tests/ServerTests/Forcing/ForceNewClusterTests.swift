@@ -79,7 +79,7 @@ import TimeTestKit
             try cluster.start(0, among: [0])
             for key in 0..<20 { _ = try put("k\(key)", at: 0, cluster) }
             try cluster.stop(0)
-            let path = cluster.settings(0, among: [0]).dataDirectory
+            let path = cluster.settings(0, among: [0]).dataDirectory + "/member"
             let file = try Directory.open(path).open("wal-0000000000000001", .readWrite)
             // The batches of the first writes are separate sectors near the start of the file.
             let sector = try file.read(512, at: 4_096)
@@ -88,7 +88,7 @@ import TimeTestKit
             let damaged = #expect(throws: StartError.self) { try cluster.start(0, among: [0], forcing: true) }
             #expect(damaged?.message.contains("no new cluster was created") == true)
             #expect(damaged?.message.contains("snapshot restore") == true, "\(String(describing: damaged))")
-            #expect(try !Directory.open(path).items().contains { $0.name.contains("force-new-cluster") })
+            #expect(try !Directory.open(path).items().contains { $0.kind == .directory })
         }
     }
 }

@@ -54,7 +54,7 @@ import TimeTestKit
             try cluster.start(0, among: [0])
             try write(cluster)
             try cluster.stop(0)
-            let directory = try Directory.open(cluster.settings(0, among: [0]).dataDirectory)
+            let directory = try Directory.open(cluster.settings(0, among: [0]).dataDirectory + "/member")
             try directory.remove("origin")
             let rejection = #expect(throws: StartError.self) { try cluster.start(0, among: [0, 1]) }
             #expect(rejection?.message.contains("belongs to member") == true, "\(String(describing: rejection))")
@@ -62,6 +62,38 @@ import TimeTestKit
             try cluster.stop(0)
             try cluster.start(0, among: [0, 1])
             #expect(try isKept(cluster))
+        }
+    }
+
+    @Test("files that an earlier release put into the directory itself stay there, and exclude a folder member")
+    func earlierLayout() throws {
+        try ServedCluster.with(places: 1) { cluster in
+            try cluster.start(0, among: [0])
+            try write(cluster)
+            try cluster.stop(0)
+            let directory = try Directory.open(cluster.settings(0, among: [0]).dataDirectory)
+            #expect(try directory.items().map(\.name) == ["identity", "member"])
+            for item in try directory.createDirectory("member").items() {
+                try directory.rename("member/\(item.name)", to: item.name)
+            }
+            let rejection = #expect(throws: StartError.self) { try cluster.start(0, among: [0]) }
+            #expect(rejection?.message.contains("and also member/") == true)
+            try directory.removeDirectory("member")
+            try cluster.start(0, among: [0])
+            #expect(try isKept(cluster))
+            #expect(try !directory.items().contains { $0.name == "member" })
+        }
+    }
+
+    @Test("a member does not start without data where a restore was interrupted")
+    func interruptedRestore() throws {
+        try ServedCluster.with(places: 1) { cluster in
+            _ = try Directory.create(
+                "\(cluster.settings(0, among: [0]).dataDirectory)/member/\(AtomicDirectorySwap.making)")
+            for _ in 0..<2 {
+                let rejection = #expect(throws: StartError.self) { try cluster.start(0, among: [0]) }
+                #expect(rejection?.message.contains("was interrupted") == true)
+            }
         }
     }
 
@@ -85,7 +117,7 @@ import TimeTestKit
         }
     }
 
-    @Test("an etcd member's directory is rejected as it is, and a first start needs flags that fit")
+    @Test("an incomplete directory of etcd is rejected as it is, and a first start needs flags that fit")
     func firstStarts() throws {
         try ServedCluster.with(places: 2) { cluster in
             let path = cluster.settings(0, among: [0]).dataDirectory

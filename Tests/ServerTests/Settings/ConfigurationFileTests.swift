@@ -18,6 +18,10 @@ private func read(
     return (settings, notes.map { "\($0.severity): \($0.text)" })
 }
 
+private let noBreakSpace = "has a no-break space (U+00A0), as web pages do; replace it by an ordinary space"
+private let foreignComment =
+    "has a comment with // or /*, which neither JSON nor YAML allows; remove it, or begin it with #"
+
 private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
     do throws(SettingsError) {
         _ = try read(text, arguments)
@@ -191,7 +195,13 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
     @Test(
         "an error is reported with its line, its key and what is expected",
         arguments: [
-            ("name: a\nnmae: b", "e.yml, line 2: nmae: is not known; did you mean name?"),
+            ("name: a\ndata-dri: b", "e.yml, line 2: data-dri: is not known; did you mean data-dir?"),
+            ("name: a\ndata-dir:\u{A0}b", "e.yml, line 2: \(noBreakSpace)"),
+            ("name:\u{A0}a", "e.yml, line 1: \(noBreakSpace)"),
+            ("name: \u{A0}a", "e.yml, line 1: \(noBreakSpace)"), ("name\u{A0}: a", "e.yml, line 1: \(noBreakSpace)"),
+            ("{\n// ours\n\"name\": \"a\"}", "e.yml, line 2: \(foreignComment)"),
+            ("{\"max-wals\": 5 /* five */}", "e.yml, line 1: \(foreignComment)"),
+            ("// ours\n{}", "e.yml, line 1: \(foreignComment)"),
             (
                 "peer-transport-security:\n  cert-fil: x",
                 "e.yml, line 2: peer-transport-security.cert-fil: is not known; did you mean peer-transport-security.cert-file?"
@@ -200,7 +210,6 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
                 "client-transport-securty: {}",
                 "e.yml, line 1: client-transport-securty: is not known; did you mean client-transport-security?"
             ),
-            ("config-file: x", "e.yml, line 1: config-file: is not known"),
             ("name: a\n\nsnapshot-count: many", "e.yml, line 3: snapshot-count: needs an integer, not \"many\""),
             (
                 "heartbeat-interval: 0100",
@@ -217,10 +226,6 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
                 "client-transport-security: x",
                 "e.yml, line 1: client-transport-security: needs keys below it, indented further"
             ),
-            (
-                "unsafe-no-fsync: true",
-                "e.yml, line 1: unsafe-no-fsync: only false is supported: every write is durable on a majority before it is acknowledged"
-            ),
             ("name: a\n\tdata-dir: b", "e.yml, line 2: is indented with a tab; use spaces"),
             ("- name: a", "e.yml, line 1: must hold settings of the form key: value"),
             (
@@ -229,6 +234,21 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
             ),
         ])
     func mistakes(text: String, line: String) { #expect(rejected(text) == line) }
+
+    @Test("what etcd reads or ignores in the files of installers does not stop the start")
+    func installers() throws {
+        let (settings, notes) = try read(
+            """
+            data-dir: d
+            nmae: b
+            quota-backend-bytes: 4.294967296e+09
+            peer-transport-security:
+              peer-client-cert-auth: false
+            """)
+        #expect(settings.quotaBytes == 1 << 32)
+        #expect(notes == ["warning: e.yml, line 2: nmae: is not known and is ignored; did you mean name?"])
+        #expect(rejected("snapshot-count: 1.5") != nil)
+    }
 
     @Test("a program that parses its own flags rejects a configuration file")
     func flagsAlone() {

@@ -69,7 +69,7 @@ import Testing
 
             ## Flags of etcd without effect
 
-            These flags, variables and keys of etcd 3.4 to 3.6 are accepted with any valid value. They have nothing to change here, and the log says so.
+            These flags, variables and keys of etcd 3.4 to 3.6 are accepted with any valid value. They change nothing here, and the log says so.
 
 
             """
@@ -80,7 +80,7 @@ import Testing
 
             ## Flags of etcd that are rejected
 
-            These are accepted with the value in the second column, which describes what Holdfast does anyway. Any other value stops the start with exit code 2, because the member could not do what was asked for.
+            These are accepted with the value in the second column, which describes what Holdfast does anyway. Any other value stops the start with exit code 2, because ignoring it would be less safe than what was asked for.
 
 
             """
@@ -105,7 +105,11 @@ import Testing
     private static var ignored: [(names: [String], reason: String)] {
         var rows: [(names: [String], reason: String)] = []
         for rule in otherRules {
-            guard case .withoutMeaning(let reason) = rule.treatment else { continue }
+            let reason: String
+            switch rule.treatment {
+            case .withoutMeaning(let text), .fixed(_, let text): reason = text
+            case .supported, .only: continue
+            }
             if let row = rows.firstIndex(where: { $0.reason == reason }) {
                 rows[row].names.append(rule.name)
             } else {

@@ -1,3 +1,4 @@
+import Observability
 import Testing
 
 @testable import Server
@@ -83,6 +84,58 @@ import Testing
         }
     }
 
+    @Test("a flag that asks for what a member does not do is accepted with a warning")
+    func withoutEffect() throws {
+        for rule in FlagTable.rules {
+            guard case .fixed(let usual, let reason) = rule.treatment else { continue }
+            let others = ["secret", "77", usual.contains("true") ? "false" : "true", "77s"]
+            let other = others[[.text, .integer, .boolean, .duration].firstIndex(of: rule.shape) ?? 0]
+            for value in usual + [other] {
+                let (settings, notes) = try accepted(["--\(rule.name)=\(value)", "--data-dir=default.holdfast"])
+                #expect(settings == ServerSettings())
+                #expect(notes == (value == other ? ["warning: --\(rule.name) has no effect: \(reason)"] : []))
+            }
+        }
+    }
+
+    @Test(
+        "values that etcd takes for its default are the default",
+        arguments: [
+            "--snapshot-count=0", "--auto-compaction-mode=", "--name=", "--log-format=console", "--log-level=INFO",
+            "--auth-token=", "--auth-token-ttl=0", "--max-txn-ops=0x80", "--log-outputs=default",
+            "--watch-progress-notify-interval=0", "--initial-cluster-token=", "--auth-token=simple,ttl=5m",
+        ])
+    func defaults(argument: String) throws {
+        let (settings, notes) = try accepted([argument, "--data-dir=default.holdfast"])
+        #expect(settings == ServerSettings() && notes.isEmpty)
+    }
+
+    @Test("a value beyond a limit is replaced with a warning, unless that would be less safe")
+    func limits() throws {
+        let (settings, notes) = try accepted([
+            "--max-request-bytes=33554433", "--snapshot-count=18446744073709551615", "--bcrypt-cost=3",
+            "--watch-progress-notify-interval=99ms", "--data-dir=d",
+        ])
+        #expect(
+            [settings.requestBytesMax, settings.snapshotCount, settings.bcryptCost, settings.watchProgressMilliseconds]
+                == [33_554_432, 1_000_000_000, 10, 100])
+        #expect(notes.count == 4 && notes.allSatisfy { $0.hasPrefix("warning: ") })
+        for unsafe in ["--bcrypt-cost=17", "--discovery=https://d.example/x", "--proxy=on", "--initial-cluster="] {
+            #expect(rejection([unsafe]) != nil, "\(unsafe)")
+        }
+    }
+
+    @Test("learners, further ports and the outputs of the log are honoured")
+    func honoured() throws {
+        let (settings, _) = try accepted([
+            "--experimental-max-learners=3", "--log-outputs=stdout,/var/log/etcd.log,systemd/journal", "--debug",
+            "--listen-client-http-urls=http://127.0.0.1:2382,http://localhost:2379,http://127.0.0.1:2382",
+        ])
+        #expect(settings.learnersMax == 3 && settings.logLevel == .debug)
+        #expect(settings.logOutputs == [.standardOutput, .file("/var/log/etcd.log"), .standardError])
+        #expect(settings.listenHTTPURLs.map(\.description) == ["http://127.0.0.1:2382"])
+    }
+
     @Test("a flag with a fixed value accepts that value silently and rejects any other")
     func neutral() throws {
         for rule in FlagTable.rules {
@@ -105,13 +158,13 @@ import Testing
     @Test(
         "values are compared by what they mean",
         arguments: [
-            ("--pre-vote", true), ("--pre-vote=T", true), ("--pre-vote=0", false),
+            ("--pre-vote", true), ("--pre-vote=T", true), ("--pre-vote=maybe", false),
             ("--grpc-keepalive-min-time=5000ms", true),
             ("--watch-progress-notify-interval=0h10m0s", true), ("--watch-progress-notify-interval=5s", true),
             ("--quota-backend-bytes=+0", true), ("--quota-backend-bytes=8589934592", true), ("--cert-file=", true),
-            ("--quota-backend-bytes=-2", false), ("--quota-compaction=maybe", false),
+            ("--quota-backend-bytes=-2", true), ("--quota-compaction=maybe", false),
             ("--cert-file=server.crt", false), ("--auto-compaction-retention=1h", true),
-            ("--auto-compaction-retention=-1h", false), ("--auto-compaction-mode=hourly", false),
+            ("--auto-compaction-retention=-1h", false), ("--auto-compaction-mode=hourly", true),
         ])
     func meaning(argument: String, isAccepted: Bool) {
         #expect((rejection([argument]) == nil) == isAccepted)

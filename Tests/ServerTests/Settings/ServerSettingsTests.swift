@@ -138,7 +138,7 @@ import Testing
                 "warning: ETCD_NAME is ignored: --name has a different value and takes precedence",
             ])
         // The same error as for the flag.
-        for (name, value) in [("WAL_DIR", "/w"), ("UNSAFE_NO_FSYNC", "true"), ("HEARTBEAT_INTERVAL", "soon")] {
+        for (name, value) in [("PROXY", "on"), ("UNSAFE_NO_FSYNC", "perhaps"), ("HEARTBEAT_INTERVAL", "soon")] {
             let flag = "--" + name.lowercased().replacing("_", with: "-")
             let line = try #require(rejection([], environment: ["ETCD_\(name)": value]))
             #expect(line.replacing("ETCD_\(name)", with: flag) == rejection(["\(flag)=\(value)"]))
@@ -196,14 +196,9 @@ import Testing
             (["--=v"], "\"--=v\": is not a flag; see holdfast serve --help"),
             (["--name"], "--name: requires a value"),
             (["--nmae=a"], "--nmae: is not known; did you mean --name?"),
-            (["--name="], "--name: must be 1 to 255 bytes long"),
             (["--name=a=b"], "--name: must not contain '=', ',' or '/'"),
             (["--name=../a"], "--name: must not contain '=', ',' or '/'"),
             (["--data-dir=a\u{0}"], "--data-dir: must not contain control characters"),
-            (
-                ["--watch-progress-notify-interval=99ms"],
-                "--watch-progress-notify-interval: must be from 100ms to 86400000ms, not \"99ms\""
-            ),
             (["--heartbeat-interval=0"], "--heartbeat-interval: must be from 1 to 10000 milliseconds, not \"0\""),
             (
                 ["--heartbeat-interval=1.5ms"],
@@ -224,12 +219,6 @@ import Testing
                 "--election-timeout: must be from 500 to 50000 milliseconds (five heartbeats at least), not \"50001\""
             ),
             (["--log-verify-interval=-1s"], "--log-verify-interval: must be from 0ms to 31536000000ms, not \"-1s\""),
-            (["--snapshot-count=0"], "--snapshot-count: must be from 1 to 1000000000 entries, not \"0\""),
-            (["--max-request-bytes=-1"], "--max-request-bytes: must be from 1 to 33554432 bytes, not \"-1\""),
-            (
-                ["--max-request-bytes=33554433"],
-                "--max-request-bytes: must be from 1 to 33554432 bytes, not \"33554433\""
-            ),
             (["--max-txn-ops=99999999999999999999"], "--max-txn-ops: needs an integer"),
             (["--log-level=loud"], "--log-level: must be debug, info, warn or error, not \"loud\""),
             (["--log-format=xml"], "--log-format: must be text or json, not \"xml\""),
@@ -237,10 +226,6 @@ import Testing
             (
                 ["--listen-client-urls=http://localhost:2380"],
                 "--listen-peer-urls: http://localhost:2380 is also in --listen-client-urls; clients and peers need ports of their own"
-            ),
-            (
-                ["--listen-client-urls=http://[::1]:1,http://[0:0::0:1]:1"],
-                "--listen-client-urls: http://[::1]:1 is listed twice"
             ),
         ])
     func rejections(arguments: [String], line: String) {

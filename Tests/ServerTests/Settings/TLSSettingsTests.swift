@@ -61,10 +61,6 @@ import Testing
                 files + ["--tls-min-version=TLS1.3", "--tls-max-version=TLS1.2"],
                 "--tls-max-version: is below --tls-min-version"
             ),
-            (
-                files + ["--client-cert-allowed-hostname=a", "--self-signed-cert-validity=0"],
-                "--self-signed-cert-validity: must be from 1 to 100 years, not \"0\""
-            ),
             (["--peer-client-cert-file=/c"], "--peer-client-cert-file: requires --peer-client-key-file"),
             (["--peer-client-key-file=/c"], "--peer-client-key-file: requires --peer-client-cert-file"),
             (

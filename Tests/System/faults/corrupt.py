@@ -41,7 +41,7 @@ def test_changed_byte_stops_its_member(lab: Lab) -> None:
     changed.process.wait_for_output("this member's data differs.*index=.*hash=.*majority=")
     expect("it serves no reads", attempt(*etcdctl(changed), "get", "key1").returncode != 0)
     expect("it still runs", changed.is_running())
-    expect("it keeps its data", (changed.directory / "identity").stat().st_size > 0)
+    expect("it keeps its data", (changed.files / "identity").stat().st_size > 0)
     for member in [first, third]:
         member.put(f"after-{member.name}")
         expect(f"{member.name} accepts writes, and has the right value", member.get("changed-byte"), VALUE)

@@ -24,9 +24,9 @@ def test_scrub_repairs_running_member(lab: Lab) -> None:
     value = os.urandom(1 << 20)
     for _ in range(70):
         member.put("key", value)
-    segments = sorted(member.directory.glob("wal-*"))
+    segments = sorted(member.files.glob("wal-*"))
     expect("a segment is closed", len(segments) > 1)
     damage(member, segments[0])
-    damage(member, min(member.directory.glob("snapshot-*")))
+    damage(member, min(member.files.glob("snapshot-*")))
     expect("the member stops cleanly", member.stop(), 0)
     expect("its next start finds no damage", "damage" in member.start().process.output().lower(), False)

@@ -81,7 +81,7 @@ def set_back(lab: Lab, number: int, leader: int, only_last_segment: bool = False
         expect_all_writes(member, writer)
         member.kill()
         if only_last_segment:
-            run("cp", max(Path("earlier").glob("wal-*")), member.directory)
+            run("cp", max(Path("earlier/member").glob("wal-*")), member.files)
         else:
             shutil.rmtree(member.directory)
             Path("earlier").rename(member.directory)

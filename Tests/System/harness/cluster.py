@@ -36,6 +36,11 @@ class Member(Endpoint):
         # The address at which it listens, where `host` and `peer_url` have a host name.
         self.listen_address = self.host
 
+    @property
+    def files(self) -> Path:
+        """The folder with its log and snapshots."""
+        return self.directory / "member"
+
     def identity(self, among: Sequence["Member"] | None = None) -> list[str]:
         """The flags that `serve` and `snapshot restore` share. `among` replaces the list of the cluster's members."""
         return ["--name", self.name, "--data-dir", str(self.directory),

@@ -121,7 +121,7 @@ def of_cluster(lab, prometheus, dashboard, cluster):
         other.put("key")
     other.stop()
     cluster.kill()
-    damage(other.directory, "the lost entry")
+    damage(other.files, "the lost entry")
     alone = other.launch()
     prometheus.fires("LogIncomplete")
     prometheus.fires("NoLeader")
@@ -137,7 +137,7 @@ def of_single_members(lab, prometheus, overdue, slow):
     prometheus.sees(member)
     for value in ["a damaged entry", "after", "it"]:
         member.put("key", value)
-    damage(member.directory, "a damaged entry")
+    damage(member.files, "a damaged entry")
     prometheus.fires("DiskDamaged")
     member.put("large", "x" * 850_000)
     prometheus.fires("StoreNearlyFull")

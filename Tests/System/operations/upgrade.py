@@ -60,6 +60,18 @@ def check_upgrade(lab: Lab, commit: str, level: int, too_old: str) -> None:
     expect("the newer release continues with the data", writer.missing_at(last.start(*LONG_FLAGS).endpoint), set())
 
 
+def test_new_directory_stops_released_programs(lab: Lab) -> None:
+    member = lab.member().start()
+    member.put("key")
+    member.stop()
+    for commit in ["0b02eb4", "abf8708"]:
+        member.server = Server(programs.released(commit))
+        expect(f"{commit} ends", member.launch().process.exit_code(), 1)
+        expect("it names the version", "format version 4" in member.process.output())
+    member.server = programs.holdfast()
+    expect("the data is still there", member.start().get("key"), "value")
+
+
 def test_from_0b02eb4(lab: Lab) -> None:
     check_upgrade(lab, "0b02eb4", level=2, too_old="this release is older than the cluster")
 

@@ -19,7 +19,7 @@ extension ChaosCluster {
         var counts: [Int] = []
         for member in members {
             guard let kernel = kernel(of: member) else { continue }
-            counts.append(try kernel.losePower(in: dataPath(of: member), keeping: kept))
+            counts.append(try kernel.losePower(in: DataDirectory.files(in: dataPath(of: member)), keeping: kept))
             kernel.setDisk(ailing[member] ?? kernel.usualDisk)
         }
         return counts
@@ -36,7 +36,7 @@ extension ChaosCluster {
         guard let kernel = kernel(of: member) else { return }
         if case .fails? = ailing[member] {
             try kill(member)
-            _ = try kernel.losePower(in: dataPath(of: member), keeping: kept)
+            _ = try kernel.losePower(in: DataDirectory.files(in: dataPath(of: member)), keeping: kept)
         }
         kernel.setDisk(kernel.usualDisk)
         try noticeEnds()

@@ -12,7 +12,10 @@ struct DataDirectory: ~Copyable {
 
     private let directory: Directory
 
-    init(_ path: String) throws(SystemError) { directory = try Directory.open(path) }
+    init(_ path: String) throws(SystemError) { directory = try Directory.open(Self.files(in: path)) }
+
+    /// The folder with a member's files. Earlier releases have them in the data directory itself.
+    static func files(in path: String) -> String { (try? Directory.open("\(path)/member").path) ?? path }
 
     borrowing func contents() throws(SystemError) -> DirectoryContents {
         let names = try directory.items().map(\.name)
@@ -52,7 +55,7 @@ struct DataDirectory: ~Copyable {
 
     /// Copies all files to a new directory.
     borrowing func copy(to path: String) throws(SystemError) {
-        let copy = try Directory.create(path)
+        let copy = try Directory.create(directory.path.hasSuffix("/member") ? "\(path)/member" : path)
         for item in try directory.items() where item.kind == .file {
             try Self.copy(try directory.open(item.name, .read), to: try copy.open(item.name, .create))
         }
@@ -60,7 +63,7 @@ struct DataDirectory: ~Copyable {
 
     /// Restores files from an earlier copy. With nil it restores all files and removes the others.
     borrowing func takeBack(_ names: [String]?, from path: String) throws(SystemError) {
-        let copy = try Directory.open(path)
+        let copy = try Directory.open(Self.files(in: path))
         if names == nil { try suffer(.emptied(names: 0)) }
         for item in try copy.items() where names?.contains(item.name) != false {
             try Self.copy(try copy.open(item.name, .read), to: try directory.open(item.name, .create))

@@ -39,10 +39,14 @@ final class MemberService: Service, @unchecked Sendable {
         wipe()
     }
 
-    /// A restore replaces it.
-    var data: Folder { machine.root.children[Self.directory] ?? Folder() }
+    /// The folder of its files.
+    var data: Folder { machine.root.children[Self.directory]?.children["member"] ?? Folder() }
 
-    func wipe() { machine.root.children[Self.directory] = Folder() }
+    func wipe() {
+        let directory = Folder()
+        directory.children["member"] = Folder()
+        machine.root.children[Self.directory] = directory
+    }
 
     /// As the member gets them, with its data directory below this path.
     func settings(below root: String = "") -> ServerSettings? {

@@ -2,6 +2,7 @@ package import Holdfast
 package import ServerConfiguration
 internal import Services
 internal import Simulation
+internal import StorageTestKit
 
 /// What an operator does with machines. The script finds the files of a member below `/NAME`. Call these between two parts of the faults.
 extension WholeWorld {
@@ -30,6 +31,29 @@ extension WholeWorld {
             member.token = token ?? member.token
             return member.settings(below: "/\(member.machine.name)")
         }
+    }
+
+    /// Keeps the files of a stopped member. The result starts them for a while on another machine, from which they dial the members.
+    package func keepStrayCopy(of name: String) -> () -> Void {
+        guard let member = members.first(where: { $0.machine.name == name }) else { return {} }
+        let (disk, token) = (member.data.disk, member.token)
+        return { [self] in
+            let copy = MemberService(
+                on: addMachine("x\(extras.count + 1)"), among: members.map(\.machine), member.features, in: self)
+            (copy.name, copy.token, copy.isTemporary, copy.data.disk) = (member.name, token, true, disk)
+            copy.data.disk.faults = DiskFaults()
+            extras.append(copy)
+            copy.start()
+            copy.holds += 1
+            kernel.schedule(after: .seconds(10)) { copy.kill() }
+        }
+    }
+
+    /// Starts the second site with `--force-new-cluster`.
+    package func forceSecondSite() {
+        secondSite?.features.flags.append("--force-new-cluster")
+        secondSite?.kill()
+        secondSite?.start()
     }
 
     package var memberNames: [String] { members.map(\.machine.name) }

@@ -19,6 +19,27 @@ final class Folder {
         return isTorn
     }
 
+    /// Each directory is a disk of its own, so the file is copied, durably and without faults. Returns false if it does not exist.
+    func move(_ name: FileName, to newName: FileName, in other: Folder) -> Bool {
+        guard let bytes = disk.contents(of: name) else { return false }
+        let id = OpenFile.operation
+        other.detachOpenFiles(named: newName)
+        other.performSurely([
+            .create(id, file: newName), .write(id, file: newName, at: 0, bytes: bytes), .flush(id, file: newName),
+            .flushDirectory(id),
+        ])
+        detachOpenFiles(named: name)
+        performSurely([.delete(id, file: name), .flushDirectory(id)])
+        return true
+    }
+
+    private func performSurely(_ operations: [DiskOperation]) {
+        let faults = disk.faults
+        disk.faults = DiskFaults()
+        for operation in operations { _ = disk.perform(operation) }
+        disk.faults = faults
+    }
+
     /// Before a name is removed or replaced: those who have the file open keep its contents.
     func detachOpenFiles(named name: FileName) {
         let detached = openFiles.filter { $0.name == name }

@@ -146,8 +146,13 @@ extension Kernel {
             to.folder.children[new] = moved
             return
         }
-        // Each directory is a disk of its own.
-        guard from.folder === to.folder else { throw CallFailure(Errno(rawValue: EXDEV)) }
+        guard from.folder === to.folder else {
+            try change(from.folder, .flushDirectory(OpenFile.operation), process)
+            guard from.folder.move(FileName(old), to: FileName(new), in: to.folder) else {
+                throw CallFailure(.noSuchFile)
+            }
+            return
+        }
         guard old != new else { return }
         from.folder.detachOpenFiles(named: FileName(new))
         try change(from.folder, .rename(OpenFile.operation, from: FileName(old), to: FileName(new)), process)

@@ -77,11 +77,11 @@ def directories(cluster, ledger):
     shutil.copytree(used, copy)
     refused(cluster, ledger, "the directory of another member", flags_of(cluster[1], data_dir=copy), 1,
             [copy, 'holds the data of member "m0"'], copy)
-    with open(f"{copy}/identity", "r+b") as file:
+    with open(f"{copy}/member/identity", "r+b") as file:
         file.seek(20)
         file.write(b"\xff\xff\xff")
     refused(cluster, ledger, "a damaged identity", flags_of(cluster[0], data_dir=copy), 1, [copy, "identity"], copy)
-    refused(cluster, ledger, "a file in place of a directory", flags_of(cluster[1], data_dir=f"{copy}/identity"), 1,
+    refused(cluster, ledger, "a file in place of a directory", flags_of(cluster[1], data_dir=f"{copy}/member/identity"), 1,
             ["--data-dir"], copy)
     if os.geteuid() != 0:
         os.chmod(copy, 0)

@@ -1,28 +1,37 @@
 internal import LinuxSystem
 internal import Storage
 
-/// Replaces a member's files with new ones: all or none, whenever the process ends.
+/// Gives a member's folder new files, for a restore, an import or `--force-new-cluster`: all or none, whenever the process ends.
 ///
 ///     making ── commit ──► ready:   the old files move into their own directory
 ///                      ──► placing: the new files move up, with that directory ──► done
 ///
 /// Before the commit, a start finds the old files. After it, ``finish(in:)`` continues where the last start stopped.
-/// The data directory itself is not renamed, because it may be a mount point.
+/// The folder itself is not renamed, because it may be a mount point.
 enum AtomicDirectorySwap {
-    static let making = "force-new-cluster.making"
-    static let ready = "force-new-cluster.ready"
-    static let placing = "force-new-cluster.placing"
+    static let making = "replacement.making"
+    static let ready = "replacement.ready"
+    static let placing = "replacement.placing"
+    /// The names that earlier releases used.
+    private static let earlierNames = [
+        ("force-new-cluster.making", making), ("force-new-cluster.ready", ready),
+        ("force-new-cluster.placing", placing),
+    ]
+
+    static func isCommitted(among names: [String]) -> Bool {
+        earlierNames.dropFirst().contains { names.contains($0) || names.contains($1) }
+    }
 
     /// The directory for the new files, which may contain some already.
     static func begin(in directory: borrowing Directory) throws(SystemError) -> Directory {
         try directory.createDirectory(making)
     }
 
-    /// Makes the new files the valid ones. `kept` is the name of the directory for the old files. An error here changes nothing:
+    /// Makes the new files the valid ones. `kept` is the name of the directory for the old files, if there are any. An error here changes nothing:
     /// the rename is the last step, and ``finish(in:)`` makes it durable before it moves anything.
-    static func commit(in directory: borrowing Directory, keeping kept: String) throws(SystemError) {
+    static func commit(in directory: borrowing Directory, keeping kept: String?) throws(SystemError) {
         let new = try directory.createDirectory(making)
-        _ = try new.createDirectory(kept)
+        if let kept { _ = try new.createDirectory(kept) }
         try new.flush()
         try directory.rename(making, to: ready)
     }
@@ -30,6 +39,9 @@ enum AtomicDirectorySwap {
     /// Completes a replacement that was committed. Returns false if there is none.
     @_optimize(none)
     static func finish(in directory: borrowing Directory) throws(SystemError) -> Bool {
+        for item in try directory.items() {
+            if let (old, new) = earlierNames.first(where: { $0.0 == item.name }) { try directory.rename(old, to: new) }
+        }
         try removeUnfinished(in: directory)
         let names = try directory.items().map(\.name)
         if names.contains(ready) {
@@ -50,14 +62,16 @@ enum AtomicDirectorySwap {
     @_optimize(none)
     private static func setOldAside(in directory: borrowing Directory) throws(SystemError) {
         let new = try directory.createDirectory(ready)
-        guard let kept = try new.items().first(where: { $0.kind == .directory })?.name else {
-            throw SystemError(.noSuchFile, call: "looking for a directory", subject: "\(directory.path)/\(ready)")
-        }
+        let kept = try new.items().first { $0.kind == .directory }?.name
         for item in try directory.items() where belongsToMember(item) {
+            // Without a log, a first start has left them.
+            guard let kept else {
+                try directory.remove(item.name)
+                continue
+            }
             try directory.rename(item.name, to: "\(ready)/\(kept)/\(item.name)")
         }
-        let old = try new.createDirectory(kept)
-        try old.flush()
+        if let kept { try new.createDirectory(kept).flush() }
         try directory.flush()
         try directory.rename(ready, to: placing)
         try directory.flush()
@@ -67,6 +81,7 @@ enum AtomicDirectorySwap {
     private static func belongsToMember(_ item: DirectoryItem) -> Bool {
         let others = MemberIdentity.fileNames + [StaleDirectoryMarker.name]
         return item.kind == .file && (FileName(item.name).belongsToLog || others.contains(item.name))
+            || MemberFolder.hasEtcdFiles([item])
     }
 
     /// Removes new files that were not committed.

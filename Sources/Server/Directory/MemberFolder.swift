@@ -1,0 +1,74 @@
+internal import LinuxSystem
+internal import ServerConfiguration
+internal import Storage
+
+/// Where a member's files are: in `member/`, which runbooks for etcd delete or swap. Earlier releases put them into the data directory itself,
+/// and those stay there.
+enum MemberFolder {
+    static let name = "member"
+    /// The directories of etcd in `member/`.
+    static let etcdNames = ["snap", "wal"]
+
+    private static let guardText =
+        "This file keeps etcd from starting here with an empty store. The data is Holdfast's.\n"
+
+    /// The path of the folder, which may not exist yet.
+    @_optimize(none)
+    static func path(in dataDirectory: String) throws(StartError) -> String {
+        let items: [DirectoryItem]
+        do throws(SystemError) {
+            items = try Directory.open(dataDirectory).items()
+        } catch {
+            guard error.errno == .noSuchFile else { throw StartError("--data-dir: \(error)", code: 1) }
+            items = []
+        }
+        guard hasLog(items) else { return "\(dataDirectory)/\(name)" }
+        guard !items.contains(where: { $0.name == name }) else {
+            throw StartError(
+                "--data-dir: \(dataDirectory) has the files of a member, as earlier releases stored them, and also \(name)/; nothing was changed; "
+                    + "to go on with \(name)/, move everything else out of the directory; to go on with the other files, move \(name)/ away",
+                code: 1)
+        }
+        return dataDirectory
+    }
+
+    /// Whether the data directory has data of Holdfast or of etcd.
+    static func hasData(in dataDirectory: String) -> Bool {
+        [dataDirectory, "\(dataDirectory)/\(name)"].contains { path in
+            (try? Directory.open(path).items()).map { hasLog($0) || (path != dataDirectory && hasEtcdFiles($0)) }
+                ?? false
+        }
+    }
+
+    static func hasLog(_ items: [DirectoryItem]) -> Bool {
+        let names = items.filter { !isPointer($0) }.map(\.name)
+        return !DurableLog.isUnused(names.map { FileName($0) }) || AtomicDirectorySwap.isCommitted(among: names)
+    }
+
+    static func hasEtcdFiles(_ items: [DirectoryItem]) -> Bool {
+        items.contains { $0.kind != .file && etcdNames.contains($0.name) }
+    }
+
+    private static func isPointer(_ item: DirectoryItem) -> Bool {
+        item.name == DurableLog.pointerFile.name && item.size <= DurableLog.pointerFile.bytes.count
+    }
+
+    /// Leaves files at which other programs stop, instead of starting with an empty store. The member does not need them, so errors are ignored.
+    ///
+    /// etcd fails where it finds a file in the place of its directory `member/snap`, or of `proxy`, which its v2 proxy had.
+    static func protect(_ folder: String, in dataDirectory: String) {
+        guard folder != dataDirectory else { return create("proxy", Array(guardText.utf8), in: folder) }
+        create(etcdNames[0], Array(guardText.utf8), in: folder)
+        create(DurableLog.pointerFile.name, DurableLog.pointerFile.bytes, in: dataDirectory)
+    }
+
+    @_optimize(none)
+    private static func create(_ name: String, _ bytes: [UInt8], in path: String) {
+        guard let directory = try? Directory.open(path), let file = try? directory.open(name, .create),
+            (try? file.read(bytes.count, at: 0)) != bytes, (try? file.size()) ?? .max <= bytes.count
+        else { return }
+        try? file.write(bytes, at: 0)
+        try? file.flush()
+        try? directory.flush()
+    }
+}
