@@ -21,6 +21,7 @@ clusterDomain: cluster.local
 settings: {}
 
 # The volume of each member. Plan 1 GiB and five times the size of the store.
+# Neither value can be changed after the installation; to grow the volumes, edit their claims.
 persistence:
   size: 12Gi
   # Default: the default class of the Kubernetes cluster.

@@ -115,7 +115,7 @@ def growth_with_old_volumes(store, client):
     store.wait_until_ready()
     client.verify(5)
     for ordinal in (3, 4):
-        count = len(list(store.volume(ordinal).glob("removed-*/data/identity")))
+        count = len(list(store.volume(ordinal).glob("removed-*/data/member/identity")))
         # Pod 4 was also removed and added again during the shrink.
         assert count >= {3: 1, 4: 2}[ordinal], "the data of a removed member was deleted"
     passed("3 to 5 members with the old volumes, whose data is kept")

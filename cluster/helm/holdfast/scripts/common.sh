@@ -41,7 +41,7 @@ fetch() { timeout 6 wget -q -Y off -O - "http://$(host_of "$1"):2381$2" 2>/dev/n
 metric() { fetch "$1" /metrics | awk -v name="$2" '$1 == name { print $2 }'; }
 
 # is_ready ORDINAL. Without a leader /readyz takes seconds to fail, so the metric comes first.
-is_ready() { [ "$(metric "$1" etcd_server_has_leader)" = 1 ] && fetch "$1" /readyz >/dev/null; }
+is_ready() { [ "$(metric "$1" etcd_server_has_leader)" = 1 ] && fetch "$1" '/readyz?exclude=migration' >/dev/null; }
 
 # Sets $endpoint to a ready member. /readyz includes a linearizable read, so that member has a quorum and current data.
 find_endpoint() {

@@ -17,12 +17,16 @@ run=/run/holdfast
 httpd_pid=
 
 # A first log segment beside identity.tmp is left from an interrupted first start, and has no data.
+# Earlier releases kept the files in $data itself. Now its identity has only a version, in 20 bytes.
 has_data() {
-    for file in "$data"/identity "$data"/snapshot-* "$data"/member; do
-        if [ -e "$file" ]; then return 0; fi
-    done
-    for file in "$data"/wal-*; do
-        if [ -e "$file" ] && [ ! -e "$data/identity.tmp" ]; then return 0; fi
+    for folder in "$data/member" "$data"; do
+        for file in "$folder"/snapshot-* "$folder"/wal "$folder"/replacement.ready "$folder"/replacement.placing; do
+            if [ -e "$file" ]; then return 0; fi
+        done
+        if [ -e "$folder/identity" ] && [ "$(wc -c <"$folder/identity")" -gt 20 ]; then return 0; fi
+        for file in "$folder"/wal-*; do
+            if [ -e "$file" ] && [ ! -e "$folder/identity.tmp" ]; then return 0; fi
+        done
     done
     return 1
 }
@@ -134,7 +138,7 @@ form_cluster() {
         return 0
     fi
     log "no pod has data: restoring $CHART_RESTORE_FILE"
-    # The token must be the same on all pods, and differ from that of the cluster in the backup.
+    # With this token the members have other IDs than those of the cluster in the backup.
     hash=$(sha256sum "$CHART_RESTORE_FILE")
     token=$CHART_NAME-${hash%% *}
     record_first_start new "$cluster" "$token"

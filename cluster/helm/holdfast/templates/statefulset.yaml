@@ -66,8 +66,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+          # Also ready as the target of a mirror or a migration: its command needs the service, and drains need ready pods.
           readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
+            httpGet: {path: "/readyz?exclude=migration", port: metrics}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 2
