@@ -8,8 +8,12 @@ internal import Workloads
 extension Operator {
     func takeOver(after time: Duration, rebuildsFirstSite: Bool) async throws {
         let second = try world.startSecondSite()
+        let forcesSecondSite = run.choose(below: 3) == 0
         let (mayEnd, stepBytes) = (Guarded(false), [200, 1_000, 8_000][run.choose(below: 3)])
+        let beginning = world.elapsed + (run.choose(below: 2) == 0 ? .zero : part(of: time))
         world.addClient("mirror") { source in
+            // A first copy that begins late meets keys and their changes.
+            try await sleep(for: max(beginning - world.elapsed, .zero))
             try await HoldfastClient.connected(with: second) { target in
                 try await follow(source, SecondSite(target), stepBytes: stepBytes, mayEnd: mayEnd)
             }
@@ -33,12 +37,16 @@ extension Operator {
         run.recovering.change { $0 = true }
         world.stopCluster()
         world.setSecondSite(isUp: true)
+        if forcesSecondSite { try await force(second) }
         guard let done = try await takeOver(at: second) else {
             world.startCluster()
             return run.recovering.change { $0 = false }
         }
         var copy = RecoveredCopy(of: rebuildsFirstSite ? nil : 0, at: Revision(done.keptThrough), keys: [:])
         copy.keepsBefore = world.elapsed - Duration.milliseconds(done.lagMilliseconds) * 1.02
+        if done.authenticates != (world.user != nil) {
+            run.violate(.permission, "the takeover has changed authentication")
+        }
         world.restartClients(atSecondSite: true)
         try await goOn(with: copy)
         try await sleep(for: .seconds(8))
@@ -48,9 +56,11 @@ extension Operator {
         async throws
     {
         let observer = MirrorObserver(note: { world.log($0) }, showProgress: { _ in })
+        var options = MirrorOptions()
+        options.stepBytes = stepBytes
         while !run.isStopping {
             do {
-                try await site.follow(source, prefix: [], stepBytes: stepBytes, observer)
+                try await site.follow(source, options, observer)
             } catch {
                 try Task.checkCancellation()
                 if !mayEnd.value { run.violate(.goesOn, "the mirror ended: \(error)") }
@@ -66,6 +76,15 @@ extension Operator {
             world.setSecondSite(isUp: false)
             try await sleep(for: part(of: .seconds(10)))
             world.setSecondSite(isUp: true)
+        }
+    }
+
+    private func force(_ second: HoldfastClient.Configuration) async throws {
+        try await HoldfastClient.connected(with: second) { target in
+            let before = (try? await SecondSite(target).status())?.revision ?? 0
+            world.forceSecondSite()
+            guard before > 0, (try? await SecondSite(target).status()) == nil else { return }
+            run.violate(.keptAsSaid, "--force-new-cluster has dropped the copy at revision \(before)")
         }
     }
 

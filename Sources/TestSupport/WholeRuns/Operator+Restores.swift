@@ -26,7 +26,8 @@ extension Operator {
             try await faults
             try await loseCluster()
             let stored = try StoredBackup(backup.file)
-            try await restore(stored, token: "restored-\(history)", copy(of: stored, history: backup.history))
+            let token = history == 0 && run.choose(below: 2) == 0 ? nil : "restored-\(history)"
+            try await restore(stored, token: token, copy(of: stored, history: backup.history))
         }
         try await world.injectFaults(for: time / 4)
     }
@@ -77,7 +78,7 @@ extension Operator {
             if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) { chosen = (stored, copy) }
         }
         if let chosen {
-            try await restore(chosen.stored, token: "restored", chosen.copy)
+            try await restore(chosen.stored, token: run.choose(below: 2) == 0 ? nil : "restored", chosen.copy)
         } else {
             world.startCluster()
             run.recovering.change { $0 = false }
@@ -92,12 +93,15 @@ extension Operator {
             keys: Dictionary(uniqueKeysWithValues: all.map { (Key($0.key), Holdfast.Revision($0.modified.number)) }))
     }
 
-    private func restore(_ stored: StoredBackup, token: String, _ copy: RecoveredCopy) async throws {
+    /// - Parameter token: nil for the usual one. A member of the old cluster then comes back.
+    private func restore(_ stored: StoredBackup, token: String?, _ copy: RecoveredCopy) async throws {
+        let startStray = world.keepStrayCopy(of: world.memberNames[0])
         for settings in world.wipeCluster(token: token) {
             guard let member = settings.memberID else { continue }
             try stored.restore(
                 .newHistory(raisedBy: 0, keepsLeases: false), as: member, settings, limits: world.features.limits)
         }
+        if token == nil { startStray() }
         world.startCluster()
         try await goOn(with: copy)
     }

@@ -32,7 +32,7 @@ enum OperatorPlan: Sendable {
     /// Whether the clients go on with another cluster.
     var replacesCluster: Bool { self != .nothing && self != .upgrade && self != .fullStore }
 
-    var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive }
+    var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive || self == .mirror }
 
     func adjust(_ features: inout MemberFeatures, _ random: inout SplitMix64) {
         if self == .archive { features.flags += ["--backup-directory=/backups", "--backup-interval=15s"] }

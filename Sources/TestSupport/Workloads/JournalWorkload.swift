@@ -1,6 +1,8 @@
 package import Holdfast
 
 /// Writes numbered records of three keys each, and notes when. That says what a backup or a mirror must have.
+///
+/// Each client also has a cache of them, which must end with the records of the last history.
 package final class JournalWorkload: Workload {
     private struct Record {
         var sentAt: Duration
@@ -16,6 +18,7 @@ package final class JournalWorkload: Workload {
     package static let survivesRecovery = true
     private let host: any WorkloadHost
     private let lastRecord = Guarded(0)
+    private let caches = Guarded<[String: KeyCache]>([:])
     private let histories = Guarded([History()])
 
     package init(_ host: any WorkloadHost) { self.host = host }
@@ -23,6 +26,19 @@ package final class JournalWorkload: Workload {
     private static func keys(of number: Int) -> [Key] { ["a", "b", "c"].map { Key("journal/\($0)/\(number)") } }
 
     package func work(_ worker: Worker) async throws {
+        try await together([{ try await self.write(worker) }, { try await self.keepCache(worker) }])
+    }
+
+    private func keepCache(_ worker: Worker) async throws {
+        try await worker.keep("a cache") {
+            try await worker.client.withCache(of: .prefix("journal/a/")) { [self] cache in
+                caches.change { $0[worker.name] = cache }
+                while true { try await worker.client.clock.sleep(for: .seconds(3_600)) }
+            }
+        }
+    }
+
+    private func write(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {
             guard !host.isRecovering else { return }
             let number = lastRecord.next()
@@ -79,6 +95,8 @@ package final class JournalWorkload: Workload {
             keys: Dictionary(uniqueKeysWithValues: all.content.map { ($0.key, $0.modified) }))
         copy.keepsBefore = began
         check(copy)
-        return nil
+        let expected = all.content.filter { $0.key.bytes.starts(with: "journal/a/".utf8) }
+        let stale = caches.value.filter { $0.value.all != expected }.keys.min()
+        return stale.map { (.watchContents, "the cache of \($0) does not have the records of the cluster") }
     }
 }
