@@ -45,6 +45,7 @@ PARTS = [
          needs=[*ETCD, "python", "curl", "nghttp", "h2load"], full_size_needs=GO,
          short=["same_requests", "http_tools", "serve"]),
     Part("facts", script("etcd/facts/facts.py"), after=RELEASE, needs=["etcd-3.5", "python", "curl", "openssl", "ip"]),
+    Part("etcd-flags", tests("etcd/flags.py"), after=RELEASE, needs=[*ETCD, "openssl", "python"]),
     Part("ctl", script("etcd/ctl.py"), after=RELEASE, needs=["etcd-3.5"]),
     Part("etcd-files", tests("etcd/files/suite.py"), GATE, after=RELEASE, needs=ETCD,
          short=["snapshot_files_3_5", "migrate_interrupted_3_5"]),
@@ -81,6 +82,10 @@ PARTS = [
     Part("tls", tests("operations/tls.py"), GATE, after=RELEASE, needs=["etcdctl", "openssl", "curl"]),
     Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE),
     Part("backup", tests("operations/backup.py"), GATE, after=RELEASE, needs=["etcdctl"]),
+    Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=ETCD),
+    Part("second-site", tests("operations/second_site.py"), GATE, after=RELEASE, needs=[*ETCD, "openssl"],
+         short=["users_are", "alive"]),
+    Part("drill", tests("operations/drill.py"), after=RELEASE, needs=["openssl", "ip"]),
     Part("names", tests("operations/names.py"), GATE, after=RELEASE),
     Part("cluster", tests("operations/cluster.py"), GATE, after=RELEASE, needs=["etcdctl", "ip"]),
 

@@ -1,6 +1,7 @@
 """Certificate authorities, and certificates for servers and clients on this machine."""
 
 import ssl
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -25,12 +26,14 @@ class Authority:
         run("openssl", "req", "-x509", *NEW_KEY, "-days", 30, "-subj", f"/CN={name}",
             "-keyout", self.key, "-out", self.file)
 
-    def issue(self, name: str, common_name: str | None = None, usage: str = "serverAuth,clientAuth") -> Certificate:
+    def issue(self, name: str, common_name: str | None = None, usage: str = "serverAuth,clientAuth",
+              addresses: Sequence[str] = ("127.0.0.1",)) -> Certificate:
         """Each has a new serial number, also one that replaces the files of another."""
         self._serial += 1
         issued = Certificate(self.folder / f"{name}.crt", self.folder / f"{name}.key", self._serial)
         extensions = self.folder / f"{name}.extensions"
-        extensions.write_text(f"extendedKeyUsage={usage}\nsubjectAltName=DNS:localhost,IP:127.0.0.1\n")
+        names = "".join(f",IP:{address}" for address in addresses)
+        extensions.write_text(f"extendedKeyUsage={usage}\nsubjectAltName=DNS:localhost{names}\n")
         request = run("openssl", "req", *NEW_KEY, "-subj", f"/CN={common_name or name}", "-keyout", issued.key)
         run("openssl", "x509", "-req", "-CA", self.file, "-CAkey", self.key, "-set_serial", issued.serial,
             "-days", 30, "-extfile", extensions, "-out", issued.file, stdin=request)

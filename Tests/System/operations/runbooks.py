@@ -1,0 +1,150 @@
+"""The steps that operators know from etcd: restores, the folder `member`, and each program on the other's files."""
+
+import copy
+import shutil
+from pathlib import Path
+
+from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, skip
+
+ETCDS = [programs.etcd_3_4(), programs.etcd_3_5()]
+
+
+def saved(cluster: Cluster) -> Path:
+    """A backup that has `colour` as `saved`. The cluster then has another value, and is stopped."""
+    cluster.start()[0].put("colour", "saved")
+    backup = cluster.save_backup()
+    cluster[0].put("colour", "spoiled")
+    for member in cluster:
+        member.stop()
+    return backup
+
+
+def refusal(member: Member, *flags: str) -> str:
+    expect("it does not start", member.launch(*flags).process.exit_code() != 0)
+    return member.process.output()
+
+
+def test_restore_with_usual_flags(lab: Lab) -> None:
+    cluster = lab.cluster()
+    backup = saved(cluster)
+    for member in cluster:
+        member.files.rename(member.directory / "member.old")
+    cluster.restore(backup).start()
+    old = cluster[2]
+    old.stop()
+    shutil.rmtree(old.files)
+    (old.directory / "member.old").rename(old.files)
+    old.launch().process.wait_for_output("peer rejected the connection.*a different cluster")
+    cluster[0].process.wait_for_output("stop the members of the old cluster")
+    expect("a member of the old cluster changes nothing", cluster[0].get("colour"), "saved")
+
+
+def test_restore_wherever_a_member_starts(lab: Lab) -> None:
+    backup = saved(lab.cluster(1))
+    with lab.small_disk("volume", "200m") as is_mounted, lab.small_disk("inner", "200m"):
+        if not is_mounted:
+            return skip("no file system can be mounted")
+        for path in ["volume/lost+found", "target", "outer"]:
+            Path(path).mkdir()
+        Path("link").symlink_to("target")
+        Path("outer/member").symlink_to(lab.folder / "inner")
+        for directory in ["volume", "link", "outer"]:
+            member = lab.member()
+            member.directory = lab.folder / directory
+            member.restore(backup)
+            expect(f"restored into {directory}", member.start().get("colour"), "saved")
+            member.stop()
+    return None
+
+
+def test_swapped_folder(lab: Lab) -> None:
+    cluster = lab.cluster(1)
+    backup, member = saved(cluster), cluster[0]
+    for tool in [member.server, *ETCDS]:
+        staging = copy.copy(member)
+        staging.server, staging.directory = tool, Path("staging")
+        staging.restore(backup)
+        shutil.rmtree(member.files)
+        Path("staging/member").rename(member.files)
+        shutil.rmtree("staging")
+        expect(f"it serves the folder from {tool.file_tool}", member.start().get("colour"), "saved")
+        member.put("colour", "spoiled")
+        member.stop()
+
+
+def test_etcd_does_not_start(lab: Lab) -> None:
+    for is_earlier_layout in [False, True]:
+        member = lab.member().start()
+        member.put("key")
+        member.stop()
+        if is_earlier_layout:
+            for file in member.files.iterdir():
+                file.rename(member.directory / file.name)
+            member.files.rmdir()
+            member.start().stop()
+        for member.server in ETCDS:
+            refusal(member)
+        member.server = programs.holdfast()
+        expect("Holdfast goes on", member.start().get("key"), "value")
+
+
+def check_import(lab: Lab, etcd: Server) -> None:
+    single = lab.member(server=etcd).start()
+    revision = single.put("leased", lease=single.call("lease/grant", TTL=600)["ID"])
+    single.stop()
+    single.server = programs.holdfast()
+    single.start().process.wait_for_output("imported the data of etcd")
+    expect("a cluster of one keeps revisions and leases", (single.revision(), single.get("leased")), (revision, "value"))
+    expect("etcd's files are kept", (single.files / "before-import/snap/db").exists())
+    single.put("later")
+    single.kill()
+    expect("it is imported once", single.start().get("later"), "value")
+
+    cluster = lab.cluster(server=etcd)
+    backup = saved(cluster)
+    cluster[0].server = programs.holdfast()
+    expect("one of several members is not imported", "has 3 members" in refusal(cluster[0]))
+    cluster[0].server = etcd
+    for member in cluster:
+        shutil.rmtree(member.directory)
+    cluster.restore(backup)
+    # As in etcd's runbook, the start has no list of members.
+    for member in cluster:
+        member.server = programs.holdfast()
+        member.launch(among=[member])
+    expect("members fresh from a restore form one cluster", cluster[0].wait_until_ready().put("after") > 1 << 50)
+    expect("all have the keys", {(member.get("colour"), member.get("after")) for member in cluster},
+           {("saved", "value")})
+
+
+def test_import_from_3_4(lab: Lab) -> None:
+    check_import(lab, programs.etcd_3_4())
+
+
+def test_import_from_3_5(lab: Lab) -> None:
+    check_import(lab, programs.etcd_3_5())
+
+
+def test_moment_before_authentication(lab: Lab) -> None:
+    member = lab.member("--backup-directory", "backups", "--backup-interval", "1h").start()
+    member.process.wait_for_output("backup")
+    revision = member.put("key")
+    for words in ["user add root:secret", "auth enable", "put later value --user root:secret"]:
+        run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout", "60s")
+    member.stop()
+    restore = [lab.holdfast, "snapshot", "restore", "backups", "--to-revision", str(revision), *lab.member().identity()]
+    expect("it needs a flag", "--allow-no-auth" in attempt(*restore).stderr)
+    expect("the result says so", "authentication is not enabled" in run(*restore, "--allow-no-auth"))
+
+
+def test_scripts(lab: Lab) -> None:
+    member = lab.member()
+    member.start("--listen-client-urls", f"{member.url},unix://{lab.folder}/socket,unix://local:1")
+    for endpoint in [f"unix://{lab.folder}/socket", "unix://local:1", f"unix:{lab.folder}/socket"]:
+        expect(endpoint, run(lab.holdfast, "put", "key", "value", "--endpoints", endpoint, "--timeout", "60s"), "OK\n")
+    at = ["--endpoints", member.endpoint, "--timeout", "60s"]
+    run(lab.holdfast, "user", "add", "root:secret", *at)
+    run(lab.holdfast, "auth", "enable", *at)
+    run(lab.holdfast, "put", "piped", "--user", "root", *at, stdin="secret\r\nthe rest")
+    member.log_in("root", "secret")
+    expect("the first line of a pipe is the password", member.get("piped"), "the rest")
