@@ -10,6 +10,8 @@ public struct ConfigurationFile {
     public var path: String
     var flags: [GivenFlag] = []
     var notes: [SettingsNote] = []
+    /// How the key of each flag was written, with its section.
+    private var spellings: [FlagRule: String] = [:]
 
     /// Parses the bytes of the file. An error names the line, the key and what is expected.
     public init(_ bytes: [UInt8], path: String) throws(SettingsError) {
@@ -31,7 +33,7 @@ public struct ConfigurationFile {
     private mutating func read(_ entries: [YAMLEntry], in section: String) throws(SettingsError) {
         var lines: [String: Int] = [:]
         for entry in entries {
-            // Go ignores the case of keys, and uses the last of equal ones.
+            // Go ignores the case of keys. Of two with the same spelling it uses the last.
             let key = entry.key.lowercased()
             let subject = "\(path), line \(entry.line): \(section)\(SettingsText.plain(entry.key))"
             if let earlier = lines.updateValue(entry.line, forKey: key) {
@@ -40,6 +42,9 @@ public struct ConfigurationFile {
             switch ConfigurationKeys.meaning(of: key, in: section) {
             case .flag(let rule):
                 let value = try Self.value(entry.value, for: rule, subject)
+                let isOtherKey = spellings[rule].map { $0 != section + entry.key } ?? false
+                if isOtherKey, try keepsEarlierValue(of: rule, against: value, subject) { continue }
+                spellings[rule] = section + entry.key
                 // Replaces an earlier value, even if this one is empty.
                 flags.removeAll { $0.rule == rule }
                 if let value { flags.append(GivenFlag(rule: rule, value: value, subject: subject)) }
@@ -61,6 +66,18 @@ public struct ConfigurationFile {
                 notes.append(SettingsNote(.warning, "\(subject): is not known and is ignored\(hint)"))
             }
         }
+    }
+
+    /// Of two keys for one setting of TLS, etcd reads only one. So neither may turn off what the other asks for.
+    private mutating func keepsEarlierValue(of rule: FlagRule, against value: String?, _ subject: String)
+        throws(SettingsError) -> Bool
+    {
+        guard FlagTable.security.contains(rule), let earlier = flags.first(where: { $0.rule == rule }),
+            earlier.value != "false", earlier.value != value
+        else { return false }
+        guard value == nil || value == "false" else { throw SettingsError(subject, "contradicts \(earlier.subject)") }
+        notes.append(SettingsNote(.warning, "\(subject) has no effect beside \(earlier.subject)"))
+        return true
     }
 
     /// The value in the form that the flag expects; nil if it is empty, which keeps the default.

@@ -51,6 +51,7 @@ public enum TokenSettings: Hashable, Sendable {
             case "sign-method": method = String(halves[1])
             case "priv-key": keyFile = halves[1].isEmpty ? nil : String(halves[1])
             case "pub-key": publicFile = halves[1].isEmpty ? nil : String(halves[1])
+            case "ttl" where DurationText.nanoseconds(String(halves[1])) == 0: break
             case "ttl":
                 guard let nanoseconds = DurationText.nanoseconds(String(halves[1])),
                     SettingsLimits.tokenSeconds.contains(nanoseconds / 1_000_000_000)

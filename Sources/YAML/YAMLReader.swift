@@ -212,7 +212,14 @@ enum YAMLText {
         }
         let lines = endingLines(try unicode(bytes))
         var line = 1
-        for byte in lines {
+        for (place, byte) in lines.enumerated() {
+            // They end a line, and so a comment, in YAML 1.1 but not in 1.2.
+            if byte >= 0xC2,
+                ["\u{85}", "\u{2028}", "\u{2029}"].contains(where: { lines[place...].starts(with: $0.utf8) })
+            {
+                throw YAMLError(
+                    line: line, "has a line separator of Unicode (U+0085, U+2028 or U+2029); use an ordinary line end")
+            }
             if byte == UInt8(ascii: "\n") {
                 line += 1
             } else if byte < 0x20 && byte != UInt8(ascii: "\t") || byte == 0x7F {

@@ -64,7 +64,9 @@ extension InitialCluster {
     ) throws(SettingsError) -> InitialCluster {
         var members: [Member] = []
         var owners: [Endpoint: String] = [:]
-        for item in text.split(separator: ",", omittingEmptySubsequences: false) {
+        // Loops of templates leave a comma at the end.
+        let items = text.split(separator: ",")
+        for item in items.isEmpty ? [""] : items {
             guard let equals = item.firstIndex(of: "="), equals != item.startIndex else {
                 throw SettingsError(subject, "\(SettingsText.quoted(item)) is not of the form name=http://host:port")
             }

@@ -250,6 +250,21 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         #expect(rejected("snapshot-count: 1.5") != nil)
     }
 
+    @Test(
+        "a second key for a setting of TLS does not turn it off",
+        arguments: [
+            "client-cert-auth: false\ntrusted-ca-file: ''", "  Client-Cert-Auth: false\n  Trusted-CA-File: ''",
+        ])
+    func secondKeys(rest: String) throws {
+        let first =
+            "client-transport-security:\n  cert-file: c\n  key-file: k\n  client-cert-auth: true\n  trusted-ca-file: ca\n"
+        let (settings, notes) = try read(first + rest)
+        #expect(settings.authenticatesByCertificate && settings.clientTLS?.trustedCAFile == "ca")
+        #expect(notes.count { $0.contains("has no effect beside") } == 2)
+        #expect(rejected(first + "trusted-ca-file: other")?.contains("contradicts") == true)
+        #expect(rejected("# a\u{2028}client-cert-auth: true")?.contains("line separator") == true)
+    }
+
     @Test("a program that parses its own flags rejects a configuration file")
     func flagsAlone() {
         #expect(rejection(["--config-file=/x"]) == "--config-file: only holdfast serve reads a configuration file")
