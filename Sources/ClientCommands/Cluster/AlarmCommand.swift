@@ -40,6 +40,7 @@ struct AlarmCommand: ResponseCommand {
                 let done: AlarmResponse = try await client.change(.alarm, request)
                 all.header = done.header
             }
+            if context.dialect == .etcdctl { all.header = nil }
             return all
         }
         // Each line ends with a space, as in etcdctl.

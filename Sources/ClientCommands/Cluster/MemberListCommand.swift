@@ -23,7 +23,7 @@ struct MemberListCommand: ResponseCommand {
         }
         if context.options.format == .json, context.options.writesEscapes || context.options.notation == .hex {
             var lines = Lines()
-            lines.add(Self.hexadecimalJSON(response).encoded)
+            lines.add(Self.hexadecimalJSON(response, isEtcdctl: context.dialect == .etcdctl).encoded)
             try context.write(lines)
             return .done
         }
@@ -40,16 +40,16 @@ struct MemberListCommand: ResponseCommand {
         return .done
     }
 
-    /// For readers such as jq, which round numbers of 64 bits. It has the members of etcdctl's, and `isLearner` as without `--hex`.
-    private static func hexadecimalJSON(_ response: MemberListResponse) -> JSONValue {
+    /// For readers such as jq, which round numbers of 64 bits. etcdctl 3.5 leaves out `isLearner`, and misspells `clientURLs`.
+    private static func hexadecimalJSON(_ response: MemberListResponse, isEtcdctl: Bool) -> JSONValue {
         func text(_ id: UInt64) -> JSONValue { .text(String(id, radix: 16)) }
         let header = response.header ?? ResponseHeader()
         let members = response.members.map { member -> JSONValue in
             .members([
                 "ID": text(member.id), "name": .text(member.name),
                 "peerURLs": .array(member.peerURLs.map(JSONValue.text)),
-                "clientURLs": .array(member.clientURLs.map(JSONValue.text)),
-                "isLearner": member.isLearner ? .flag(true) : nil,
+                isEtcdctl ? "clientURLS" : "clientURLs": .array(member.clientURLs.map(JSONValue.text)),
+                "isLearner": member.isLearner && !isEtcdctl ? .flag(true) : nil,
             ])
         }
         return .members([

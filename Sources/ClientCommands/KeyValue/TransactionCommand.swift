@@ -52,7 +52,9 @@ struct TransactionCommand: ResponseCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let script: TransactionScript
         do {
-            script = isInteractive ? try ask(context) : try read(context)
+            // etcdctl does not run a script whose writer has ended early.
+            let needsEnd = isInteractive || (context.dialect == .etcdctl && path == nil)
+            script = needsEnd ? try ask(context) : try read(context)
         } catch let mistake as TransactionScript.Failure {
             throw UsageError("txn", "line \(mistake.line): \(mistake.problem)\nNothing was changed.")
         }
@@ -108,7 +110,7 @@ struct TransactionCommand: ResponseCommand {
         var script = TransactionScript(context.options)
         var requested = -1
         while script.part != .end {
-            if script.part.rawValue > requested {
+            if isInteractive, script.part.rawValue > requested {
                 requested = script.part.rawValue
                 try context.write(Lines(Self.prompts[requested]))
             }

@@ -204,7 +204,7 @@ struct LeaseTimeToLiveCommand: ResponseCommand {
         guard !isGone else { return Lines("lease \(lease.padded) already expired") }
         var line = Array(
             "lease \(lease.padded) granted with TTL(\(response.grantedTTL)s), remaining(\(response.ttl)s)".utf8)
-        let keys = response.keys.map(context.notation.writeKey)
+        let keys = response.keys.map((context.dialect == .etcdctl ? .text : context.notation).writeKey)
         if wantsKeys {
             line += Array(", attached keys([".utf8) + keys.joined(separator: Array(" ".utf8)) + Array("])".utf8)
         }

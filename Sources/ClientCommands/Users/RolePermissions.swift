@@ -8,7 +8,7 @@ struct RolePermissions: Sendable {
     let response: AuthRoleGetResponse
 
     func lines(in context: CommandContext) -> Lines {
-        let notation = context.notation
+        let notation = context.dialect == .etcdctl ? ByteNotation.text : context.notation
         var lines = Lines("Role \(role)")
         for (title, kind) in [("KV Read:", Permission.Kind.read), ("KV Write:", .write)] {
             lines.add(title)

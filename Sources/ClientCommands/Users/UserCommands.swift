@@ -79,12 +79,16 @@ struct UserGetCommand: ResponseCommand {
         }
         let notation = context.notation
         var lines = Lines("User: \(name)")
-        let isEtcdctl = context.dialect == .etcdctl
-        if !isEtcdctl || !wantsPermissions { lines.add("Roles:" + response.roles.map { " \($0)" }.joined()) }
-        for role in permissions {
-            if isEtcdctl { lines.add("") }
-            lines.add(role.lines(in: context))
+        if context.dialect == .etcdctl, wantsPermissions {
+            try context.write(lines)
+            for role in permissions {
+                try context.write(Lines(""))
+                try context.show(role.response, role.lines(in: context), table: RolePermissions.table([role], notation))
+            }
+            return .done
         }
+        lines.add("Roles:" + response.roles.map { " \($0)" }.joined())
+        for role in permissions { lines.add(role.lines(in: context)) }
         var members: [(name: String, value: JSONValue)] = [("user", .text(name)), ("roles", .array([]))]
         if wantsPermissions { members.append(("perms", .array(permissions.map(\.json)))) }
         try context.show(

@@ -56,6 +56,10 @@ def command_lines():
         yield [["txn", f"-w={form}"], txn]
         yield [["txn", f"-w={form}"], other]
     yield [["txn", "-i"], txn]
+    yield from ([["txn"], "\ndel absent"], [["txn"], "\ndel absent\n"], [["txn"], ""])
+    for line in (["put", "abcd", "01", "--prev-kv"], ["get", "abcd"], ["del", "abcd", "--prev-kv"], ["member", "list"]):
+        for form in ("simple", "json", "fields"):
+            yield [line + ["--hex", f"-w={form}"], None]
     yield [["txn"], txn.replace("\n", "\r\n")]
     for form in ("simple", "json", "fields", "protobuf"):
         yield [["del", "foo1", "--prev-kv", f"-w={form}"], None]
@@ -72,7 +76,7 @@ def command_lines():
         for line in (["member", "list"], ["endpoint", "status"], ["endpoint", "health"], ["endpoint", "hashkv"]):
             yield [line + [f"-w={form}"], None]
     yield from ([["endpoint", "health", "--cluster"], None], [["defrag"], None], [["alarm", "list"], None],
-                [["alarm", "disarm"], None], [["move-leader", "123"], None], [["version"], None],
+                [["alarm", "disarm"], None], [["alarm", "disarm", "-w=json"], None], [["move-leader", "123"], None], [["version"], None],
                 [["member", "add", "m9", "--peer-urls=http://127.0.0.1:9", "--learner"], None])
     yield from ([["lock", "l", "echo", "hi"], None], [["lock", "l", "--", "sh", "-c", "exit 7"], None])
     yield from ([["user", "add", "ann:secret"], None], [["user", "add", "ann:secret"], None], [["role", "add", "reader"], None],
@@ -82,7 +86,9 @@ def command_lines():
                 [["role", "get", "reader"], None], [["role", "get", "reader", "-w=json"], None],
                 [["role", "get", "reader", "-w=fields"], None], [["role", "list"], None], [["role", "list", "-w=fields"], None],
                 [["user", "grant-role", "ann", "reader"], None], [["user", "get", "ann"], None],
-                [["user", "get", "ann", "--detail"], None], [["user", "get", "ann", "-w=json"], None], [["user", "list"], None],
+                [["user", "get", "ann", "--detail"], None], [["role", "get", "reader", "--hex"], None],
+                *([["user", "get", "ann", "--detail", f"-w={form}"], None] for form in ("json", "fields")),
+                [["user", "get", "ann", "-w=json"], None], [["user", "list"], None],
                 [["role", "revoke-permission", "reader", "k"], None], [["user", "revoke-role", "ann", "reader"], None],
                 [["role", "delete", "reader"], None], [["user", "delete", "ann"], None], [["user", "add", "root:pw"], None],
                 [["auth", "status"], None], [["auth", "enable"], None], [["get", "foo"], None],
@@ -152,6 +158,8 @@ def compare(programs):
         command = " ".join(arguments)
         known = next((reason for start, reason in KNOWN.items() if all(word in arguments for word in start.split())), None)
         ours = next((reason for words, reason in OURS if all(word in arguments for word in words)), None)
+        if arguments == ["txn"] and not text.replace("\r", "").endswith("\n\n"):
+            ours = "a script may end without its empty lines"
         linked = "same" if answers[1] == answers[0] else "ours" if known else "DIFFERENT"
         own = "same" if answers[2] == answers[0] else "ours" if ours or known else "DIFFERENT"
         reason = known if linked == "ours" else ours if own == "ours" else ""
