@@ -89,6 +89,7 @@ final class MirrorCopy {
         if status.state == .copying, status.mirror ? status.prefix != prefix : status.revision > 0 {
             throw MirrorError("the second site has a copy of other keys: drop it with `holdfast mirror drop`")
         }
+        if status.mirror, status.source != sourceID { throw Self.sourceWasRebuilt }
         let claimedAt = clock.now
         claimed = try await target.apply(.claim(source: sourceID))
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
@@ -162,10 +163,12 @@ final class MirrorCopy {
         guard time.history != 0 || !sourceTellsTime else {
             throw HoldfastError(.unavailable, .notApplied, "the first site does not name its history yet")
         }
-        throw MirrorError(
-            "the first site was rebuilt: its data does not continue that of its mirror. Take over, or drop the copy with `holdfast mirror drop`"
-        )
+        throw Self.sourceWasRebuilt
     }
+
+    private static let sourceWasRebuilt = MirrorError(
+        "the first site was rebuilt, or is another cluster: its data does not continue that of its mirror. Take over, or drop the copy with `holdfast mirror drop`"
+    )
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
     private func checkSitesDiffer() async throws {

@@ -65,6 +65,9 @@ final class RulesReader {
         if version == .noUsersOrRoles { return (rules, downloadedAt) = (AccessRules(auth: AuthStore()), nil) }
         if let auth = rules?.auth, version == .known(auth.revision, isEnabled: auth.isEnabled) { return }
         if version == .unknown, let downloadedAt, clock.now - downloadedAt < Self.downloadInterval { return }
+        if version == .unknown, downloadedAt == nil {
+            observer.note("etcd 3.4 does not tell when its users change: a takeover may have those of ten minutes ago")
+        }
         observer.showProgress("downloading a snapshot of the first site, for its users")
         rules = AccessRules(auth: try await etcd.snapshot().auth)
         downloadedAt = clock.now
