@@ -14,6 +14,7 @@ public struct Errno: RawRepresentable, Hashable, Sendable, CustomStringConvertib
     public static let connectionReset = Errno(rawValue: ECONNRESET)
     public static let directoryNotEmpty = Errno(rawValue: ENOTEMPTY)
     public static let exists = Errno(rawValue: EEXIST)
+    public static let busy = Errno(rawValue: EBUSY)
     public static let hostUnreachable = Errno(rawValue: EHOSTUNREACH)
     public static let inProgress = Errno(rawValue: EINPROGRESS)
     public static let inputOutput = Errno(rawValue: EIO)

@@ -27,6 +27,13 @@ enum AtomicDirectorySwap {
         try directory.createDirectory(making)
     }
 
+    /// The same without the files of an earlier attempt.
+    static func beginAnew(in directory: borrowing Directory) throws(SystemError) -> Directory {
+        let new = try begin(in: directory)
+        for item in try new.items() { try new.removeTree(item) }
+        return new
+    }
+
     /// Makes the new files the valid ones. `kept` is the name of the directory for the old files, if there are any. An error here changes nothing:
     /// the rename is the last step, and ``finish(in:)`` makes it durable before it moves anything.
     static func commit(in directory: borrowing Directory, keeping kept: String?) throws(SystemError) {
@@ -69,7 +76,12 @@ enum AtomicDirectorySwap {
                 try directory.remove(item.name)
                 continue
             }
-            try directory.rename(item.name, to: "\(ready)/\(kept)/\(item.name)")
+            do {
+                try directory.rename(item.name, to: "\(ready)/\(kept)/\(item.name)")
+            } catch {
+                // etcd's log may have a disk of its own. It stays, and nothing reads it.
+                guard error.errno == .busy, item.name == MemberFolder.etcdLogName else { throw error }
+            }
         }
         if let kept { try new.createDirectory(kept).flush() }
         try directory.flush()
@@ -87,10 +99,7 @@ enum AtomicDirectorySwap {
     /// Removes new files that were not committed.
     static func removeUnfinished(in directory: borrowing Directory) throws(SystemError) {
         guard try directory.items().contains(where: { $0.name == making }) else { return }
-        let new = try directory.createDirectory(making)
-        for item in try new.items() {
-            if item.kind == .directory { try new.removeDirectory(item.name) } else { try new.remove(item.name) }
-        }
+        _ = try beginAnew(in: directory)
         try directory.removeDirectory(making)
         try directory.flush()
     }

@@ -7,10 +7,12 @@ internal import Storage
 enum MemberFolder {
     static let name = "member"
     /// The directories of etcd in `member/`.
-    static let etcdNames = ["snap", "wal"]
+    static let etcdDatabaseName = "snap"
+    static let etcdLogName = "wal"
+    private static let proxyName = "proxy"
 
     private static let guardText =
-        "This file keeps etcd from starting here with an empty store. The data is Holdfast's.\n"
+        "This file keeps etcd from starting here: the data is Holdfast's, or is being imported.\n"
 
     /// The path of the folder, which may not exist yet.
     @_optimize(none)
@@ -46,7 +48,7 @@ enum MemberFolder {
     }
 
     static func hasEtcdFiles(_ items: [DirectoryItem]) -> Bool {
-        items.contains { $0.kind != .file && etcdNames.contains($0.name) }
+        items.contains { $0.kind != .file && [etcdDatabaseName, etcdLogName].contains($0.name) }
     }
 
     private static func isPointer(_ item: DirectoryItem) -> Bool {
@@ -57,9 +59,20 @@ enum MemberFolder {
     ///
     /// etcd fails where it finds a file in the place of its directory `member/snap`, or of `proxy`, which its v2 proxy had.
     static func protect(_ folder: String, in dataDirectory: String) {
-        guard folder != dataDirectory else { return create("proxy", Array(guardText.utf8), in: folder) }
-        create(etcdNames[0], Array(guardText.utf8), in: folder)
+        guard folder != dataDirectory else { return keepEtcdOut(ofDataDirectory: folder) }
+        keepEtcdOut(of: folder)
         create(DurableLog.pointerFile.name, DurableLog.pointerFile.bytes, in: dataDirectory)
+        // So that etcd can start there when its own `member/` is put back.
+        letEtcd(intoDataDirectory: dataDirectory)
+    }
+
+    static func keepEtcdOut(of folder: String) { create(etcdDatabaseName, Array(guardText.utf8), in: folder) }
+
+    static func keepEtcdOut(ofDataDirectory path: String) { create(proxyName, Array(guardText.utf8), in: path) }
+
+    static func letEtcd(intoDataDirectory path: String) {
+        guard (try? File.contents(of: "\(path)/\(proxyName)", bytesMax: 1_024)) == Array(guardText.utf8) else { return }
+        try? Directory.open(path).remove(proxyName)
     }
 
     @_optimize(none)

@@ -22,11 +22,15 @@ enum EtcdImport {
         else { return }
         do throws(SnapshotError) {
             guard !MemberFolder.hasLog(items) else {
+                guard MemberFolder.hasEtcdFiles(items.filter { $0.name == MemberFolder.etcdDatabaseName }) else {
+                    return
+                }
                 throw SnapshotError("it also has files of Holdfast; move those of one of the two away")
             }
             log.info("importing the data of etcd", ["directory": .text(directory.path)])
             try convert(directory, settings, log)
         } catch {
+            MemberFolder.letEtcd(intoDataDirectory: settings.dataDirectory)
             throw StartError(
                 "--data-dir: \(settings.dataDirectory) holds the data of an etcd member, which was not imported: \(error.message); nothing was changed",
                 code: 1)
@@ -50,6 +54,12 @@ enum EtcdImport {
                 "its log (wal) is missing, so its database may lack acknowledged writes. Use `holdfast snapshot restore`"
             )
         }
+        guard (try? FileStamp(of: "\(directory.path)/snap").device) == (try? FileStamp(of: directory.path).device)
+        else {
+            throw SnapshotError("its database is missing, or on a disk of its own. Use `holdfast snapshot restore`")
+        }
+        // What etcd wrote after a crash of this process would be lost when the next start completes the import.
+        MemberFolder.keepEtcdOut(ofDataDirectory: settings.dataDirectory)
         let stored = try StoredBackup(settings.dataDirectory, logDirectory: hasOwnLog ? nil : settings.etcdLogDirectory)
         guard let tail = stored.log, tail.memberID != 0 else { throw SnapshotError("its log names no member") }
         let isFresh = tail.isFromRestore && stored.contents.consistentIndex == tail.lastIndex

@@ -8,50 +8,21 @@ internal import ServerConfiguration
 internal import Storage
 
 /// Gives a member the files with which it starts a new cluster from a state.
-package enum RestoredDirectory {
-    /// Rejects a data directory that has the data of a member. Other files do not matter.
-    @_optimize(none)
-    package static func checkIsFree(_ path: String) throws(SnapshotError) {
-        do throws(SystemError) {
-            _ = try Directory.open(path).items()
-        } catch {
-            guard error.errno == .noSuchFile else { throw SnapshotError("--data-dir: \(error); nothing was changed") }
-        }
-        guard MemberFolder.hasData(in: path) else { return }
-        throw SnapshotError(
-            "--data-dir: \(path) is not empty: it has the data of a member. Move that away; nothing was changed")
-    }
-
+enum RestoredDirectory {
     @_optimize(none)
     static func make(
-        with state: CoordinationState, as origin: MemberIdentity, _ settings: ServerSettings, limits: MemberLimits
+        with state: CoordinationState, as origin: MemberIdentity, in target: RestoreTarget, _ settings: ServerSettings,
+        limits: MemberLimits
     ) throws(SnapshotError) {
-        let path = settings.dataDirectory
-        let folder = "\(path)/\(MemberFolder.name)"
-        try checkIsFree(path)
-        try checkSpace(for: state, in: folder)
-        let created = [folder, path].filter { (try? Directory.open($0)) == nil }
+        try checkSpace(for: state, in: target.directory)
         do throws(SnapshotError) {
-            let directory = try SnapshotError.translating { () throws(SystemError) in try Directory.create(folder) }
-            let lock: DirectoryLock
-            do { lock = try DirectoryLock(directory, name: DiskExecutor.lockName) } catch {
-                throw SnapshotError("\(error)")
-            }
-            try checkIsFree(path)
-            do throws(SnapshotError) {
-                try commit(state, as: origin, in: directory, settings, limits: limits)
-            } catch {
-                if !created.isEmpty { try? directory.remove(DiskExecutor.lockName) }
-                throw error
-            }
-            // The member's first start completes this too.
-            _ = try? AtomicDirectorySwap.finish(in: directory)
-            MemberFolder.protect(folder, in: path)
-            _ = consume lock
+            try commit(state, as: origin, in: target.directory, settings, limits: limits)
         } catch {
-            for (parent, name) in created.map(split) { try? Directory.open(parent).removeDirectory(name) }
-            throw SnapshotError("--data-dir \(path): \(error.message); nothing was changed")
+            throw SnapshotError("--data-dir \(settings.dataDirectory): \(error.message); nothing was changed")
         }
+        // The member's first start completes this too.
+        _ = try? AtomicDirectorySwap.finish(in: target.directory)
+        MemberFolder.protect(target.directory.path, in: settings.dataDirectory)
     }
 
     /// Makes the new files the valid ones of a locked folder; ``AtomicDirectorySwap/finish(in:)`` puts them in place. An error changes nothing.
@@ -67,8 +38,7 @@ package enum RestoredDirectory {
     ) throws(SnapshotError) {
         do throws(SnapshotError) {
             let (new, kept) = try SnapshotError.translating { () throws(SystemError) in
-                try AtomicDirectorySwap.removeUnfinished(in: directory)
-                return (try AtomicDirectorySwap.begin(in: directory).path, try unused(kept, in: directory))
+                (try AtomicDirectorySwap.beginAnew(in: directory).path, try unused(kept, in: directory))
             }
             try fill(
                 try SnapshotError.translating { () throws(SystemError) in try Directory.open(new) }, with: state,
@@ -81,8 +51,9 @@ package enum RestoredDirectory {
                 try AtomicDirectorySwap.commit(in: directory, keeping: kept)
             }
         } catch {
-            // The next attempt removes what remains.
-            try? AtomicDirectorySwap.removeUnfinished(in: directory)
+            // The next attempt removes what remains. Without old files, the empty directory shows that a restore has not ended.
+            _ = try? AtomicDirectorySwap.beginAnew(in: directory)
+            if kept != nil { try? AtomicDirectorySwap.removeUnfinished(in: directory) }
             throw error
         }
     }
@@ -93,13 +64,12 @@ package enum RestoredDirectory {
         return ([name] + (0..<taken.count).map { "\(name)-\($0 + 2)" }).first { !taken.contains($0) }
     }
 
-    /// Rejects a state whose keys and values alone are more than the disk has free, before anything is created.
+    /// Rejects a state whose keys and values alone are more than the disk has free.
     @_optimize(none)
-    private static func checkSpace(for state: CoordinationState, in path: String) throws(SnapshotError) {
-        guard let free = try? Directory.open(path).freeBytes() else {
-            let parent = split(path).parent
-            return parent == path ? () : try checkSpace(for: state, in: parent)
-        }
+    private static func checkSpace(for state: CoordinationState, in directory: borrowing Directory)
+        throws(SnapshotError)
+    {
+        let (free, path) = ((try? directory.freeBytes()) ?? .max, directory.path)
         guard state.view.liveBytes > free else { return }
         throw SnapshotError(
             "it has \(SizeText.decimal(state.view.liveBytes)) of keys and values, and the disk of \(path) has "
@@ -132,13 +102,5 @@ package enum RestoredDirectory {
                 throw SnapshotError(failure.map { "\($0.call): \(Errno(rawValue: $0.errno))" } ?? "the disk is full")
             }
         }
-    }
-
-    private static func split(_ path: String) -> (parent: String, name: String) {
-        var path = path[...]
-        while path.count > 1, path.last == "/" { path.removeLast() }
-        guard let slash = path.lastIndex(of: "/") else { return (".", String(path)) }
-        let parent = path[..<slash]
-        return (parent.isEmpty ? "/" : String(parent), String(path[path.index(after: slash)...]))
     }
 }

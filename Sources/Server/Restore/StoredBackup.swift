@@ -77,7 +77,9 @@ package struct StoredBackup {
         guard !lacksEntries else {
             throw SnapshotError(
                 "\(filePath): it has the entries up to \(contents.consistentIndex), but the member's log has them up to "
-                    + "\(log.lastIndexWithData), so it may lack acknowledged writes. \(Self.remedy)")
+                    + "\(log.lastIndexWithData), so it may lack acknowledged writes. "
+                    + "etcd 3.4 records that number only with a write: put a key just before you stop it. Otherwise: \(Self.remedy)"
+            )
         }
     }
 
@@ -91,7 +93,7 @@ package struct StoredBackup {
     @_optimize(none)
     @discardableResult
     package func restore(
-        _ continuation: Continuation, as member: MemberID, _ settings: ServerSettings,
+        _ continuation: Continuation, as member: MemberID, in target: RestoreTarget, _ settings: ServerSettings,
         limits: MemberLimits = MemberLimits()
     )
         throws(SnapshotError) -> CoordinationState
@@ -101,7 +103,7 @@ package struct StoredBackup {
             clusterID: Self.clusterID(of: cluster, restoredTo: state), member: member, way: .restored,
             configuration: cluster.configuration)
         do throws(SnapshotError) {
-            try RestoredDirectory.make(with: state, as: origin, settings, limits: limits)
+            try RestoredDirectory.make(with: state, as: origin, in: target, settings, limits: limits)
         } catch {
             throw SnapshotError("\(path) cannot be restored: \(error.message)")
         }

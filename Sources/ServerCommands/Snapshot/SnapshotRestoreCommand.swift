@@ -144,8 +144,9 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         keepsRevisions || (source != .holdfast && !expiresLeases)
     }
 
-    func run() throws -> String {
-        try RestoredDirectory.checkIsFree(settings.dataDirectory)
+    func run() throws -> String { try RestoreTarget.reserving(settings.dataDirectory, restore) }
+
+    private func restore(into directory: RestoreTarget) throws -> String {
         let reading = BackupFile.Options(
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
         let stored = if let target { try StoredBackup(file, at: target) } else { try StoredBackup(file, reading) }
@@ -159,7 +160,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let continuation: StoredBackup.Continuation =
             keepsRevisions
             ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
-        let state = try stored.restore(continuation, as: member, settings)
+        let state = try stored.restore(continuation, as: member, in: directory, settings)
         let report = RestoreReport(stored: stored, restored: state, options: self)
         return """
             restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \

@@ -98,8 +98,11 @@ extension Operator {
         let startStray = world.keepStrayCopy(of: world.memberNames[0])
         for settings in world.wipeCluster(token: token) {
             guard let member = settings.memberID else { continue }
-            try stored.restore(
-                .newHistory(raisedBy: 0, keepsLeases: false), as: member, settings, limits: world.features.limits)
+            try RestoreTarget.reserving(settings.dataDirectory) {
+                _ = try stored.restore(
+                    .newHistory(raisedBy: 0, keepsLeases: false), as: member, in: $0, settings,
+                    limits: world.features.limits)
+            }
         }
         if token == nil { startStray() }
         world.startCluster()

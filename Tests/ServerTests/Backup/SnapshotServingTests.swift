@@ -119,8 +119,14 @@ import TimeTestKit
                 try File.open(file, .create).write(bytes, at: 0)
             }
             let settings = ServedMember.settings("\(directory)/new", token: "another")
-            try StoredBackup(file).restore(
-                .newHistory(raisedBy: 0, keepsLeases: false), as: try #require(settings.memberID), settings)
+            let id = try #require(settings.memberID)
+            func restore() throws {
+                try RestoreTarget.reserving(settings.dataDirectory) {
+                    _ = try StoredBackup(file).restore(
+                        .newHistory(raisedBy: 0, keepsLeases: false), as: id, in: $0, settings)
+                }
+            }
+            try restore()
             // The restored member can be stopped and started like any other.
             for _ in 0..<2 {
                 let member = try ServedMember(in: settings.dataDirectory, token: "another")
@@ -138,10 +144,7 @@ import TimeTestKit
                 _ = try client.put(PutRequest(key: [1], value: [1]), timeout: Self.timeLimit)
                 try member.stop()
             }
-            #expect(throws: SnapshotError.self) { try RestoredDirectory.checkIsFree(settings.dataDirectory) }
-            #expect(throws: SnapshotError.self) {
-                try StoredBackup(file).restore(.sameRevision, as: MemberID(1), settings)
-            }
+            #expect(throws: SnapshotError.self) { try restore() }
             #expect(try Directory.open(directory).items().map(\.name) == ["backup", "new"])
         }
     }

@@ -9,18 +9,21 @@ from harness.certificates import Authority
 
 # A member refuses these, because ignoring them would be less safe or less durable than what they ask for.
 REFUSED = {"client-cert-auth", "peer-client-cert-auth", "cert-file", "key-file", "trusted-ca-file", "peer-cert-file",
-           "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-file", "peer-client-key-file", "force-new-cluster"}
+           "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-file", "peer-client-key-file",
+           "force-new-cluster"}
 # The harness sets these for every member, and the others make etcd something else than a member.
 LEFT_OUT = {"name", "data-dir", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "initial-cluster",
             "initial-advertise-peer-urls", "initial-cluster-token", "initial-cluster-state", "config-file", "help",
             "version", "proxy", "discovery", "discovery-srv"}
 TEXTS = {
     "auth-token": "simple,ttl=5m", "auto-compaction-mode": "revision", "auto-compaction-retention": "1",
-    "backend-bbolt-freelist-type": "array", "cipher-suites": "TLS_RSA_WITH_3DES_EDE_CBC_SHA", "cors": "http://a.example",
+    "backend-bbolt-freelist-type": "array", "cipher-suites": "TLS_RSA_WITH_3DES_EDE_CBC_SHA",
+    "cors": "http://a.example",
     "discovery-fallback": "exit", "log-format": "console", "log-level": "INFO", "log-outputs": "stdout,member.log",
     "logger": "zap", "metrics": "extensive", "tls-min-version": "TLS1.3", "tls-max-version": "TLS1.3",
     "v2-deprecation": "write-only", "election-timeout": "2000", "heartbeat-interval": "20",
-    "log-rotation-config-json": '{"maxsize": 1}', "log-package-levels": "etcdmain=DEBUG", "max-request-bytes": "100000000",
+    "log-rotation-config-json": '{"maxsize": 1}', "log-package-levels": "etcdmain=DEBUG",
+    "max-request-bytes": "100000000",
 }
 
 

@@ -41,7 +41,8 @@ def site(lab: Lab, name: str, authority: Authority, disks: contextlib.ExitStack)
         member.name, member.port, member.peer_port = f"m{number}", 2379, 2380
         member.host = member.listen_address = f"{SITES[name]}.{number}"
         member.peer_url, member.directory = f"https://{member.host}:2380", lab.folder / f"{name}-{number}"
-        expect(f"{member.directory.name} is a mount point", disks.enter_context(lab.small_disk(member.directory.name, "1g")))
+        disk = member.directory.name
+        expect(f"{disk} is a mount point", disks.enter_context(lab.small_disk(disk, "1g")))
     return cluster
 
 
@@ -54,8 +55,9 @@ class Holders:
 
     def hold(self) -> None:
         while not self.stop.wait(0.05):
-            attempt(self.lab.holdfast, "lock", "job", "--ttl", "3s", "--endpoints", self.cluster.endpoints, "--", "sh", "-c",
-                    "echo $HOLDFAST_LOCK_TOKEN >> tokens; sleep 0.1", environment={**VARIABLES, "HOLDFAST_TIMEOUT": "3s"})
+            attempt(self.lab.holdfast, "lock", "job", "--ttl", "3s", "--endpoints", self.cluster.endpoints,
+                    "--", "sh", "-c", "echo $HOLDFAST_LOCK_TOKEN >> tokens; sleep 0.1",
+                    environment={**VARIABLES, "HOLDFAST_TIMEOUT": "3s"})
 
     @staticmethod
     def tokens() -> list[int]:

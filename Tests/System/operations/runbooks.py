@@ -2,6 +2,7 @@
 
 import copy
 import shutil
+import signal
 from pathlib import Path
 
 from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, skip
@@ -57,6 +58,37 @@ def test_restore_wherever_a_member_starts(lab: Lab) -> None:
     return None
 
 
+def test_killed_restore(lab: Lab) -> None:
+    cluster = lab.cluster(1)
+    backup, member = saved(cluster), cluster[0]
+    shutil.rmtree(member.files)
+    restore = [lab.holdfast, "snapshot", "restore", str(backup), *member.identity()]
+    expect("it is killed at its first long write", attempt("prlimit", "--fsize=4096", "--core=0", *restore).returncode,
+           -signal.SIGXFSZ)
+    expect("another one fails", attempt(*restore[:3], "absent", *member.identity()).returncode, 1)
+    for member.server in [*ETCDS, programs.holdfast()]:
+        refusal(member)
+    member.restore(backup)
+    expect("it can be run again", member.start().get("colour"), "saved")
+
+
+def test_import_beside_mounted_log(lab: Lab) -> None:
+    member = lab.member(server=programs.etcd_3_5()).start()
+    member.put("key")
+    member.stop()
+    shutil.copytree(member.files / "wal", "wal")
+    shutil.rmtree(member.files / "wal")
+    with lab.small_disk(f"{member.directory.name}/member/wal", "200m") as is_mounted:
+        if not is_mounted:
+            return skip("no file system can be mounted")
+        shutil.copytree("wal", member.files / "wal", dirs_exist_ok=True)
+        member.server = programs.holdfast()
+        for _ in range(2):
+            expect("it has the key", member.start().get("key"), "value")
+            member.stop()
+    return None
+
+
 def test_swapped_folder(lab: Lab) -> None:
     cluster = lab.cluster(1)
     backup, member = saved(cluster), cluster[0]
@@ -94,7 +126,8 @@ def check_import(lab: Lab, etcd: Server) -> None:
     single.stop()
     single.server = programs.holdfast()
     single.start().process.wait_for_output("imported the data of etcd")
-    expect("a cluster of one keeps revisions and leases", (single.revision(), single.get("leased")), (revision, "value"))
+    expect("a cluster of one keeps revisions and leases", (single.revision(), single.get("leased")),
+           (revision, "value"))
     expect("etcd's files are kept", (single.files / "before-import/snap/db").exists())
     single.put("later")
     single.kill()

@@ -16,7 +16,8 @@ def holdfast(member: Member, words: str) -> str:
 
 
 def mirror(lab: Lab, first: Member, second: Member, *flags: str) -> Process:
-    return lab.start("mirror", lab.holdfast, "mirror", "start", "--from", first.url, "--to", second.url, *TIMEOUT, *flags)
+    return lab.start("mirror", lab.holdfast, "mirror", "start", "--from", first.url, "--to", second.url,
+                     *TIMEOUT, *flags)
 
 
 def at_second(second: Member, *words: str) -> subprocess.CompletedProcess[str]:
@@ -24,8 +25,10 @@ def at_second(second: Member, *words: str) -> subprocess.CompletedProcess[str]:
 
 
 def wait_for_revision(second: Member, revision: int) -> None:
-    wait_until("the mirror is level",
-               lambda: json.loads(at_second(second, "status", "-w", "json").stdout or "{}").get("revision", 0) >= revision)
+    def is_level() -> bool:
+        return bool(json.loads(at_second(second, "status", "-w", "json").stdout or "{}").get("revision", 0) >= revision)
+
+    wait_until("the mirror is level", is_level)
 
 
 def protect(member: Member, password: str) -> None:
@@ -44,7 +47,7 @@ def test_users_are_mirrored(lab: Lab) -> None:
         wait_for_revision(second, first.put("key"))
         if not server.is_etcd:
             holdfast(first, "user add ann:hers --user root:secret")
-            holdfast(first, "quota set tenant/ --keys 1 --user root:secret")
+            holdfast(first, "quota set prefix tenant/ --keys 1 --user root:secret")
             first.log_in("root", "secret")
             wait_for_revision(second, first.put("tenant/a"))
         following.stop()
