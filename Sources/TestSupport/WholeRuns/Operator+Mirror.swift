@@ -25,13 +25,12 @@ extension Operator {
             try await world.injectFaults(for: first)
             guard rebuildsFirstSite else { return }
             mayEnd.change { $0 = true }
-            try await loseCluster()
-            world.wipeCluster(token: nil)
-            world.restartClients()
-            world.startCluster()
-            try await world.withRecoveredCluster { _ in workloads.goOn(with: nil) }
-            run.recovering.change { $0 = false }
-            try await world.injectFaults(for: time - first)
+            try await world.withClient { client in
+                try await client.withCache(of: .prefix("journal/")) { cache in
+                    try await rebuildFirstSite(thenFaultsFor: time - first)
+                    try await expectNoForeignKeys(in: cache, client)
+                }
+            }
         }
         mayEnd.change { $0 = true }
         run.recovering.change { $0 = true }
@@ -50,6 +49,30 @@ extension Operator {
         world.restartClients(atSecondSite: true)
         try await goOn(with: copy)
         try await sleep(for: .seconds(8))
+    }
+
+    private func rebuildFirstSite(thenFaultsFor time: Duration) async throws {
+        try await loseCluster()
+        world.wipeCluster(token: nil)
+        world.restartClients()
+        world.startCluster()
+        try await world.withRecoveredCluster { _ in workloads.goOn(with: nil) }
+        run.recovering.change { $0 = false }
+        try await world.injectFaults(for: time)
+    }
+
+    /// The journal deletes nothing, so a key that the cluster lacks is of the history before.
+    private func expectNoForeignKeys(in cache: KeyCache, _ client: HoldfastClient) async throws {
+        for _ in 0..<60 {
+            let cached = cache.all.map(\.key)
+            if let stored = try? await client.list(.prefix("journal/")),
+                Set(cached).isSubset(of: stored.content.map(\.key))
+            {
+                return
+            }
+            try await sleep(for: .seconds(1))
+        }
+        run.violate(.watchContents, "a cache keeps the keys from before its cluster was rebuilt")
     }
 
     private func follow(_ source: HoldfastClient, _ site: SecondSite, stepBytes: Int, mayEnd: Guarded<Bool>)
