@@ -1,4 +1,5 @@
 internal import LinuxSystem
+internal import Observability
 internal import ServerConfiguration
 internal import Storage
 
@@ -32,6 +33,26 @@ enum MemberFolder {
                 code: 1)
         }
         return dataDirectory
+    }
+
+    /// Call this at every start, before anything else in the folder is read.
+    @_optimize(none)
+    static func finishReplacement(in directory: borrowing Directory, _ log: Logger) throws(StartError) {
+        let items: [DirectoryItem]
+        do throws(SystemError) {
+            items = try directory.items()
+            if hasLog(items) || hasEtcdFiles(items) {
+                guard try AtomicDirectorySwap.finish(in: directory) else { return }
+                return log.warn(
+                    "completed a restore, an import or --force-new-cluster, which the last stop had interrupted")
+            }
+        } catch {
+            throw StartError("--data-dir: \(error)", code: 1)
+        }
+        guard items.contains(where: { $0.name == AtomicDirectorySwap.making }) else { return }
+        throw StartError(
+            "--data-dir: a restore into \(directory.path) was interrupted; run it again, or delete that folder to start without data",
+            code: 1)
     }
 
     /// Whether the data directory has data of Holdfast or of etcd.

@@ -48,7 +48,7 @@ final class MemberServer {
     /// Nil if this loop serves the connections itself, and until the client ports are open.
     private(set) var connectionThreads: ConnectionThreads?
     private var listeners: [Listener] = []
-    private var socketFiles = SocketFileKeeper()
+    var socketFiles = SocketFileKeeper()
 
     private var recovery: ReplicaRecovery?
     /// Disk completions of this turn, until the replica exists.
@@ -143,7 +143,7 @@ final class MemberServer {
             let hint = if case .inUse = error { "; a directory serves one member at a time" } else { "" }
             throw StartError("--data-dir: \(error)\(hint)", code: 1)
         }
-        try Self.finishReplacement(in: directory, self.log)
+        try MemberFolder.finishReplacement(in: directory, self.log)
         try EtcdImport.prepare(directory, settings, self.log)
         try ForceNewCluster.prepare(directory, settings, self.log)
         origin = try Self.origin(in: directory, settings, self.log)
@@ -169,25 +169,6 @@ final class MemberServer {
         } catch {
             throw StartError("--data-dir: \(error)", code: 1)
         }
-    }
-
-    @_optimize(none)
-    private static func finishReplacement(in directory: borrowing Directory, _ log: Logger) throws(StartError) {
-        let items: [DirectoryItem]
-        do throws(SystemError) {
-            items = try directory.items()
-            if MemberFolder.hasLog(items) || MemberFolder.hasEtcdFiles(items) {
-                guard try AtomicDirectorySwap.finish(in: directory) else { return }
-                return log.warn(
-                    "completed a restore, an import or --force-new-cluster, which the last stop had interrupted")
-            }
-        } catch {
-            throw StartError("--data-dir: \(error)", code: 1)
-        }
-        guard items.contains(where: { $0.name == AtomicDirectorySwap.making }) else { return }
-        throw StartError(
-            "--data-dir: a restore into \(directory.path) was interrupted; run it again, or delete that folder to start without data",
-            code: 1)
     }
 
     /// etcd allows a message to exceed the maximum request size by this much, for fields of the transport.
@@ -391,53 +372,6 @@ final class MemberServer {
             log.info("ready to serve clients", ["client_urls": .text(clientURLs.joined(separator: ","))])
         } catch {
             stop(.failed(code: error.code, error.message))
-        }
-    }
-
-    private func listen(_ endpoint: Endpoint, _ flag: String, allowsPlain: Bool) throws(StartError) -> Listener {
-        let address = try endpoint.socketAddress(flag)
-        return try MemberServer.listening(at: address, flag) { () throws(SystemError) in
-            try loop.listen(on: address, tls: tls(endpoint), allowsPlain: allowsPlain) { [unowned self] connection in
-                receive(connection)
-            }
-        }
-    }
-
-    @_optimize(none)
-    private func listen(_ file: SocketFile, _ flag: String) throws(StartError) -> Listener {
-        do throws(SystemError) {
-            let address = try SocketFileKeeper.free(file.path)
-            let listener = try loop.listen(on: address, tls: file.isSecure ? certificates.clients : nil) {
-                [unowned self] connection in receive(connection)
-            }
-            socketFiles.keep(file.path)
-            return listener
-        } catch {
-            throw StartError("\(flag): \(file): \(error)", code: 1)
-        }
-    }
-
-    private func tls(_ endpoint: Endpoint) -> TLSContext? { endpoint.isSecure ? certificates.clients : nil }
-
-    @_optimize(none)
-    private func listenForHTTP(_ endpoint: Endpoint) throws(StartError) -> Listener {
-        let flag = "--listen-client-http-urls"
-        let address = try endpoint.socketAddress(flag)
-        return try MemberServer.listening(at: address, flag) { () throws(SystemError) in
-            try loop.listen(on: address, tls: tls(endpoint)) { [unowned self] in receive($0, .http) }
-        }
-    }
-
-    /// Serves health and metrics on a separate port.
-    @_optimize(none)
-    private func listenForProbes(_ endpoint: Endpoint) throws(StartError) -> Listener {
-        let flag = "--listen-metrics-urls"
-        let address = try endpoint.socketAddress(flag)
-        return try MemberServer.listening(at: address, flag) { () throws(SystemError) in
-            try loop.listen(on: address, tls: tls(endpoint)) { [unowned self] connection in
-                guard clientConnections.admit(connection.peer) else { return }
-                sniff(connection, .probes)
-            }
         }
     }
 
