@@ -169,14 +169,14 @@ import Testing
         #expect(try save("--endpoints=a:1", "--endpoint=b:2").endpoints == ["b:2"])
     }
 
-    @Test("a directory is made for a new cluster only, and only where there is nothing")
+    @Test("a restore replaces no member's data, and leaves other files as they are")
     func places() async throws {
         let file = try makeBackup()
-        #expect(await restore(file, "data", token: "old") == 1)
+        #expect(await restore("\(file)-absent", "data") == 1)
         #expect(try folder.names() == ["backup"])
         _ = try Directory.create("\(folder.path)/full/something")
-        #expect(await restore(file, "full") == 1)
-        #expect(try folder.names(in: "full") == ["something"])
+        #expect(await restore(file, "full", token: "old") == 0)
+        #expect(try folder.names(in: "full") == ["identity", "member", "something"])
         #expect(await restore(file, "backup") == 1)
         _ = try Directory.create("\(folder.path)/empty")
         #expect(await restore(file, "empty/") == 0)

@@ -81,7 +81,7 @@ import Testing
                 "=http://10.0.0.1:1",
                 "--initial-cluster: \"=http://10.0.0.1:1\" is not of the form name=http://host:port"
             ),
-            ("default=http://localhost:2380,", "--initial-cluster: \"\" is not of the form name=http://host:port"),
+            (",", "--initial-cluster: \"\" is not of the form name=http://host:port"),
             ("a=http://10.0.0.1:2380", "--initial-cluster: must contain this member, \"default\", as name=url"),
             (
                 "default=http://localhost:2380,a=http://localhost:2380",

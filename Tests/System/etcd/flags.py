@@ -18,7 +18,7 @@ LEFT_OUT = {"name", "data-dir", "listen-client-urls", "advertise-client-urls", "
 TEXTS = {
     "auth-token": "simple,ttl=5m", "auto-compaction-mode": "revision", "auto-compaction-retention": "1",
     "backend-bbolt-freelist-type": "array", "cipher-suites": "TLS_RSA_WITH_3DES_EDE_CBC_SHA",
-    "cors": "http://a.example",
+    "cors": "http://a.example:80", "host-whitelist": "127.0.0.1",
     "discovery-fallback": "exit", "log-format": "console", "log-level": "INFO", "log-outputs": "stdout,member.log",
     "logger": "zap", "metrics": "extensive", "tls-min-version": "TLS1.3", "tls-max-version": "TLS1.3",
     "v2-deprecation": "write-only", "election-timeout": "2000", "heartbeat-interval": "20",
@@ -93,12 +93,13 @@ def test_flags_with_effect(lab: Lab) -> None:
         "--auth-token=jwt,sign-method=EdDSA,priv-key=token.key", f"--listen-client-http-urls=https://127.0.0.1:{port}",
     ])[0].start()
     expect("the log is in its file", "3DES_EDE_CBC_SHA has no effect" in Path("own.log").read_text(encoding="utf-8"))
-    added = [rejection(lambda: member.call("cluster/member/add", isLearner=True,
-                                           peerURLs=[f"http://127.0.0.1:{free_port()}"])) for _ in range(3)]
-    expect("two learners are allowed", [*added[:2], "too many learner" in added[2]], ["accepted", "accepted", True])
     tls = ["--cacert", str(authority.file), "--timeout", "60s"]
     for words in ["user add root:secret", "auth enable", "put key value --user root:secret"]:
         run(lab.holdfast, *words.split(), "--endpoints", member.url, *tls)
+    member.log_in("root", "secret")
+    added = [rejection(lambda: member.call("cluster/member/add", isLearner=True,
+                                           peerURLs=[f"http://127.0.0.1:{free_port()}"])) for _ in range(3)]
+    expect("two learners are allowed", [*added[:2], "too many learner" in added[2]], ["accepted", "accepted", True])
     member.port = port
     member.log_in("root", "secret")
     expect("the port for HTTP accepts a token that is signed with Ed25519", member.get("key"), "value")

@@ -64,7 +64,7 @@ def flags(cluster, ledger):
         ("a cluster without this member", flags_of(cluster[0], name="other", data_dir=new), ["--initial-cluster"]),
         ("another peer URL than in the cluster", flags_of(cluster[0], listen_peer_urls="http://127.0.0.1:1", data_dir=new),
          ["--initial-"]),
-        ("a number out of bounds", ["--max-txn-ops=0"], ["--max-txn-ops"]),
+        ("a number out of bounds", ["--bcrypt-cost=17"], ["--bcrypt-cost"]),
     ]:
         refused(cluster, ledger, what, arguments, 2, words)
 

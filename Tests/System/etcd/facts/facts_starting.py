@@ -163,7 +163,7 @@ def nested_keys(trial):
     return trial.outcome(with_file(trial, yaml(flags) + section), flags["listen-client-urls"])
 
 
-@fact("a misspelt key in that file", "does not start, names its line")
+@fact("a misspelt key in that file", "serves, names its line")
 def misspelt(trial):
     flags = trial.flags()
     outcome = trial.outcome(with_file(trial, yaml(flags) + "snapshot-cuont: 5\n"), flags["listen-client-urls"])
@@ -264,7 +264,7 @@ def large_requests(trial):
     return "stored" if ask(url.split("//")[1], "/v3/kv/put", {"key": b64("a"), "value": b64("x" * (9 << 20))})[0] == 200 else "refused"
 
 
-@fact("--max-request-bytes of 1 GiB", "does not start, names the limit", alone=True)
+@fact("--max-request-bytes of 1 GiB", "serves, names the limit", alone=True)
 def huge_requests(trial):
     outcome, _ = trial.serve({**trial.flags(), "max-request-bytes": 1 << 30})
     return outcome + (", names the limit" if "max-request-bytes" in trial.said() else "")
@@ -432,9 +432,9 @@ def not_allowed(trial):
     return lets_in_bad(trial, **{"client-cert-allowed-hostname": "good.test"})
 
 
-@fact("the data of an etcd", "does not start, says how to copy the keys", alone=True)
+@fact("incomplete data of an etcd", "does not start, says how to copy the keys", alone=True)
 def data_of_etcd(trial):
     os.makedirs(trial.path("m0") + "/member/snap")
     open(trial.path("m0") + "/member/snap/db", "w").close()
     outcome, _ = trial.serve()
-    return outcome + (", says how to copy the keys" if "make-mirror" in trial.said() else "")
+    return outcome + (", says how to copy the keys" if "snapshot restore" in trial.said() else "")
