@@ -116,7 +116,7 @@ def without_names(raw, arguments):
     if "-w=table" in arguments:
         text = re.sub(r"[ -]+", " ", text)
     if arguments[:2] in (["endpoint", "status"], ["endpoint", "hashkv"]) and "-w=json" not in arguments:
-        text = re.sub(r"\b\d+\b", "N", text)
+        text = re.sub(r"\b(\d+|ID)\b", "N", text)
     return text.encode()
 
 
