@@ -50,7 +50,7 @@ struct ElectCommand: ClientCommand {
         }
     }
 
-    var formats: [OutputFormat] { isListener ? OutputFormat.allCases : OutputFormat.common }
+    var formats: [OutputFormat] { isListener || value != nil ? OutputFormat.allCases : OutputFormat.common }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         guard let value else { return try await observe(context) }
@@ -66,7 +66,7 @@ struct ElectCommand: ClientCommand {
     ) async throws -> ExitCode {
         let (token, session) = (leadership.token, attempt.session)
         if program.command.isEmpty {
-            if context.dialect == .etcdctl {
+            if context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format) {
                 try await context.showKey(leadership.key, session)
             } else {
                 let name = context.notation.text(key: election.bytes)
@@ -93,7 +93,8 @@ struct ElectCommand: ClientCommand {
             try await client.withLeaders(of: election) { leaders in
                 for try await leader in leaders {
                     guard !isListener else {
-                        let found = try await firstCandidate(client)
+                        var found = try await firstCandidate(client)
+                        if context.dialect == .etcdctl { (found.count, found.more) = (0, false) }
                         if !found.kvs.isEmpty {
                             try context.show(found, notation.lines(found.kvs), table: notation.table(found.kvs))
                         }

@@ -77,7 +77,13 @@ struct LockCommand: ClientCommand {
         program = try SupervisedProgram(line, runsOnce: true)
     }
 
+    var formats: [OutputFormat] { OutputFormat.allCases }
+
     func run(in context: CommandContext) async throws -> ExitCode {
+        guard takesKeyLock(context) || !printsKey(context) else {
+            let problem = "--write-out \(context.options.format.rawValue) prints the key of etcd's lock: add --etcd"
+            throw CommandError(problem, code: .usage)
+        }
         let deadline = timeLimit.map { HoldfastClock().now + $0 }
         do {
             return try await program.hold("lock \(name)", until: deadline, in: context) { attempt in
@@ -88,13 +94,20 @@ struct LockCommand: ClientCommand {
         }
     }
 
+    private func takesKeyLock(_ context: CommandContext) -> Bool { isCompatible || context.dialect == .etcdctl }
+
+    private func printsKey(_ context: CommandContext) -> Bool {
+        program.command.isEmpty
+            && (context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format))
+    }
+
     private var busy: CommandError { CommandError("lock \(name) is held by another process", code: .busy) }
 
     private func acquire(
         _ attempt: SupervisedProgram.Attempt, within time: Duration?, _ context: CommandContext
     ) async throws -> ExitCode {
         let session = attempt.session
-        if isCompatible || context.dialect == .etcdctl {
+        if takesKeyLock(context) {
             // etcd's lock service cannot try without waiting, so `--wait 0s` waits for 100 ms.
             return try await session.withKeyLock(name, waitAtMost: time) {
                 try await work($0, key: $1, attempt, context)
@@ -123,7 +136,7 @@ struct LockCommand: ClientCommand {
             )
         }
         if program.command.isEmpty {
-            if let key, context.dialect == .etcdctl {
+            if let key, printsKey(context) {
                 try await context.showKey(key, session)
             } else {
                 try context.show(

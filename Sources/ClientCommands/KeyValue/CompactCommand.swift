@@ -24,6 +24,7 @@ struct CompactCommand: ResponseCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let response: CompactionResponse = try await context.withClient { try await $0.change(.kvCompact, request) }
         let text = "compacted revision \(request.revision)"
+        if try context.showAsEtcdctl(text) { return .done }
         try context.show(response, Lines(text), table: TextTable(["compacted revision"], [["\(request.revision)"]]))
         return .done
     }

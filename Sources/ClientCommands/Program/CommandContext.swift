@@ -111,6 +111,12 @@ struct CommandContext: Sendable {
         }
     }
 
+    /// Prints the text and returns true in etcdctl's dialect: for commands of which etcdctl prints the same in every format.
+    func showAsEtcdctl(_ text: String) throws(OutputClosed) -> Bool {
+        if dialect == .etcdctl { try write(Lines(text)) }
+        return dialect == .etcdctl
+    }
+
     /// Adds members to the object, except those that it already has. Does nothing in etcdctl's dialect.
     func json(_ object: JSONValue, adding members: [(name: String, value: JSONValue)]) -> JSONValue {
         guard dialect == .holdfast, case .object(let known) = object else { return object }

@@ -34,6 +34,7 @@ struct AuthCommand: ClientCommand {
     private let action: Action
 
     var changesData: Bool { true }
+    var formats: [OutputFormat] { OutputFormat.allCases }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
@@ -64,6 +65,8 @@ struct AuthCommand: ClientCommand {
     }
 
     private func show(_ text: String, isOn: Bool, _ context: CommandContext) throws(OutputClosed) {
+        if try context.showAsEtcdctl(text) { return }
+        guard OutputFormat.common.contains(context.options.format) else { return try context.write(Lines(text)) }
         try context.show(
             Lines(text), json: .members(["enabled": .flag(isOn)]), table: TextTable(["enabled"], [["\(isOn)"]]))
     }
