@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
-"""Runs the same command lines as etcdctl 3.5, as `holdfast` through a link named etcdctl, and as `holdfast`, each against a server of its
+"""Runs each command and flag of etcdctl in each output format: as etcdctl 3.5, as `holdfast` through a link named etcdctl, and as `holdfast`, each against a server of its
 own, and prints a table of what they print alike. Through the link everything has to be the same; what `holdfast` itself does otherwise
 on purpose is listed here with the reason.
 """
 
+import contextlib
+import json
 import os
 import re
+import select
+import signal
 import subprocess
 import sys
 
@@ -23,85 +27,130 @@ OURS = [
     (["lock"], "prints a fencing token"), (["elect"], "prints a fencing token"),
     (["member", "add"], "also prints the command that starts the member"),
     (["-w=json"], "has more members, which scripts of ours read"),
+    (["compaction"], "prints the response"), (["alarm", "disarm"], "prints the header"),
     (["version"], "is a version of Holdfast"), (["endpoint", "health"], "bad news stand among the others"),
 ]
 # Where the link cannot print the same.
 KNOWN = {
     "-w=table": "Debian's etcdctl draws lines that etcd's own releases do not",
+    "lease -w=protobuf": "etcdctl prints only the header of the response",
+    "alarm disarm -w=fields": "etcdctl crashes if there is no alarm",
+}
+FORMATS = ["simple", "json", "fields", "protobuf", "table"]
+# Commands and flags that change no response that is printed in a format.
+ELSEWHERE = {
+    "help", "completion", "check", "make-mirror", "snapshot restore", "defrag --data-dir", "--help", "--write-out", "--endpoints",
+    "--cacert", "--cert", "--key", "--insecure-skip-tls-verify", "--discovery-srv", "--discovery-srv-name",
 }
 
 
 def command_lines():
-    """Arguments, and what is typed."""
-    yield from ([["put", "foo", "bar"], None], [["put", "foo1", "bar1"], None], [["put", "foo2", "b\\a\"r"], None],
-                [["put", "käse", "brötchen\n"], None], [["put", "foo", "new", "--prev-kv"], None],
-                [["put", "fromstdin"], "a\nb\n"], [["put", "empty"], ""], [["put", "foo1", "--ignore-value"], None],
-                [["put", "none", "--ignore-value"], None], [["put", "foo", "x", "--ignore-lease"], None],
-                [["put", "--", "dash", "-x"], None], [["put", "foo", "y", "--lease=1234"], None])
-    reads = [["get", "foo"], ["get", "absent"], ["get", "foo", "foo2"], ["get", "foo", "--prefix"],
-             ["get", "", "--prefix"], ["get", "foo1", "--from-key"], ["get", "foo", "--prefix", "--limit=1"],
-             ["get", "foo", "--prefix", "--order=DESCEND"], ["get", "foo", "--prefix", "--sort-by=modify", "--order=descend"],
-             ["get", "foo", "--prefix", "--sort-by=VALUE"], ["get", "foo", "--rev=2"], ["get", "foo", "--rev=9999"],
-             ["get", "foo", "--consistency=s"], ["get", "foo", "--print-value-only"],
-             ["get", "foo", "--prefix", "--keys-only"], ["get", "foo", "--prefix", "--hex"]]
-    for line in reads:
-        yield [line, None]
-        if "--print-value-only" not in line:
-            for form in ("json", "fields", "protobuf"):
-                yield [line + [f"-w={form}"], None]
-    yield [["get", "foo", "--prefix", "--count-only", "-w=fields"], None]
+    """Arguments, and what is typed. LEASE and MEMBER stand for the last ones that were granted and added."""
+    def each(*lines):
+        return ((line.split(), None) for line in lines)
+
+    yield from each("put foo bar", "put foo1 bar1", "put foo new --prev-kv", "put foo1 --ignore-value", "put none --ignore-value",
+                    "put foo x --ignore-lease", "put -- dash -x", "put foo y --lease=1234")
+    yield from ((["put", "foo2", "b\\a\"r"], None), (["put", "käse", "brötchen\n"], None), (["put", "fromstdin"], "a\nb\n"),
+                (["put", "empty"], ""), (["get", "", "--prefix"], None))
+    yield from each("get foo", "get absent", "get foo foo2", "get foo1 --from-key", "get foo --rev=2", "get foo --rev=9999",
+                    "get foo --consistency=s", "get foo --print-value-only", "get foo --prefix",
+                    *(f"get foo --prefix {flags}" for flags in (
+                        "--limit=1", "--order=DESCEND", "--sort-by=modify --order=descend", "--sort-by=VALUE", "--keys-only", "--hex",
+                        "--count-only")))
     txn = 'mod("foo") > "0"\nvalue("foo") != "z"\n\nput foo2 two --prev-kv\nget foo --prefix --limit=1\ndel foo1 --prev-kv\n\nget foo\n\n'
     other = 'version("absent") > "0"\n\nput no no\n\nget foo\ndel absent\n\n'
-    for form in ("simple", "json", "fields", "protobuf"):
-        yield [["txn", f"-w={form}"], txn]
-        yield [["txn", f"-w={form}"], other]
-    yield [["txn", "-i"], txn]
-    yield from ([["txn"], "\ndel absent"], [["txn"], "\ndel absent\n"], [["txn"], ""])
-    for line in (["put", "abcd", "01", "--prev-kv"], ["get", "abcd"], ["del", "abcd", "--prev-kv"], ["member", "list"]):
-        for form in ("simple", "json", "fields"):
-            yield [line + ["--hex", f"-w={form}"], None]
-    yield [["txn"], txn.replace("\n", "\r\n")]
-    for form in ("simple", "json", "fields", "protobuf"):
-        yield [["del", "foo1", "--prev-kv", f"-w={form}"], None]
-        yield [["put", "foo1", form], None]
-    yield from ([["del", "absent"], None], [["del", "a", "c"], None], [["del", "fo", "--prefix", "--prev-kv"], None])
-    yield [["watch", "w", "--rev=1", "--", "sh", "-c", "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE; exit 1"], None]
-    yield from ([["compaction", "5"], None], [["compaction", "4"], None], [["compaction", "x"], None],
-                [["compaction", "6", "--physical"], None], [["get", "foo", "--rev=3"], None])
-    for form in ("simple", "json", "fields"):
-        yield [["lease", "grant", "100", f"-w={form}"], None]
-    yield from ([["lease", "revoke", "1234"], None], [["lease", "timetolive", "1234"], None], [["lease", "list"], None],
-                [["lease", "keep-alive", "--once", "1234"], None])
-    for form in ("simple", "table", "json", "fields"):
-        for line in (["member", "list"], ["endpoint", "status"], ["endpoint", "health"], ["endpoint", "hashkv"]):
-            yield [line + [f"-w={form}"], None]
-    yield from ([["endpoint", "health", "--cluster"], None], [["defrag"], None], [["alarm", "list"], None],
-                [["alarm", "disarm"], None], [["alarm", "disarm", "-w=json"], None], [["move-leader", "123"], None], [["version"], None],
-                [["member", "add", "m9", "--peer-urls=http://127.0.0.1:9", "--learner"], None])
-    yield from ([["lock", "l", "echo", "hi"], None], [["lock", "l", "--", "sh", "-c", "exit 7"], None])
-    yield from ([["user", "add", "ann:secret"], None], [["user", "add", "ann:secret"], None], [["role", "add", "reader"], None],
-                [["role", "grant-permission", "reader", "read", "a/", "--prefix"], None],
-                [["role", "grant-permission", "reader", "readwrite", "k"], None],
-                [["role", "grant-permission", "reader", "write", "x", "--from-key"], None],
-                [["role", "get", "reader"], None], [["role", "get", "reader", "-w=json"], None],
-                [["role", "get", "reader", "-w=fields"], None], [["role", "list"], None], [["role", "list", "-w=fields"], None],
-                [["user", "grant-role", "ann", "reader"], None], [["user", "get", "ann"], None],
-                [["user", "get", "ann", "--detail"], None], [["role", "get", "reader", "--hex"], None],
-                *([["user", "get", "ann", "--detail", f"-w={form}"], None] for form in ("json", "fields")),
-                [["user", "get", "ann", "-w=json"], None], [["user", "list"], None],
-                [["role", "revoke-permission", "reader", "k"], None], [["user", "revoke-role", "ann", "reader"], None],
-                [["role", "delete", "reader"], None], [["user", "delete", "ann"], None], [["user", "add", "root:pw"], None],
-                [["auth", "status"], None], [["auth", "enable"], None], [["get", "foo"], None],
-                [["get", "foo", "--user=root:pw"], None], [["get", "foo", "--user=root", "--password=pw"], None],
-                [["auth", "status", "--user=root:pw", "-w=json"], None], [["role", "get", "root", "--user=root:pw"], None],
-                [["auth", "disable", "--user=root:pw"], None])
+    for typed in (txn, other, txn.replace("\n", "\r\n"), "\ndel absent", "\ndel absent\n", ""):
+        yield ["txn"], typed
+    yield ["txn", "--interactive"], txn
+    yield from each("put abcd 01 --prev-kv --hex", "get abcd --hex", "del abcd --prev-kv --hex", "member list --hex",
+                    "put foo1 again", "del foo1 --prev-kv", "del absent", "del a c --range", "del a c", "del fo --prefix --prev-kv",
+                    "put z 1", "del y --from-key --prev-kv", "put w 2", "put w1 3")
+    yield ["watch", "w", "--rev=1", "--", "sh", "-c", "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY $ETCD_WATCH_VALUE; exit 1"], None
+    yield from each("watch w --rev=1 --prev-kv", "watch w --rev=1 --prefix --progress-notify", "watch w --rev=1 --hex")
+    yield ["watch", "--interactive"], "watch w --rev=1\n"
+    yield from each("compaction 5", "compaction 4", "compaction x", "compaction 6 --physical", "get foo --rev=3",
+                    "lease list", "lease grant 100", "put leased 1 --lease=LEASE", "lease timetolive LEASE",
+                    "lease timetolive LEASE --keys", "lease list", "lease keep-alive --once LEASE", "lease keep-alive LEASE",
+                    "lease revoke LEASE", "lease revoke 1234", "lease timetolive 1234", "lease keep-alive --once 1234",
+                    "member list", "endpoint status", "endpoint health", "endpoint hashkv", "endpoint hashkv --rev=8",
+                    *(f"endpoint {name} --cluster" for name in ("status", "health", "hashkv")),
+                    "defrag", "defrag --cluster", "alarm list", "alarm disarm", "move-leader 123", "version",
+                    "member add m9 --peer-urls=http://127.0.0.1:9 --learner", "member update MEMBER --peer-urls=http://127.0.0.1:8",
+                    "member promote MEMBER", "member remove MEMBER", "snapshot save backup", "snapshot status absent",
+                    "lock l echo hi", "lock l --ttl=5")
+    yield ["lock", "l", "--", "sh", "-c", "exit 7"], None
+    yield from each("elect e proposal", "put e/1 leader", "elect e --listen")
+    yield ["user", "add", "bob", "--interactive=false"], "secret\n"
+    yield ["user", "passwd", "bob", "--interactive=false"], "other\n"
+    yield from each("user add ann:secret", "user add ann:secret", "user add cy --new-user-password=secret", "user add di --no-password",
+                    "role add reader", "role grant-permission reader read a/ --prefix", "role grant-permission reader readwrite k",
+                    "role grant-permission reader write x --from-key", "role get reader", "role get reader --hex", "role list",
+                    "user grant-role ann reader", "user get ann", "user get ann --detail", "user list",
+                    "role revoke-permission reader k", "role revoke-permission reader a/ --prefix",
+                    "role revoke-permission reader x --from-key", "user revoke-role ann reader", "role delete reader", "user delete ann",
+                    "user add root:pw", "auth status", "auth enable", "get foo", "get foo --user=root:pw",
+                    "get foo --user=root --password=pw", "auth status --user=root:pw", "role get root --user=root:pw",
+                    "auth disable --user=root:pw",
+                    *(f"get w {flag}" for flag in ("--command-timeout=9s", "--dial-timeout=9s", "--keepalive-time=20s", "--debug",
+                                                   "--keepalive-timeout=9s", "--insecure-transport", "--insecure-discovery")))
+
+
+def check_coverage(etcdctl):
+    """Fails if the help of etcdctl has a command or a flag that is neither compared nor explained."""
+    def section(title, *command):
+        text = subprocess.run([etcdctl, *command, "--help"], capture_output=True, text=True, check=False).stdout
+        return text.partition(f"\n{title}:\n")[2].partition("\n\n")[0]
+
+    lines = [[word.partition("=")[0] for word in arguments] for arguments, _ in command_lines()]
+    missing = []
+    for command in [[]] + [row.split("\t")[1].split() for row in section("COMMANDS").splitlines()]:
+        used = {word for line in lines if line[:len(command)] == command for word in line}
+        for word in command[-1:] + re.findall(r"^ +(?:-\w, )?(--[a-z-]+)", section("OPTIONS", *command), re.MULTILINE):
+            if word not in used and not ELSEWHERE.intersection([word, " ".join(command), " ".join(command + [word]), *command[:1]]):
+                missing.append(" ".join(command + [word]))
+    assert not missing, f"not compared: {missing}"
+
+
+def protobuf_fields(raw):
+    """The fields of a message as texts, with N for IDs; None if it is no message."""
+    def number():
+        nonlocal raw
+        digits = re.match(rb"[\x80-\xff]*[\x00-\x7f]", raw)[0]
+        raw = raw[len(digits):]
+        return sum((byte & 127) << 7 * place for place, byte in enumerate(digits))
+
+    fields = []
+    try:
+        while raw:
+            tag, value = number(), number()
+            if tag & 7 == 2 and value <= len(raw):
+                inner, raw = raw[:value], raw[value:]
+                fields.append(f"{tag >> 3}:{protobuf_fields(inner) or inner}")
+            elif tag & 7 == 0:
+                fields.append(f"{tag >> 3}:{'N' if 2 ** 32 < value < 2 ** 64 - 1 else value}")
+            else:
+                return None
+    except TypeError:
+        return None
+    return fields
 
 
 def without_names(raw, arguments):
     """Without ids, terms, addresses, sizes and times, which differ between servers."""
-    if "-w=protobuf" in arguments and raw[:1] == b"\n":
-        return b"header " + raw[2 + raw[1]:]
-    text = raw.decode("utf-8", "replace")
+    if "-w=protobuf" in arguments:
+        # Prompts and titles come before the message.
+        raw = re.sub(rb"^(compares:.*?failure requests[^\n]*|User: \w+\n)\n", b"", raw, flags=re.DOTALL)
+    fields = protobuf_fields(raw) if "-w=protobuf" in arguments else None
+    if "-w=protobuf" in arguments and fields is None and raw[:1] == b"\n":
+        # Other output follows the message. Its header has the IDs.
+        raw = raw[2 + raw[1]:]
+    text = raw.decode("utf-8", "replace") if fields is None else " ".join(sorted(fields) if arguments[0] == "member" else fields)
+    if arguments[0] in ("lock", "elect"):
+        text = re.sub(r'"(key|lease|Lease)" ?: ?[^,\n}]*', r'"\1":N', text)
+    if arguments[0] == "member" and "-w=json" in arguments and "--hex" not in arguments and text:
+        listed = json.loads(text)
+        text = json.dumps(listed | {"members": sorted(listed["members"], key=lambda one: one["peerURLs"])}, separators=(",", ":"))
     text = re.sub(r'"(cluster_id|member_id|raft_term|ID|id|leader|raftIndex|raftTerm|raftAppliedIndex|dbSize|dbSizeInUse|hash|memberID)":\d+', r'"\1":N', text)
     text = re.sub(r'"(ClusterID|MemberID|RaftTerm|ID|Leader|RaftIndex|RaftAppliedIndex|DBSize|Hash)" : \d+', r'"\1" : N', text)
     text = re.sub(r"\b[0-9a-f]{10,16}\b", "ID", text)
@@ -120,57 +169,99 @@ def without_names(raw, arguments):
     return text.encode()
 
 
-class Program:
-    def __init__(self, name, path, endpoint):
-        self.name, self.path, self.endpoint = name, path, endpoint
+def runs_until_stopped(arguments):
+    if arguments[0] == "lock":
+        return len([word for word in arguments if not word.startswith("-")]) == 2
+    return arguments[0] in ("elect", "watch") and "--" not in arguments or (
+        arguments[:2] == ["lease", "keep-alive"] and "--once" not in arguments)
 
-    def run(self, arguments, text):
+
+class Program:
+    def __init__(self, name, path, endpoint, folder):
+        self.name, self.path, self.endpoint, self.folder = name, path, endpoint, folder
+        self.ids = {}
+        self.error = ""
+
+    def start(self, path, arguments):
         # Both variables, so that a release that does not know one of them asks no other cluster.
         environment = {"PATH": os.environ["PATH"], "HOME": "/nonexistent", "ETCDCTL_ENDPOINTS": self.endpoint,
                        "HOLDFAST_ENDPOINTS": self.endpoint}
+        return subprocess.Popen([path, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                env=environment, cwd=self.folder)
+
+    def look_up(self, name):
+        if name not in self.ids:
+            listed = json.loads(self.start(etcd_3_5().client, [name.lower(), "list", "-w=json"]).communicate(timeout=30)[0])
+            found = [one["id"] for one in listed.get("leases", [])] + [one["ID"] for one in listed.get("members", []) if one.get("isLearner")]
+            self.ids[name] = f"{(found or [1])[0]:x}"
+        return self.ids[name]
+
+    def run(self, arguments, text):
+        if self.name == "holdfast" and arguments[0] == "lock" and arguments[1] in ("-w=fields", "-w=protobuf"):
+            # Only the lock of etcd has a key to print.
+            arguments = ["lock", "--etcd", *arguments[1:]]
+        process = self.start(self.path, [re.sub("LEASE|MEMBER", lambda found: self.look_up(found[0]), word) for word in arguments])
+        stopped = False
+        if runs_until_stopped(arguments):
+            process.stdin.write((text or "").encode())
+            process.stdin.flush()
+            text = ""
+            select.select([process.stdout, process.stderr], [], [], 30)
+            # Until the rest of its first response is printed.
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.wait(0.5)
+            stopped = process.poll() is None
+            process.send_signal(signal.SIGINT)
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.wait(10)
         try:
-            done = subprocess.run([self.path, *arguments], input=(text or "").encode(), capture_output=True, timeout=30,
-                                  env=environment)
-        except subprocess.TimeoutExpired as error:
-            return "timeout", error.stdout or b""
-        return done.returncode == 0, without_names(done.stdout, arguments)
+            output, error = process.communicate((text or "").encode(), timeout=30)
+        except subprocess.TimeoutExpired:
+            process.kill()
+            return "timeout", process.communicate()[0]
+        self.error = error.decode("utf-8", "replace")
+        return stopped or process.returncode == 0, without_names(output, arguments)
 
 
 def main():
-    with Lab() as lab:
-        link = lab.folder / "etcdctl"
-        link.symlink_to(lab.holdfast)
-        paths = {"etcdctl": etcd_3_5().client, "link": link, "holdfast": lab.holdfast}
-        members = [lab.member().launch() for _ in paths]
-        for member in members:
-            member.wait_until_ready().put("w", "1")
-        code = compare([Program(name, path, member.endpoint) for (name, path), member in zip(paths.items(), members)])
-        for member in members:
-            member.stop()
-        return code
-
-
-def compare(programs):
+    check_coverage(etcd_3_5().client)
     counts = {"same": 0, "ours": 0, "DIFFERENT": 0}
     print(f"{'through a link':15} {'holdfast':10} command")
-    for arguments, text in command_lines():
-        answers = [one.run(arguments, text) for one in programs]
-        command = " ".join(arguments)
-        known = next((reason for start, reason in KNOWN.items() if all(word in arguments for word in start.split())), None)
-        ours = next((reason for words, reason in OURS if all(word in arguments for word in words)), None)
-        if arguments == ["txn"] and not text.replace("\r", "").endswith("\n\n"):
-            ours = "a script may end without its empty lines"
-        linked = "same" if answers[1] == answers[0] else "ours" if known else "DIFFERENT"
-        own = "same" if answers[2] == answers[0] else "ours" if ours or known else "DIFFERENT"
-        reason = known if linked == "ours" else ours if own == "ours" else ""
-        print(f"{linked:15} {own:10} {command!r}" + (f"   ({reason})" if reason else ""))
-        counts[linked] += 1
-        counts[own] += 1
-        if "DIFFERENT" in (linked, own):
-            for one, answer in zip(programs, answers):
-                print(f"    {one.name:9} {answer}")
+    for form in FORMATS:
+        with Lab() as lab:
+            link = lab.folder / "etcdctl"
+            link.symlink_to(lab.holdfast)
+            paths = {"etcdctl": etcd_3_5().client, "link": link, "holdfast": lab.holdfast}
+            members = [lab.member().launch() for _ in paths]
+            for member in members:
+                member.wait_until_ready().put("w", "1")
+            programs = [Program(name, path, member.endpoint, lab.folder) for (name, path), member in zip(paths.items(), members)]
+            for arguments, text in command_lines():
+                compare(programs, arguments[:1] + [f"-w={form}"] + arguments[1:] if "--" in arguments or arguments[0] == "lock"
+                        else arguments + [f"-w={form}"], text, counts)
+            for member in members:
+                member.stop()
     print(", ".join(f"{count} {name}" for name, count in counts.items()))
     return 1 if counts["DIFFERENT"] else 0
+
+
+def compare(programs, arguments, text, counts):
+    answers = [one.run(arguments, text) for one in programs]
+    known = next((reason for start, reason in KNOWN.items() if all(word in arguments for word in start.split())), None)
+    if answers[0][0] is False and re.search("not supported as output format|marshal unsupported|only for|only available", programs[0].error):
+        known = "etcdctl does not have this format here"
+    ours = next((reason for words, reason in OURS if all(word in arguments for word in words)), None)
+    if arguments[0] == "txn" and not text.replace("\r", "").endswith("\n\n"):
+        ours = "a script may end without its empty lines"
+    linked = "same" if answers[1] == answers[0] else "ours" if known else "DIFFERENT"
+    own = "same" if answers[2] == answers[0] else "ours" if ours or known else "DIFFERENT"
+    reason = known if linked == "ours" else ours if own == "ours" else ""
+    print(f"{linked:15} {own:10} {' '.join(arguments)!r}" + (f"   ({reason})" if reason else ""))
+    counts[linked] += 1
+    counts[own] += 1
+    if "DIFFERENT" in (linked, own):
+        for one, answer in zip(programs, answers):
+            print(f"    {one.name:9} {answer} {one.error[-200:]!r}")
 
 
 sys.exit(main())
