@@ -120,7 +120,7 @@ final class MirrorCopy {
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
             if rules.auth.isEnabled, rulesVersion == nil, try await !target.users.status().mustLogIn {
                 observer.note(
-                    "the second site has no authentication until the takeover: whoever reaches it can change or drop the copy"
+                    "the second site requires no login until the takeover, so any client that can connect to it can change or drop the copy"
                 )
             }
         } else if rules?.auth.isEnabled != false {
