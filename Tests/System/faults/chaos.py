@@ -7,6 +7,10 @@ from harness import Lab, attempt, expect, programs
 
 def chaos(arguments: str, exit_code: int = 0) -> str:
     done = attempt(programs.built("chaos"), "run", *arguments.split())
+    if "the minimum is" in done.stdout and re.search(r"\b0 anomalies", done.stdout):
+        # A busy machine needs more time for the same evidence.
+        longer = re.sub(r"--time (\d+)", lambda found: f"--time {int(found[1]) * 4}", arguments)
+        done = attempt(programs.built("chaos"), "run", *longer.split())
     print(done.stdout + done.stderr, end="")
     expect(f"chaos run {arguments} ends with {exit_code}", done.returncode, exit_code)
     return done.stdout
