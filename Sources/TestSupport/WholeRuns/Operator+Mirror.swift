@@ -1,6 +1,7 @@
 internal import Holdfast
 internal import HoldfastAPI
 internal import Mirroring
+internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
@@ -11,11 +12,16 @@ extension Operator {
         let forcesSecondSite = run.choose(below: 3) == 0
         let (mayEnd, stepBytes) = (Guarded(false), [200, 1_000, 8_000][run.choose(below: 3)])
         let beginning = world.elapsed + (run.choose(below: 2) == 0 ? .zero : part(of: time))
+        let firstCopy = !rebuildsFirstSite && world.options.seed % 3 == 0 ? try await BusyFirstCopy(run) : nil
         world.addClient("mirror") { source in
             // A first copy that begins late meets keys and their changes.
             try await sleep(for: max(beginning - world.elapsed, .zero))
             try await HoldfastClient.connected(with: second) { target in
-                try await follow(source, SecondSite(target), stepBytes: stepBytes, mayEnd: mayEnd)
+                let mirror: @Sendable () async throws -> Void = {
+                    try await follow(source, SecondSite(target), stepBytes: stepBytes, mayEnd: mayEnd)
+                }
+                guard let firstCopy else { return try await mirror() }
+                try await firstCopy.copy(from: source, to: SecondSite(target), by: mirror)
             }
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -48,6 +54,7 @@ extension Operator {
         }
         world.restartClients(atSecondSite: true)
         try await goOn(with: copy)
+        try await firstCopy?.check()
         try await sleep(for: .seconds(8))
     }
 

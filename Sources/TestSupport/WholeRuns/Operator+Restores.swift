@@ -6,6 +6,7 @@ internal import LinuxSystem
 internal import MVCC
 internal import Server
 internal import ServerConfiguration
+internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
@@ -24,12 +25,28 @@ extension Operator {
                 backup = (try await saveBackup(as: "backup-\(history)"), history)
             }
             try await faults
+            if history == 1, world.options.seed % 3 == 0 {
+                try await forceNewCluster(history: history)
+                continue
+            }
             try await loseCluster()
             let stored = try StoredBackup(backup.file)
             let token = history == 0 && run.choose(below: 2) == 0 ? nil : "restored-\(history)"
             try await restore(stored, token: token, copy(of: stored, history: backup.history))
         }
         try await world.injectFaults(for: time / 4)
+    }
+
+    /// The survivor has served a write just before, so it has all earlier ones.
+    private func forceNewCluster(history: Int) async throws {
+        let began = world.elapsed
+        try await world.withRecoveredCluster { _ in }
+        try await loseCluster()
+        try await world.forceNewCluster(losingPowerBefore: 1 + run.choose(below: 40))
+        let records = try await world.withRecoveredCluster { try await $0.list(.prefix("journal/"), withValues: false) }
+        var copy = RecoveredCopy(of: history, at: records.content.map(\.modified).max() ?? .init(0), keys: [:])
+        copy.keepsBefore = began
+        try await goOn(with: copy)
     }
 
     private func saveBackup(as name: String) async throws -> String {

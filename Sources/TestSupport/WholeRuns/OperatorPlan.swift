@@ -5,7 +5,7 @@ internal import WholeSimulation
 /// What the operator of a run does beside the faults.
 enum OperatorPlan: Sendable {
     case nothing
-    /// Restores a file of `snapshot save`, loses that cluster too, and restores again.
+    /// Restores a file of `snapshot save`, loses that cluster too, and restores again or forces a new cluster.
     case backup
     /// Restores a time or a revision from scheduled backups.
     case archive

@@ -27,14 +27,15 @@ final class MemberService: Service, @unchecked Sendable {
     var isTemporary = false
     /// What it has counted for calls, as of the last second.
     var usage: [TableUsage] = []
-    private let cluster: String
+    /// The machines in its `--initial-cluster`.
+    var cluster: [String]
 
     static let peerPort: UInt16 = 2380
     private static let directory = "data"
 
     init(on machine: Machine, among all: [Machine], _ features: MemberFeatures, in world: WholeWorld) {
         (self.features, name) = (features, machine.name)
-        cluster = all.map { "\($0.name)=http://\($0.name):\(Self.peerPort)" }.joined(separator: ",")
+        cluster = all.map(\.name)
         super.init(on: machine, in: world)
         wipe()
     }
@@ -73,6 +74,7 @@ final class MemberService: Service, @unchecked Sendable {
 
     private var arguments: [String] {
         let election = world.options.electionNanoseconds / 1_000_000
+        let cluster = cluster.map { "\($0)=http://\($0):\(Self.peerPort)" }.joined(separator: ",")
         return [
             "--name=\(name)", "--initial-cluster=\(cluster)", "--initial-cluster-token=\(token)",
             "--listen-client-urls=http://\(endpoint)", "--advertise-client-urls=http://\(endpoint)",

@@ -47,6 +47,30 @@ extension WholeWorld {
         }
     }
 
+    /// Starts the first of the stopped members with `--force-new-cluster`, and adds the others again, one after the other.
+    ///
+    /// - Parameter change: the change of its disk, counted from 1, before which the survivor loses power once.
+    package func forceNewCluster(losingPowerBefore change: Int) async throws {
+        let survivor = members[0]
+        var left = change
+        survivor.machine.beforeDiskChange = { [unowned survivor] _ in
+            left -= 1
+            guard left == 0 else { return }
+            survivor.losePower()
+            survivor.startSoon()
+        }
+        faults?.forgetLeader()
+        survivor.features.flags.append("--force-new-cluster")
+        survivor.holds -= 1
+        survivor.start()
+        for (place, member) in members.enumerated().dropFirst() {
+            member.cluster = members[...place].map(\.machine.name)
+            member.holds -= 1
+            replace(member, throughLearner: true)
+            while member.isBeingReplaced { try await HoldfastClock().sleep(for: .milliseconds(200)) }
+        }
+    }
+
     /// Adds a further member through a learner, and removes it after a time.
     ///
     /// - Parameter member: the dispensable one, which is not replaced meanwhile, because its flags would lack the new member.
