@@ -4,6 +4,7 @@ import ctypes
 import os
 import tempfile
 import threading
+from collections.abc import Mapping
 from pathlib import Path
 
 from .checks import attempt
@@ -42,13 +43,28 @@ class Hosts:
             file.truncate()
 
 
+def _private_files(texts: Mapping[str, str]) -> bool:
+    """Enters a mount namespace in which these files have these texts."""
+    if not _unshare(CLONE_NEWNS) or attempt("mount", "--make-rprivate", "/").returncode != 0:
+        return False
+    for path, text in texts.items():
+        with tempfile.NamedTemporaryFile() as file:
+            Path(file.name).write_text(text)
+            if attempt("mount", "--bind", file.name, path).returncode != 0:
+                return False
+    return True
+
+
 def private_hosts() -> Hosts | None:
     """Enters a mount namespace with its own /etc/hosts. None where that is not permitted."""
-    if not _unshare(CLONE_NEWNS) or attempt("mount", "--make-rprivate", "/").returncode != 0:
+    if not _private_files({"/etc/hosts": ""}):
         return None
-    with tempfile.NamedTemporaryFile() as file:
-        if attempt("mount", "--bind", file.name, "/etc/hosts").returncode != 0:
-            return None
     hosts = Hosts()
     hosts.set("localhost", "127.0.0.1")
     return hosts
+
+
+def private_resolver(settings: str = "") -> bool:
+    """Enters a private network whose DNS server is 127.0.0.1. `settings` are more lines of resolv.conf."""
+    return private_network() and _private_files({"/etc/resolv.conf": f"nameserver 127.0.0.1\n{settings}\n",
+                                                 "/etc/nsswitch.conf": "hosts: files dns\n"})
