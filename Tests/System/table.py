@@ -86,7 +86,7 @@ PARTS = [
     Part("second-site", tests("operations/second_site.py"), GATE, after=RELEASE, needs=[*ETCD, "openssl"],
          short=["users_are", "alive"]),
     Part("drill", tests("operations/drill.py"), after=RELEASE, needs=["openssl", "ip"]),
-    Part("names", tests("operations/names.py"), GATE, after=RELEASE),
+    Part("names", tests("operations/names.py"), GATE, after=RELEASE, needs=["ip"]),
     Part("cluster", tests("operations/cluster.py"), GATE, after=RELEASE, needs=["etcdctl", "ip"]),
 
     Part("selftest", tests("selftest/suite.py"), GATE),

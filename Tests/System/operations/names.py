@@ -1,9 +1,9 @@
-"""Members that know each other only by host names, in an /etc/hosts of their own."""
+"""Members that know each other only by host names, in an /etc/hosts or at a DNS server of their own."""
 
 from signal import SIGCONT, SIGSTOP
 
-from harness import Lab, Member, expect, run, skip
-from harness.namespaces import private_hosts
+from harness import Lab, Member, attempt, dns, expect, run, skip
+from harness.namespaces import private_hosts, private_resolver
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
 
@@ -63,3 +63,30 @@ def test_members_find_each_other_by_name(lab: Lab) -> None:
         baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
     expect("no write failed", writer.errors, [])
     expect("the others needed no restart", second.is_running() and third.is_running())
+
+
+def test_discovery_uses_the_search_list(lab: Lab) -> None:
+    # As in a pod of Kubernetes. The first domain has no records.
+    if not private_resolver("search other.test shop.test\noptions ndots:5 timeout:30"):
+        return skip("names: this machine allows no network and mount namespaces")
+    cluster, records = lab.cluster(), {}
+    for number, member in enumerate(cluster):
+        place(member, f"127.0.0.{11 + number}")
+        member.host = f"{member.name}.store.shop.test"
+        member.peer_url = f"http://{member.host}:{member.peer_port}"
+        records[member.host, dns.A] = [dns.address(member.listen_address)]
+    for service, port in [("server", cluster[0].peer_port), ("client", cluster[0].port)]:
+        records[f"_etcd-{service}._tcp.store.shop.test", dns.SRV] = [dns.service(one.host, port) for one in cluster]
+
+    with dns.serving(records):
+        for member in cluster:
+            member.launch("--initial-cluster", "", "--discovery-srv", "store")
+        for member in cluster:
+            member.wait_until_ready()
+        put = [lab.holdfast, "put", "greeting", "hello", "--timeout", "60s", "--discovery-srv"]
+        for domain in ["store", "store.shop.test", "store.shop.test."]:
+            expect(f"a client finds {domain}", run(*put, domain), "OK\n")
+        expect("the members are one cluster", {member.get("greeting") for member in cluster}, {"hello"})
+        for domain in ["store.", "absent"]:
+            expect(f"a client does not find {domain}", "--discovery-srv: " in attempt(*put, domain).stderr)
+    return None
