@@ -79,7 +79,7 @@ PARTS = [
     Part("web", tests("operations/web.py"), after=RELEASE, needs=["chromium", "openssl"]),
     Part("monitoring", tests("operations/monitoring.py"), after=RELEASE, needs=["prometheus", "strace"]),
     Part("upgrade", tests("operations/upgrade.py"), after=[*RELEASE, "released-build"]),
-    Part("tls", tests("operations/tls.py"), GATE, after=RELEASE, needs=["etcdctl", "openssl", "curl"]),
+    Part("tls", tests("operations/tls.py"), GATE, after=RELEASE, needs=["etcdctl", "etcd-3.5", "openssl", "curl"]),
     Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE),
     Part("backup", tests("operations/backup.py"), GATE, after=RELEASE, needs=["etcdctl"]),
     Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=ETCD),

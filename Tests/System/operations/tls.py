@@ -1,12 +1,14 @@
 """Clusters that use only TLS, for clients and for peers."""
 
+import re
 import ssl
 import time
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from subprocess import CompletedProcess
 
-from harness import Cluster, Lab, Member, attempt, expect, run, wait_until
+from harness import Cluster, Lab, Member, attempt, expect, programs, run, wait_until
 from harness.certificates import Authority
 from harness.writer import Baseline
 
@@ -162,3 +164,39 @@ def test_auto_tls(lab: Lab) -> None:
     expect("holdfast accepts the member's own certificate", run(*get, "--cacert", own, "--timeout", "60s"), "hello\n")
     expect("curl accepts it", "true" in run(*CURL, "--fail", "--cacert", other, f"{cluster[2].url}/health"))
     expect("holdfast rejects a certificate that it does not trust", rejects_member(*get, "--cacert", other))
+
+
+def test_unix_socket(lab: Lab) -> None:
+    """The certificate must be for the last part of the socket's path, without a port."""
+    clients = Authority(lab.folder, "clients")
+    Authority(lab.folder, "strangers")
+    clients.issue("member")
+    member = lab.cluster(1, tls=clients.client_context(clients.issue("root", usage="clientAuth")), flags=[
+        "--cert-file", "member.crt", "--key-file", "member.key", "--trusted-ca-file", "clients.crt",
+        "--client-cert-auth"])[0]
+    relative, absolute, misnamed = "unixs://localhost:1", f"unixs://{lab.folder}/localhost", "unixs://other:1"
+    member.start("--listen-client-urls", f"{member.url},{relative},{absolute},{misnamed}").put("greeting", "hello")
+    reference = programs.etcd_3_5().client
+
+    def compare(endpoint: str, words: str) -> None:
+        flags = ["--endpoints", endpoint, "--dial-timeout=60s", "--command-timeout=60s", *credentials("root")]
+        expect(f"{words} at {endpoint}", run(lab.holdfast, *flags, *words.split()),
+               run(reference, *flags, *words.split()))
+
+    for endpoint in [relative, absolute, relative.replace("//", ""), absolute.replace("//", "", 1)]:
+        compare(endpoint, "get greeting")
+    for words in ["put answer 42", "member list", "endpoint hashkv", "defrag"]:
+        compare(relative, words)
+    compare(misnamed, "get greeting --insecure-skip-tls-verify")
+
+    def is_rejected_for(reason: str, *command: str) -> bool:
+        # Both repeat a failed handshake until their timeout, which on a busy machine can end before the first.
+        done = attempt(*command, "get", "greeting", "--command-timeout=1s")
+        return done.returncode != 0 and re.search(reason, done.stderr) is not None
+
+    for reason, endpoint, flags in [("not (for )?other", misnamed, credentials("root")),
+                                    ("verify", relative, ["--cacert", "strangers.crt", *credentials("root")[2:]]),
+                                    ("certificate required", relative, ["--cacert", "clients.crt"])]:
+        for program in [lab.holdfast, reference]:
+            wait_until(f"{program} prints {reason!r}",
+                       partial(is_rejected_for, reason, program, "--endpoints", endpoint, *flags))
