@@ -82,7 +82,7 @@ PARTS = [
     Part("tls", tests("operations/tls.py"), GATE, after=RELEASE, needs=["etcdctl", "etcd-3.5", "openssl", "curl"]),
     Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE),
     Part("backup", tests("operations/backup.py"), GATE, after=RELEASE, needs=["etcdctl"]),
-    Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=ETCD),
+    Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=[*ETCD, "strace"]),
     Part("second-site", tests("operations/second_site.py"), GATE, after=RELEASE, needs=[*ETCD, "openssl"],
          short=["users_are", "alive"]),
     Part("drill", tests("operations/drill.py"), after=RELEASE, needs=["openssl", "ip"]),

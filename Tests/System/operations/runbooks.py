@@ -1,11 +1,14 @@
 """The steps that operators know from etcd: restores, the folder `member`, and each program on the other's files."""
 
 import copy
+import itertools
+import os
 import shutil
 import signal
+from collections.abc import Callable
 from pathlib import Path
 
-from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, skip
+from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, skip, wait_until
 
 ETCDS = [programs.etcd_3_4(), programs.etcd_3_5()]
 
@@ -70,6 +73,71 @@ def test_killed_restore(lab: Lab) -> None:
         refusal(member)
     member.restore(backup)
     expect("it can be run again", member.start().get("colour"), "saved")
+
+
+def kill_at_each_step(check: Callable[[tuple[str, ...], str], bool]) -> None:
+    """`check` gets a wrapper that kills its command at one system call, and returns whether it was killed."""
+    # With -D the command stays the child of this process.
+    strace = ("strace", "-D", "-f", "-qq", "-o", os.devnull)
+    if attempt("strace", "-o", os.devnull, "true").returncode != 0:
+        return skip("strace cannot trace a process")
+    for call in ["renameat", "fsync", "unlinkat"]:
+        for number in itertools.count(1):
+            wrapper = (*strace, "-e", f"trace={call}", "-e", f"inject={call}:signal=KILL:when={number}")
+            if not check(wrapper, f"killed at {call} {number}"):
+                break
+        expect(f"it calls {call}", number > 1)
+    return None
+
+
+def serves(member: Member) -> bool:
+    member.launch()
+    wait_until("it serves or ends", lambda: not member.is_running() or member.is_healthy())
+    return member.is_running()
+
+
+def test_restore_repeated_after_each_step(lab: Lab) -> None:
+    cluster = lab.cluster(1)
+    backup, member = saved(cluster), cluster[0]
+    restore = [lab.holdfast, "snapshot", "restore", str(backup), *member.identity()]
+
+    def check(wrapper: tuple[str, ...], step: str) -> bool:
+        shutil.rmtree(member.directory)
+        if attempt(*wrapper, *restore).returncode != -signal.SIGKILL:
+            return False
+        again = attempt(*restore)
+        if again.returncode != 0:
+            expect(f"{step}: it was complete", "it has the data of a member" in again.stderr)
+        expect(f"{step}: the member has the key", member.start().get("colour"), "saved")
+        member.kill()
+        return True
+
+    kill_at_each_step(check)
+
+
+def test_import_killed_at_each_step(lab: Lab) -> None:
+    member = lab.member(server=programs.etcd_3_5()).start()
+    member.put("key")
+    keys = member.keys()
+    member.stop()
+    original = member.directory.rename("original")
+
+    def check(wrapper: tuple[str, ...], step: str) -> bool:
+        shutil.rmtree(member.directory, ignore_errors=True)
+        run("cp", "-a", "--sparse=always", original, member.directory)
+        member.server = Server(lab.holdfast, wrapper=wrapper)
+        if serves(member):
+            member.kill()
+            return False
+        expect(step, member.process.returncode, -signal.SIGKILL)
+        member.server = programs.etcd_3_5()
+        expect("etcd does not start", serves(member), False)
+        member.server = programs.holdfast()
+        expect("the next start has the keys", member.start().keys(), keys)
+        member.kill()
+        return True
+
+    kill_at_each_step(check)
 
 
 def test_import_beside_mounted_log(lab: Lab) -> None:
