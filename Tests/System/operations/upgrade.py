@@ -1,8 +1,13 @@
-"""A cluster of a released commit is upgraded, goes back, and is upgraded again, while clients of that release write."""
+"""A cluster of a released commit is upgraded, goes back, and is upgraded again, while clients of that release write.
+
+It is also the second site of a mirror.
+"""
 
 import re
 
-from harness import Cluster, Lab, Server, attempt, expect, programs, run, wait_until
+from second_site import TIMEOUT, at_second, holdfast, mirror, protect, wait_for_revision
+
+from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, wait_until
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
 # A request of more than 8 MiB needs this feature level, and the flag.
@@ -78,3 +83,51 @@ def test_from_0b02eb4(lab: Lab) -> None:
 
 def test_from_abf8708(lab: Lab) -> None:
     check_upgrade(lab, "abf8708", level=4, too_old="this release is too old for the cluster")
+
+
+def second_site_of_abf8708(lab: Lab) -> Member:
+    second = lab.member(server=Server(programs.released("abf8708"))).start()
+    wait_until("it has its feature level", lambda: "feature level 4" in holdfast(second, "upgrade status"))
+    return second
+
+
+def test_mirror_to_abf8708(lab: Lab) -> None:
+    def token(member: Member) -> int:
+        return int(holdfast(member, "lock jobs printenv HOLDFAST_LOCK_TOKEN"))
+
+    first, second = lab.member().start(), second_site_of_abf8708(lab)
+    first.put("early")
+    first.put("deleted")
+    for words in ["topic configure events", "topic publish events early", "unique configure users"]:
+        holdfast(first, words)
+    following = mirror(lab, first, second)
+    wait_for_revision(second, first.revision())
+    for words in ["del deleted", "topic publish events late", "unique claim users ann 1"]:
+        holdfast(first, words)
+    first.put("leased", lease=first.call("lease/grant", TTL=600)["ID"])
+    last_token = token(first)
+    wait_for_revision(second, first.put("late"))
+    copied = first.keys()
+    refused = at_second(second, "takeover", "--from", first.endpoint, *TIMEOUT)
+    expect("no takeover while the first site runs", "first site responds" in refused.stderr)
+    following.stop()
+    first.kill()
+    expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
+    expect("it has the keys without a lease", second.keys(), [key for key in copied if "lease" not in key])
+    messages = holdfast(second, "topic subscribe events --from oldest --no-follow")
+    expect("and the messages", messages.split(), ["early", "late"])
+    expect("and the names", "ann" in holdfast(second, "unique list users"))
+    expect("tokens rise", token(second) > last_token)
+
+
+def test_mirror_of_users_to_abf8708(lab: Lab) -> None:
+    first, second = lab.member().start(), second_site_of_abf8708(lab)
+    protect(first, "secret")
+    revision = first.put("key")
+    refused = mirror(lab, first, second, "--user", "root:secret")
+    expect("it is refused", (refused.exit_code(), "--allow-no-auth" in refused.output()), (1, True))
+    expect("the second site is open and empty", second.keys(), [])
+    mirror(lab, first, second, "--user", "root:secret", "--allow-no-auth")
+    wait_for_revision(second, revision)
+    expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
+    expect("a client needs no login", second.get("key"), "value")
