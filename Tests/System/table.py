@@ -71,7 +71,8 @@ PARTS = [
     Part("package", script("packaging/package-check"), after=RELEASE,
          needs=["adduser", "busybox", "dpkg-shlibdeps", "groff", "ip", "openssl", "skopeo", "strip",
                 "systemd-analyze"]),
-    Part("helm", script("packaging/helm/run"), after=RELEASE, needs=["helm", "kubernetes", "busybox", "ip", "openssl"]),
+    Part("helm", script("packaging/helm/run"), after=RELEASE,
+         needs=["helm", "kubernetes", "busybox", "ip", "openssl", "etcd-3.5"]),
 
     Part("manual", script("operations/manual"), GATE, after=RELEASE,
          needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish"],

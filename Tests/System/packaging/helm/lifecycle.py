@@ -4,6 +4,7 @@ Usage: lifecycle.py HOLDFAST SCRATCH. The directory has the rendered manifests a
 """
 
 import itertools
+import json
 import os
 import shutil
 import subprocess
@@ -12,7 +13,7 @@ import threading
 import time
 from pathlib import Path
 
-from harness import wait_until
+from harness import Endpoint, Lab, attempt, programs, run, wait_until
 from pods import TIMEOUT, Manifest, Node, Release
 
 binary, scratch = sys.argv[1], Path(sys.argv[2])
@@ -243,6 +244,73 @@ def one_member(node):
     passed("1 to 3 members and back, without TLS")
 
 
+def protect(*flags):
+    for words in (["user", "add", "root", "--new-user-password", password], ["auth", "enable"]):
+        run(binary, *words, *flags, "--timeout", "60s")
+
+
+def is_ready_but_closed(release):
+    """Each pod passes its probes, and is closed to clients because of the copy."""
+    for pod in release.pods.values():
+        wait_until(f"{pod.name} is closed", lambda: "no clients are served" in Endpoint(2381, pod.address).fetch("/readyz")[1])
+    release.wait_until_ready()
+
+
+def as_target(node, lab, name, server, follow, finish):
+    """`follow` copies from a member of `server` until it is stopped. `finish` opens the release to clients."""
+    release = Release(node, manifest(name))
+    login = ["--user", "root", "--password", password]
+    client = Client(release, "http", *login)
+    release.create(0, 1, 2)
+    release.wait_until_ready()
+    # One address, as a service has. It leads to a pod that is not replaced below.
+    service = f"{release.pods[2].address}:2379"
+    protect("--endpoints", service)
+    source = lab.member(server=server).start()
+    protect("--endpoints", source.url)
+    source.log_in("root", password)
+    first, second = ["--from", source.url, *login], ["--to", service, "--dest-user", f"root:{password}", "--timeout", "60s"]
+
+    def write():
+        key = f"key/{next(client.numbers)}"
+        client.acknowledged.add(key)
+        return source.put(key)
+
+    write()
+    following = lab.start(name, binary, *follow, *first, *second)
+    is_ready_but_closed(release)
+    assert client.call("get", "key/0") is None, "a client was served during the copy"
+    for ordinal in (0, 1):
+        release.delete(ordinal)
+        if ordinal == 1:
+            release.lose_volume(ordinal)
+        release.create(ordinal)
+        release.wait_until_ready()
+        is_ready_but_closed(release)
+    job = release.manifest.one("CronJob")["spec"]["jobTemplate"]["spec"]["template"]
+    assert release.job("backup", job)[0] != 0, "the backup job saved an unfinished copy"
+    assert following.is_running(), following.output()
+    finish(following, first, second, write())
+    release.wait_until_ready()
+    client.verify(3)
+    assert any(release.job("backup", job)[0] == 0 for _ in range(3)), "the backup job failed"
+    release.kill_all()
+    source.kill()
+    passed(f"as the target of `{name}` the pods are ready, also new ones and one that lost its volume")
+
+
+def take_over(following, _first, second, revision):
+    status = [binary, "mirror", "status", *second, "-w", "json"]
+    wait_until("the mirror is level", lambda: json.loads(attempt(*status).stdout or "{}").get("revision", 0) >= revision)
+    following.stop()
+    run(binary, "mirror", "takeover", "--force", *second)
+
+
+def switch_over(following, first, second, _revision):
+    following.stop()
+    run(binary, "migrate", *first, *second)
+
+
 def main():
     os.umask(0o022)
     node = Node(binary, scratch)
@@ -273,6 +341,9 @@ def main():
     lost_majority(store, client)
     restore(node, keys)
     one_member(node)
+    with Lab() as lab:
+        as_target(node, lab, "mirror", programs.holdfast(), ["mirror", "start"], take_over)
+        as_target(node, lab, "migrate", programs.etcd_3_5(), ["migrate", "--follow-only"], switch_over)
 
 
 main()
