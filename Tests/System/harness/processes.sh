@@ -45,8 +45,9 @@ end_with() {
 # Ends what is still running of what was started here.
 end_started() {
     local pid
-    for pid in "${started[@]}"; do
-        if is_running "$pid"; then kill -KILL "$pid" 2>/dev/null || true; fi
+    # The PID of a process that has ended may belong to a stranger by now.
+    for pid in $(jobs -p); do
+        if [[ " ${started[*]} " == *" $pid "* ]]; then kill -KILL "$pid" 2>/dev/null || true; fi
     done
 }
 

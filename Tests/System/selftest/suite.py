@@ -1,10 +1,12 @@
 """The runner and the harness themselves: a run that passes has run its parts, and no failure is hidden."""
 
 import os
+import signal
+import subprocess
 import sys
 from pathlib import Path
 
-from harness import Lab, attempt, expect, free_port, run, wait_until
+from harness import ROOT, Lab, attempt, expect, free_port, run, wait_until
 from harness.parts import Load, Part, next_part, with_prerequisites
 from harness.runner import Result, run_parts
 from harness.tools import CONDA, DEBIAN
@@ -25,6 +27,17 @@ def test_every_failure_is_reported(lab: Lab) -> None:
     expect("each part has its result", [result.failure for result in results.values()],
            ["exit code 3", "it needs first", "exit code 127", None])
     expect("a part does not run after its build has failed", Path("ran").exists(), False)
+
+
+def test_scripts_end_only_their_own_processes(lab: Lab) -> None:
+    stranger = subprocess.Popen(["sleep", "600"])
+    try:
+        script = 'source "$0"; start log sleep 600; started+=("$1"); end_started; wait "$started_pid"'
+        done = attempt("bash", "-c", script, ROOT / "Tests/System/harness/processes.sh", str(stranger.pid))
+        expect("its own process is killed", done.returncode, 128 + signal.SIGKILL)
+    finally:
+        stranger.terminate()
+    expect("one that has the PID of an earlier one is not", stranger.wait(), -signal.SIGTERM)
 
 
 def test_skips_fail_unless_allowed(lab: Lab) -> None:
