@@ -150,7 +150,7 @@ def without_names(raw, arguments):
         text = re.sub(r'"(key|lease|Lease)" ?: ?[^,\n}]*', r'"\1":N', text)
     if arguments[0] == "member" and "-w=json" in arguments and "--hex" not in arguments and text:
         listed = json.loads(text)
-        text = json.dumps(listed | {"members": sorted(listed["members"], key=lambda one: one["peerURLs"])}, separators=(",", ":"))
+        text = json.dumps(listed | {"members": sorted(listed["members"], key=lambda one: "name" in one)}, separators=(",", ":"))
     text = re.sub(r'"(cluster_id|member_id|raft_term|ID|id|leader|raftIndex|raftTerm|raftAppliedIndex|dbSize|dbSizeInUse|hash|memberID)":\d+', r'"\1":N', text)
     text = re.sub(r'"(ClusterID|MemberID|RaftTerm|ID|Leader|RaftIndex|RaftAppliedIndex|DBSize|Hash)" : \d+', r'"\1" : N', text)
     text = re.sub(r"\b[0-9a-f]{10,16}\b", "ID", text)
