@@ -64,17 +64,19 @@ package struct SnapshotSaveCommand: ClientCommand {
         let all = try context.options.configuration
         var failures: [String] = []
         for endpoint in all.endpoints {
-            let addresses: [SocketAddress]
-            switch SocketAddress.resolve(endpoint) {
+            let addresses: [String]
+            let socket = HoldfastClient.Configuration.socketPath(of: endpoint)
+            switch socket.map({ .success([$0]) }) ?? SocketAddress.resolve(endpoint).map({ $0.map { "\($0)" } }) {
             case .success(let found): addresses = found
             case .failure(let failure):
                 failures.append("\(failure)")
                 continue
             }
+            let scheme = (socket == nil ? "http" : "unix") + (all.isSecure(endpoint) ? "s" : "")
             // A name may resolve to several members, of which some are down.
             for address in addresses {
                 var options = context.options
-                options.endpoints = ["\(all.isSecure(endpoint) ? "https" : "http")://\(address)"]
+                options.endpoints = ["\(scheme)://\(address)"]
                 options.security.serverName = all.certificateName(of: endpoint)
                 if !all.isSecure(endpoint) { options.security = .init() }
                 do {
@@ -82,7 +84,7 @@ package struct SnapshotSaveCommand: ClientCommand {
                     try context.write(Lines("Snapshot saved at \(file)"))
                     return .done
                 } catch let error as HoldfastError {
-                    let place = error.message.contains("\(address)") ? "" : "\(address): "
+                    let place = error.message.contains(address) ? "" : "\(address): "
                     failures.append(place + error.message)
                 }
             }

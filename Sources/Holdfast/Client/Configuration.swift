@@ -64,7 +64,8 @@ extension HoldfastClient {
                             "invalid endpoint \(text): a path has 1 to \(SocketAddress.pathBytesMax) bytes")
                     }
                     if !known.contains(Self.socketScheme + path) { known.append(Self.socketScheme + path) }
-                    schemes[Self.socketScheme + path] = scheme.hasPrefix("unixs")
+                    // As in etcd, `unix` has TLS if the other settings ask for it.
+                    if scheme.hasPrefix("unixs") { schemes[Self.socketScheme + path] = true }
                     continue
                 }
                 let scheme = ["http://", "https://"].first(where: text.hasPrefix)

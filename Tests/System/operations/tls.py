@@ -185,6 +185,8 @@ def test_unix_socket(lab: Lab) -> None:
 
     for endpoint in [relative, absolute, relative.replace("//", ""), absolute.replace("//", "", 1)]:
         compare(endpoint, "get greeting")
+    compare(relative.replace("unixs", "unix"), "get greeting")
+    run(lab.holdfast, "snapshot", "save", "backup", "--endpoints", absolute, *credentials("root"))
     for words in ["put answer 42", "member list", "endpoint hashkv", "defrag"]:
         compare(relative, words)
     compare(misnamed, "get greeting --insecure-skip-tls-verify")
