@@ -1,6 +1,6 @@
 internal import LinuxSystem
 
-/// A data directory that is reserved for a restore. Neither a member nor etcd starts there until that has ended, also if its process is killed.
+/// A data directory that is reserved for a restore. Once it is, neither a member nor etcd starts there until the restore has ended, also if its process is killed.
 package final class RestoreTarget {
     /// The member's folder.
     let directory: Directory
