@@ -22,13 +22,16 @@ public struct ByteCursor {
     }
 
     /// Reads a base-128 varint. Nil when it is truncated, longer than ten bytes or over 64 bits.
-    @inlinable
+    @inlinable @inline(__always)
     public mutating func readVarint() -> UInt64? {
         // Fast path: most varints are lengths of one byte.
-        if let first = unread.first, first < 0x80 {
-            unread = UnsafeRawBufferPointer(rebasing: unread[1...])
-            return UInt64(first)
-        }
+        guard let first = unread.first, first < 0x80 else { return readLongVarint() }
+        unread = UnsafeRawBufferPointer(rebasing: unread[1...])
+        return UInt64(first)
+    }
+
+    @usableFromInline
+    mutating func readLongVarint() -> UInt64? {
         var value: UInt64 = 0
         var position = 0
         while position < unread.count, position < 10 {

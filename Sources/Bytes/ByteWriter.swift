@@ -11,6 +11,18 @@ public struct ByteWriter {
     @inlinable
     init(_ buffer: UnsafeMutableRawBufferPointer) { self.buffer = buffer }
 
+    /// Lends `use` what `body` has written. Few bytes need no allocation.
+    @inlinable @inline(__always)
+    public static func withBytes<Result>(
+        atMost size: Int, _ body: (inout ByteWriter) -> Void, _ use: (UnsafeRawBufferPointer) -> Result
+    ) -> Result {
+        withUnsafeTemporaryAllocation(byteCount: size, alignment: 1) { buffer in
+            var writer = ByteWriter(buffer)
+            body(&writer)
+            return use(UnsafeRawBufferPointer(rebasing: buffer[..<writer.count]))
+        }
+    }
+
     @inlinable @inline(__always)
     public mutating func write(_ byte: UInt8) { buffer[advance(by: 1)] = byte }
 
@@ -31,9 +43,11 @@ public struct ByteWriter {
     }
 
     @inlinable @inline(__always)
-    public mutating func write(_ bytes: [UInt8]) {
-        let rest = UnsafeMutableRawBufferPointer(rebasing: buffer[advance(by: bytes.count)...])
-        bytes.withUnsafeBytes { rest.copyMemory(from: $0) }
+    public mutating func write(_ bytes: [UInt8]) { bytes.withUnsafeBytes { write($0) } }
+
+    @inlinable @inline(__always)
+    public mutating func write(_ bytes: UnsafeRawBufferPointer) {
+        UnsafeMutableRawBufferPointer(rebasing: buffer[advance(by: bytes.count)...]).copyMemory(from: bytes)
     }
 
     /// Writes the count as a varint, then the bytes.
@@ -56,6 +70,11 @@ extension [UInt8] {
     /// The bytes that `body` writes, in one allocation.
     @inlinable @inline(__always)
     public init(atMost size: Int, _ body: (inout ByteWriter) -> Void) {
+        // The initializer below looks up the array's type at run time, which costs more than a copy of this size.
+        guard size > 1_024 else {
+            self = ByteWriter.withBytes(atMost: size, body) { [UInt8]($0) }
+            return
+        }
         self.init(unsafeUninitializedCapacity: size) { buffer, count in
             var writer = ByteWriter(UnsafeMutableRawBufferPointer(buffer))
             body(&writer)
@@ -66,10 +85,6 @@ extension [UInt8] {
     /// Appends the bytes that `body` writes, in one step. For a few small fields: they pass through the stack.
     @inlinable @inline(__always)
     public mutating func append(atMost size: Int, _ body: (inout ByteWriter) -> Void) {
-        withUnsafeTemporaryAllocation(byteCount: size, alignment: 1) { buffer in
-            var writer = ByteWriter(buffer)
-            body(&writer)
-            append(contentsOf: UnsafeRawBufferPointer(rebasing: buffer[..<writer.count]))
-        }
+        ByteWriter.withBytes(atMost: size, body) { append(contentsOf: $0) }
     }
 }

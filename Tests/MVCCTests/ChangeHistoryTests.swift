@@ -94,7 +94,7 @@ import Testing
         for number in 0..<2_000 { reported.apply(.put(PutOperation(key: [UInt8(number % 7)], value: []))) }
         reported.apply(.compact(Compaction(revision: Revision(1_500))))
         #expect(reported.store.view.users.changes.changes(at: 1_000).count == 1)
-        reported.store.sweep(budget: 1)
+        reported.store.sweep(budget: .max)
         let log = reported.store.view.users.changes
         #expect(
             log.changes(at: 1_000).isEmpty && log.changes(at: 1_500).count == 1 && log.changes(at: 2_001).count == 1)
@@ -103,31 +103,32 @@ import Testing
     @Test("revisions may lie as far apart as they can")
     func farApart() {
         var log = ChangeLog()
-        let revisions = [1, 600, 1 << 40, Int64.max]
-        for revision in revisions.reversed() {
-            [UInt8(truncatingIfNeeded: revision)].withUnsafeBytes { log.note($0, at: revision, order: 0) }
-        }
-        #expect(revisions.map { log.changes(at: $0).map(\.key) } == [[[1]], [[88]], [[0]], [[255]]])
+        let revisions = [1, 600, 1 << 40, SnapshotFormat.numberMax]
+        let ids = revisions.map { VersionID(number: UInt64($0)) }
+        for (revision, id) in zip(revisions, ids).reversed() { log.note(id, at: revision, order: 0) }
+        #expect(revisions.flatMap(log.changes) == ids)
+        var cursor = ChangeLog.Cursor(log, from: 2, through: SnapshotFormat.numberMax)
+        #expect((0..<4).map { _ in cursor.next(in: log) } == [ids[1], ids[2], ids[3], nil])
         log.forget(below: 1 << 40)
         #expect(revisions.map { log.changes(at: $0).count } == [0, 0, 1, 1])
     }
 
-    @Test("few revisions of many long keys are freed by a compaction, and the later ones stay readable")
+    @Test("few revisions of many changes are freed by a compaction, and the later ones stay readable")
     func largeRevisions() {
         var log = ChangeLog()
-        func key(_ revision: Int64, _ order: UInt32) -> [UInt8] {
-            [UInt8](repeating: UInt8(revision), count: 1_000) + [UInt8(order)]
+        func id(_ revision: Int64, _ order: UInt32) -> VersionID {
+            VersionID(number: UInt64(revision) * 1_000 + UInt64(order))
         }
         for revision in 1...40 as ClosedRange<Int64> {
-            for order in 0..<20 as Range<UInt32> {
-                key(revision, order).withUnsafeBytes { log.note($0, at: revision, order: order) }
+            for order in (0..<500 as Range<UInt32>).reversed() {
+                log.note(id(revision, order), at: revision, order: order)
             }
         }
         let before = log.memoryBytes
         log.forget(below: 37)
         #expect(log.memoryBytes < before / 8)
         for revision in 37...40 as ClosedRange<Int64> {
-            #expect(log.changes(at: revision).map(\.key) == (0..<20).map { key(revision, $0) })
+            #expect(log.changes(at: revision) == (0..<500).map { id(revision, $0) })
         }
     }
 }

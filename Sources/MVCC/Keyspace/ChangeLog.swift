@@ -1,103 +1,117 @@
 internal import Bytes
 
-/// The keys that were changed at each revision from the compaction floor on. Watchers that are behind read it.
+/// The versions that each revision has made, from the compaction floor on. Watchers, the sweep and backups read it.
 ///
-/// It contains only the keys; the versions are in the keyspace. Changes may be added in any order, because a snapshot contains them in order of keys.
-/// They are stored in chunks of ``revisionsPerChunk`` revisions, which copies of the log share until one side changes them.
-/// Chunks are found by number, so gaps between revisions may have any size: the revisions in a snapshot depend only on its bytes.
+/// Changes may be added in any order, because a snapshot contains them in order of keys. Copies of the log share a page until one side changes it.
+/// Pages are found by number, so gaps between revisions may have any size: the revisions in a snapshot depend only on its bytes.
 struct ChangeLog: Sendable {
-    private static let revisionsPerChunk: Int64 = 512
-    private static let smallChunkBytes = 64 << 10
+    private static let revisionsPerPage: Int64 = 256
+    /// Fewer links are not worth a copy of their page.
+    private static let fewLinks = 4_096
 
-    private var chunks = IntegerMap<Indirect<Chunk>>()
-    /// The bytes of all links and keys.
-    private var bytes = 0
+    private var pages = IntegerMap<Page>()
+    private var links = 0
 
     /// Arrays that grow by doubling use about a quarter more than they hold.
-    var memoryBytes: Int { bytes + bytes / 4 + chunks.count * (Int(Self.revisionsPerChunk) * 4 + 256) }
-
-    fileprivate struct Chunk: Sendable {
-        /// The newest change of each revision, as an index into `changes`; -1 for none.
-        var heads = [Int32](repeating: -1, count: Int(ChangeLog.revisionsPerChunk))
-        var changes: [Link] = []
-        /// The changed keys, concatenated.
-        var keys: [UInt8] = []
+    var memoryBytes: Int {
+        links * MemoryLayout<Link>.stride * 5 / 4 + pages.count * (Int(Self.revisionsPerPage) * 8 + 128)
     }
 
-    fileprivate struct Link: Sendable {
-        var keyEnd: Int
+    private struct Page: Sendable {
+        /// For each revision: 0 without a change, the ID of its only change, or the complement of the index of its last link.
+        var heads = [Int64](repeating: 0, count: Int(ChangeLog.revisionsPerPage))
+        var links: [Link] = []
+
+        mutating func add(_ id: VersionID, at slot: Int, order: UInt32) {
+            let head = heads[slot]
+            guard head != 0 || order != 0 else { return heads[slot] = Int64(id.number) }
+            if head > 0 { links.append(Link(id: VersionID(number: UInt64(head)), order: 0, next: -1)) }
+            links.append(Link(id: id, order: order, next: Int32(head > 0 ? links.count - 1 : Int(~head))))
+            heads[slot] = ~Int64(links.count - 1)
+        }
+
+        /// The last one that was added comes first.
+        func changes(at slot: Int) -> [Link] {
+            let head = heads[slot]
+            guard head <= 0 else { return [Link(id: VersionID(number: UInt64(head)), order: 0, next: -1)] }
+            var (found, place) = ([Link](), Int(~head))
+            while place >= 0 {
+                found.append(links[place])
+                place = Int(links[place].next)
+            }
+            return found
+        }
+    }
+
+    private struct Link: Sendable {
+        var id: VersionID
         /// The position of the change within its revision.
         var order: UInt32
         /// The index of another change of the same revision; -1 for none.
         var next: Int32
     }
 
-    mutating func note(_ key: UnsafeRawBufferPointer, at revision: Int64, order: UInt32) {
-        let (number, slot) = revision.quotientAndRemainder(dividingBy: Self.revisionsPerChunk)
-        bytes &+= key.count &+ MemoryLayout<Link>.stride
-        chunks.change(UInt64(bitPattern: number), default: Indirect(Chunk())) {
-            $0.value.add(key, at: Int(slot), order)
+    mutating func note(_ id: VersionID, at revision: Int64, order: UInt32) {
+        let (number, slot) = revision.quotientAndRemainder(dividingBy: Self.revisionsPerPage)
+        var added = 0
+        pages.change(UInt64(bitPattern: number), default: Page()) { page in
+            added = -page.links.count
+            page.add(id, at: Int(slot), order: order)
+            added += page.links.count
         }
+        links &+= added
     }
 
-    /// The keys that were changed at a revision, in the order of their changes, each with the position of its change.
-    func changes(at revision: Int64) -> [(key: [UInt8], order: UInt32)] {
-        let (number, slot) = revision.quotientAndRemainder(dividingBy: Self.revisionsPerChunk)
-        return chunks[UInt64(bitPattern: number)]?.value.changes(at: Int(slot)) ?? []
+    /// The versions of a revision, in the order of their changes.
+    func changes(at revision: Int64) -> [VersionID] {
+        let (number, slot) = revision.quotientAndRemainder(dividingBy: Self.revisionsPerPage)
+        guard revision > 0, let page = pages[UInt64(number)] else { return [] }
+        let head = page.heads[Int(slot)]
+        if head > 0 { return [VersionID(number: UInt64(head))] }
+        return page.changes(at: Int(slot)).sorted { $0.order < $1.order }.map(\.id)
     }
 
-    /// Removes revisions below the floor. Those in the floor's own chunk stay if they take little memory.
+    /// Removes revisions below the floor. Those in the floor's own page stay if they take little memory.
     mutating func forget(below floor: Int64) {
-        for number in chunks.keys(where: { number, _ in Int64(bitPattern: number) < floor / Self.revisionsPerChunk }) {
-            guard let chunk = chunks.remove(number)?.value else { continue }
-            bytes -= chunk.bytes
+        let (number, first) = floor.quotientAndRemainder(dividingBy: Self.revisionsPerPage)
+        for old in pages.keys(where: { old, _ in Int64(bitPattern: old) < number }) {
+            links -= pages.remove(old)?.links.count ?? 0
         }
-        let (number, first) = floor.quotientAndRemainder(dividingBy: Self.revisionsPerChunk)
-        guard let chunk = chunks[UInt64(bitPattern: number)]?.value, chunk.bytes > Self.smallChunkBytes,
-            chunk.bytes(below: Int(first)) > chunk.bytes / 8
+        guard let page = pages[UInt64(bitPattern: number)], page.links.count > Self.fewLinks,
+            (0..<Int(first)).reduce(0, { $0 + page.changes(at: $1).count }) > page.links.count / 8
         else { return }
-        let kept = chunk.copy(from: Int(first))
-        bytes -= chunk.bytes - kept.bytes
-        chunks.change(UInt64(bitPattern: number), default: Indirect(Chunk())) { $0 = Indirect(kept) }
-    }
-}
-
-extension ChangeLog.Chunk {
-    fileprivate mutating func add(_ key: UnsafeRawBufferPointer, at slot: Int, _ order: UInt32) {
-        keys.append(contentsOf: key)
-        changes.append(ChangeLog.Link(keyEnd: keys.count, order: order, next: heads[slot]))
-        heads[slot] = Int32(changes.count - 1)
-    }
-
-    fileprivate var bytes: Int { keys.count + changes.count * MemoryLayout<ChangeLog.Link>.stride }
-
-    fileprivate func bytes(below slot: Int) -> Int {
-        var sum = 0
-        for slot in 0..<slot { forEach(at: slot) { key, _ in sum += key.count + MemoryLayout<ChangeLog.Link>.stride } }
-        return sum
-    }
-
-    fileprivate func copy(from slot: Int) -> Self {
-        var copy = Self()
-        for slot in slot..<heads.count {
-            forEach(at: slot) { key, order in key.withUnsafeBytes { copy.add($0, at: slot, order) } }
+        var kept = Page()
+        for slot in Int(first)..<page.heads.count {
+            for link in page.changes(at: slot) { kept.add(link.id, at: slot, order: link.order) }
         }
-        return copy
+        links -= page.links.count - kept.links.count
+        pages.set(kept, for: UInt64(bitPattern: number))
     }
 
-    private func forEach(at slot: Int, _ body: (_ key: ArraySlice<UInt8>, _ order: UInt32) -> Void) {
-        var place = Int(heads[slot])
-        while place >= 0 {
-            let start = place == 0 ? 0 : changes[place - 1].keyEnd
-            body(keys[start..<changes[place].keyEnd], changes[place].order)
-            place = Int(changes[place].next)
+    /// Goes through the changes of a span of revisions, in their order.
+    struct Cursor: Sendable {
+        /// The pages that are left, the lowest last.
+        private var pages: [UInt64]
+        private var revision: Int64
+        private let last: Int64
+        private var changes: ArraySlice<VersionID> = []
+
+        init(_ log: ChangeLog, from first: Int64, through last: Int64) {
+            (revision, self.last) = (max(first, 0), last)
+            let (lowest, highest) = (first / ChangeLog.revisionsPerPage, last / ChangeLog.revisionsPerPage)
+            pages = log.pages.keys { number, _ in Int64(number) >= lowest && Int64(number) <= highest }.reversed()
         }
-    }
 
-    fileprivate func changes(at slot: Int) -> [(key: [UInt8], order: UInt32)] {
-        var found: [(key: [UInt8], order: UInt32)] = []
-        forEach(at: slot) { found.append((Array($0), $1)) }
-        if found.count > 1 { found.sort { $0.order < $1.order } }
-        return found
+        /// Nil at the end.
+        mutating func next(in log: ChangeLog) -> VersionID? {
+            while changes.isEmpty, let page = pages.last {
+                revision = max(revision, Int64(page) * ChangeLog.revisionsPerPage)
+                guard revision <= last else { return nil }
+                changes = log.changes(at: revision)[...]
+                revision += 1
+                if revision % ChangeLog.revisionsPerPage == 0 { pages.removeLast() }
+            }
+            return changes.popFirst()
+        }
     }
 }

@@ -1,39 +1,31 @@
-/// The size of the records in one tree.
+/// The size of some versions.
 struct Footprint: Hashable, Sendable {
     private(set) var keyBytes = 0
     private(set) var valueBytes = 0
-    /// The number of values that are not empty. Each is an allocation.
-    private var values = 0
+    /// The bytes of the values that a result has to copy.
+    private(set) var inlineValueBytes = 0
+    /// The memory that the versions take in the log.
+    private(set) var storedBytes = 0
     /// The memory of the keys in ``LeasedKeys``.
-    private var leasedBytes = 0
+    private(set) var leasedBytes = 0
 
     var bytes: Int { keyBytes + valueBytes }
 
-    /// Counts a record; with `sign` -1, one that is removed.
+    /// Counts a version; with `sign` -1, one that is removed.
     @inline(__always)
-    mutating func add(_ record: VersionRecord, keyBytes count: Int, sign: Int = 1, isLive: Bool) {
-        keyBytes &+= sign &* count
-        valueBytes &+= sign &* record.value.count
-        if !record.value.isEmpty { values &+= sign }
-        if isLive, record.lease != 0 { leasedBytes &+= sign &* (count &+ Self.leasedKeyBytes) }
+    mutating func add(key: Int, value: Int, size: Int, isLeased: Bool, sign: Int = 1) {
+        keyBytes &+= sign &* key
+        valueBytes &+= sign &* value
+        if value <= VersionRecord.inlineValueBytesMax { inlineValueBytes &+= sign &* value }
+        storedBytes &+= sign &* (size &+ VersionLog.memoryBytes(ofValue: value))
+        if isLeased { leasedBytes &+= sign &* (key &+ Self.leasedKeyBytes) }
     }
 
-    mutating func remove(_ other: Footprint) {
-        keyBytes -= other.keyBytes
-        valueBytes -= other.valueBytes
-        values -= other.values
+    @inline(__always)
+    mutating func add(_ record: borrowing VersionRecord, sign: Int = 1) {
+        add(key: record.keyCount, value: record.valueCount, size: record.size, isLeased: record.lease != 0, sign: sign)
     }
 
-    /// The memory of a tree with so many records. Arrays in nodes have a quarter of spare capacity on average.
-    func memoryBytes(records: Int, suffix: Int) -> Int {
-        records * (Self.recordBytes + suffix) + keyBytes + keyBytes / 4 + valueBytes + values * Self.allocationBytes
-            + leasedBytes
-    }
-
-    /// A record and its slot, with their share of the node.
-    private static let recordBytes = 76
-    /// The header of an array, and what the allocator adds to it.
-    private static let allocationBytes = 48
     private static let leasedKeyBytes = 80
 }
 
@@ -56,17 +48,23 @@ extension StoreView {
         var memory = StoreMemory()
         memory.current = users.currentMemoryBytes + system.currentMemoryBytes
         (memory.history, memory.registryHistory) = (users.historyMemoryBytes, system.historyMemoryBytes)
-        // For each key: its version and tombstone in the history, its entry in the lists of changes, and a watcher's copy of that.
+        // For each key: its tombstone, its change with the key and the value, and a watcher's copy of that.
         memory.deletion =
             520 * (users.live.count + system.live.count) + 5 * (users.liveSize.keyBytes + system.liveSize.keyBytes)
+            + 2 * (users.liveSize.inlineValueBytes + system.liveSize.inlineValueBytes)
         return memory
     }
 }
 
 extension Keyspace {
-    fileprivate var currentMemoryBytes: Int { liveSize.memoryBytes(records: live.count, suffix: 0) }
+    /// With all that a compaction would not free.
+    fileprivate var currentMemoryBytes: Int {
+        versions.memoryBytes - historySize.storedBytes + liveSize.leasedBytes
+            + OrderedTree.memoryBytes(keys: live.count, keyBytes: liveSize.keyBytes)
+    }
 
     fileprivate var historyMemoryBytes: Int {
-        historySize.memoryBytes(records: history.count, suffix: OrderedTree.versionSuffix) + changes.memoryBytes
+        historySize.storedBytes + changes.memoryBytes
+            + OrderedTree.memoryBytes(keys: deleted.count, keyBytes: deletedKeyBytes)
     }
 }

@@ -1,36 +1,42 @@
 extension Keyspace {
     /// The current version of `key`.
+    @inline(__always)
     func current(_ key: [UInt8]) -> VersionRecord? {
-        key.withUnsafeBytes { live.find(.before($0)) }
+        guard let id = key.withUnsafeBytes(live.find) else { return nil }
+        return versions.newest(id)
+    }
+
+    /// The current version of `key`, or else its last tombstone.
+    func newest(_ key: [UInt8]) -> VersionRecord? {
+        key.withUnsafeBytes { live.find($0) ?? deleted.find($0) }.map(versions.newest)
     }
 
     /// The first keys of `range`, at most `keysMax`.
-    func first(_ keysMax: Int, of range: KeyRange) -> [(key: [UInt8], record: VersionRecord)] {
-        if range.isSingleKey { return keysMax == 0 ? [] : current(range.key).map { [(range.key, $0)] } ?? [] }
-        var found: [(key: [UInt8], record: VersionRecord)] = []
-        var cursor = range.key.withUnsafeBytes { TreeCursor(live, at: .before($0)) }
+    func first(_ keysMax: Int, of range: KeyRange) -> [(key: [UInt8], id: VersionID)] {
+        if range.isSingleKey {
+            return keysMax == 0 ? [] : range.key.withUnsafeBytes { live.find($0) }.map { [(range.key, $0)] } ?? []
+        }
+        var found: [(key: [UInt8], id: VersionID)] = []
+        var cursor = TreeCursor(live, at: range.key)
         while found.count < keysMax, !cursor.isBehind(range) {
-            found.append((cursor.key, cursor.record))
+            found.append((cursor.key, cursor.id))
             cursor.advance()
         }
         return found
     }
 
     /// The current number of keys in `range`.
-    func count(_ range: KeyRange) -> Int { Self.count(range, in: live) }
+    func count(_ range: KeyRange) -> Int { live.count(range) }
 
-    /// An upper bound for the number of records that a read of `range` at an old revision visits.
-    func countOfVersions(_ range: KeyRange) -> Int {
-        Self.count(range, in: live) + Self.count(range, in: history)
-    }
+    /// The number of keys that a read of `range` at an old revision visits.
+    func countWithDeleted(_ range: KeyRange) -> Int { live.count(range) + deleted.count(range) }
+}
 
-    private static func count(_ range: KeyRange, in tree: OrderedTree) -> Int {
+extension OrderedTree {
+    fileprivate func count(_ range: KeyRange) -> Int {
         range.key.withUnsafeBytes { key in
-            let before = tree.rank(.before(key), inclusive: false)
-            if range.isSingleKey { return tree.rank(.through(key), inclusive: true) - before }
-            if range.isOpenEnded { return tree.count - before }
-            let end = range.end.withUnsafeBytes { tree.rank(.before($0), inclusive: false) }
-            return max(end - before, 0)
+            if range.isSingleKey { return find(key) == nil ? 0 : 1 }
+            return max((range.isOpenEnded ? count : range.end.withUnsafeBytes { rank($0) }) - rank(key), 0)
         }
     }
 }
@@ -45,4 +51,7 @@ extension TreeCursor {
             return range.end.withUnsafeBytes { compareBytes(key, $0) >= 0 }
         }
     }
+
+    /// Whether its key comes before that of the other. Neither may be at its end.
+    func precedes(_ other: TreeCursor) -> Bool { withKey { key in other.withKey { compareBytes(key, $0) < 0 } } }
 }

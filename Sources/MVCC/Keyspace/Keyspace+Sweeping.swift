@@ -1,4 +1,10 @@
-internal import Bytes
+/// The progress of a pass over the changes up to a floor. Each of them has made the versions before it unreachable.
+struct Sweep: Sendable {
+    /// The floor when this pass was requested. If it has risen since, another pass follows.
+    var floor: Revision
+    /// Nil until the pass has begun.
+    var cursor: ChangeLog.Cursor?
+}
 
 extension Keyspace {
     /// Raises the floor. Older versions become unreachable at once, and ``sweep(_:)`` removes them later.
@@ -7,88 +13,49 @@ extension Keyspace {
         if sweep == nil { sweep = Sweep(floor: revision) }
     }
 
-    /// Checks up to `budget` records of the history and removes the unreachable ones. Returns the unused part of the budget,
+    /// Looks at up to `budget` changes, removes what they have replaced, and packs the chunks. Returns the unused part of the budget,
     /// which is above 0 only when nothing is left to sweep.
     mutating func sweep(_ budget: Int) -> Int {
         var left = budget
-        while left > 0, let pass = sweep {
-            if pass.floor > intactFrom {
-                intactFrom = pass.floor
-                changes.forget(below: pass.floor.number)
+        while left > 0, var pass = sweep.take() {
+            var cursor =
+                pass.cursor.take() ?? ChangeLog.Cursor(changes, from: intactFrom.number, through: pass.floor.number)
+            intactFrom = max(intactFrom, pass.floor)
+            while left > 0, let id = cursor.next(in: changes) {
+                left -= 1
+                removeUnreachable(through: id, at: pass.floor.number)
             }
-            let found = outdated(from: pass, atMost: left)
-            left -= found.visited
-            historySize.remove(found.size)
-            for run in found.runs {
-                run.first.key.withUnsafeBytes { key in
-                    history.remove(
-                        run.count, from: TreePosition(key: key, revision: run.first.revision, order: run.first.order))
-                }
+            guard left > 0, versions.pack(&left) else {
+                sweep = Sweep(floor: pass.floor, cursor: cursor)
+                break
             }
-            sweep = found.next ?? (pass.floor < floor ? Sweep(floor: floor) : nil)
+            changes.forget(below: pass.floor.number)
+            sweep = pass.floor < floor ? Sweep(floor: floor) : nil
         }
-        return left
+        return max(left, 0)
     }
 
-    /// Whether a read at `floor` or later can see this version. `next` is the revision of the key's next version in the history.
+    /// Removes the versions before one that is not above the floor, and also that one if it is a tombstone below the floor.
     ///
-    /// It can if the version is above the floor, or if it is the newest one at or below the floor and not a tombstone.
-    /// A tombstone exactly at the floor is kept too, because a watcher may start there.
-    func isReachable(
-        _ key: UnsafeRawBufferPointer, _ record: VersionRecord, next: Int64?, at floor: Revision
-    ) -> Bool {
-        if record.modified > floor.number || record.isTombstone { return record.modified >= floor.number }
-        if let next { return next > floor.number }
-        guard let current = live.find(.before(key)) else { unreachable("a version without a successor is alive") }
-        return current.modified > floor.number
+    /// What the floor's own revision has made stays, because a watcher may start there.
+    mutating func removeUnreachable(through id: VersionID, at floor: Int64) {
+        guard let last = versions[id] else { return }
+        var next = last.header.link.previous
+        while let record = versions[next] {
+            next = record.header.link.previous
+            if min(record.modified, last.modified) < floor { removeFromHistory(record) }
+        }
+        guard last.isTombstone, last.modified < floor else { return }
+        last.withKey { key in
+            guard deleted.find(key) == id else { return }
+            deleted.remove(1, from: key)
+            deletedKeyBytes -= key.count
+        }
+        removeFromHistory(last)
     }
 
-    /// The unreachable records in a part of the history.
-    private struct Outdated {
-        /// Runs of adjacent records, which are removed together.
-        var runs: [(first: Sweep, count: Int)] = []
-        var size = Footprint()
-        var visited = 0
-        /// Where to continue; nil at the end.
-        var next: Sweep?
-    }
-
-    /// Checks the next `budget` records.
-    private func outdated(from pass: Sweep, atMost budget: Int) -> Outdated {
-        var found = Outdated()
-        var cursor = pass.key.withUnsafeBytes {
-            TreeCursor(history, at: TreePosition(key: $0, revision: pass.revision, order: pass.order))
-        }
-        var goesOn = false
-        var key: [UInt8] = []
-        while found.visited < budget, !cursor.isAtEnd {
-            cursor.readKey(into: &key)
-            let record = cursor.record
-            cursor.advance()
-            found.visited += 1
-            let stays = key.withUnsafeBytes { bytes in
-                isReachable(bytes, record, next: cursor.modifiedIfSame(key: bytes), at: pass.floor)
-            }
-            if !stays {
-                found.size.add(record, keyBytes: key.count, isLive: false)
-                if !goesOn { found.runs.append((pass.moved(to: key, record), 0)) }
-                found.runs[found.runs.count - 1].count += 1
-            }
-            goesOn = !stays
-        }
-        if cursor.isAtEnd {
-            found.visited = max(found.visited, 1)
-        } else {
-            found.next = pass.moved(to: cursor.key, cursor.record)
-        }
-        return found
-    }
-}
-
-extension TreeCursor {
-    /// The revision of the record at the cursor, if it is a version of `key`.
-    func modifiedIfSame(key: UnsafeRawBufferPointer) -> Int64? {
-        guard !isAtEnd, withKey({ compareBytes($0, key) == 0 }) else { return nil }
-        return modified
+    private mutating func removeFromHistory(_ record: VersionRecord) {
+        historySize.add(record, sign: -1)
+        versions.remove(record)
     }
 }

@@ -2,93 +2,119 @@ internal import Bytes
 
 /// The keys of one of the two keyspaces, with all their versions.
 ///
-/// `live` has the current version of each existing key. `history` has everything else that can still be read: replaced and deleted versions, and the
-/// tombstones. So a read of the latest state visits neither old versions nor tombstones, and a compaction visits only the history.
+/// `live` maps each existing key to its current version. `deleted` maps the other keys that still have a history to their tombstones,
+/// so a read of the latest state visits none of them.
 struct Keyspace: Sendable {
-    var live = OrderedTree(versions: false)
-    var history = OrderedTree(versions: true)
+    var live = OrderedTree()
+    var deleted = OrderedTree()
+    var versions = VersionLog()
     /// Reads below this revision are rejected.
     var floor = Revision.nothingCompacted
     var liveSize = Footprint()
-    /// Including the versions that the sweep has not removed yet.
+    /// Replaced versions and tombstones, including those that the sweep has not removed yet.
     var historySize = Footprint()
+    var deletedKeyBytes = 0
     var sweep: Sweep?
     /// The changes of each revision from ``intactFrom`` on.
     var changes = ChangeLog()
     /// All changes from this revision on are complete. It is below the floor until the sweep has started.
     var intactFrom = Revision.nothingCompacted
 
-    /// Sets the current version of `key` to the result of `make`, which gets the existing version.
-    ///
-    /// The replaced version moves to the history. Returns the new and the replaced version.
+    init() {}
+
+    /// An empty keyspace without a history before the floor.
+    init(floor: Revision) { (self.floor, intactFrom) = (floor, floor) }
+
+    /// One search, and one append.
     @inline(__always)
-    mutating func put(
-        _ key: [UInt8], _ make: (VersionRecord?) -> VersionRecord
-    ) -> (record: VersionRecord, previous: VersionRecord?) {
-        key.withUnsafeBytes { bytes in
-            var put: VersionRecord?
-            let previous = live.upsert(.before(bytes)) { previous in
-                let record = make(previous)
-                put = record
-                return record
+    mutating func put(_ operation: PutOperation, modified: Int64, order: UInt32) -> Change {
+        var header = VersionHeader(
+            created: modified, modified: modified, version: 1, lease: operation.lease.rawValue, order: order)
+        var previous: KeyValue?
+        var value = operation.value
+        operation.key.withUnsafeBytes { key in
+            if let last = makeNextVersionLive(key) {
+                header.link = versions.link(after: last.header, last.id)
+                if !last.isTombstone { previous = last.keyValue(operation.key) }
             }
-            guard let record = put else { unreachable("an upsert asks for its record") }
-            changes.note(bytes, at: record.modified, order: record.order)
-            liveSize.add(record, keyBytes: key.count, isLive: true)
             if let previous {
-                liveSize.add(previous, keyBytes: key.count, sign: -1, isLive: true)
-                remember(bytes, previous)
+                (header.created, header.version) = (previous.created.number, previous.version + 1)
+                if operation.ignoresLease { header.lease = previous.lease.rawValue }
+                if operation.ignoresValue { value = previous.value }
             }
-            return (record, previous)
+            value.withUnsafeBytes { append(header, key: key, value: $0, shared: value, isLive: true) }
+        }
+        return Change(kind: .put, current: header.keyValue(operation.key, value), previous: previous)
+    }
+
+    /// Lets the key refer to the version that is appended next. Returns the version or tombstone that was its newest.
+    @inline(__always)
+    mutating func makeNextVersionLive(_ key: UnsafeRawBufferPointer) -> VersionRecord? {
+        if let id = live.set(versions.nextID, for: key) { return moveToHistory(id) }
+        guard deleted.count > 0, let id = deleted.remove(key) else { return nil }
+        deletedKeyBytes -= key.count
+        return versions.newest(id)
+    }
+
+    @inline(__always)
+    mutating func moveToHistory(_ id: VersionID) -> VersionRecord {
+        let record = versions.newest(id)
+        liveSize.add(record, sign: -1)
+        historySize.add(record)
+        return record
+    }
+
+    /// Stores and counts a version. The caller updates the trees.
+    @inline(__always)
+    mutating func append(
+        _ header: VersionHeader, key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer, shared: [UInt8]? = nil,
+        isLive: Bool
+    ) {
+        if header.modified >= floor.number { changes.note(versions.nextID, at: header.modified, order: header.order) }
+        let size = versions.append(header, key: key, value: value, shared: shared)
+        if isLive {
+            liveSize.add(key: key.count, value: value.count, size: size, isLeased: header.lease != 0)
+        } else {
+            historySize.add(key: key.count, value: value.count, size: size, isLeased: header.lease != 0)
         }
     }
 
     /// Deletes `key` and returns its last version; nil if the key does not exist.
-    mutating func delete(_ key: [UInt8], modified: Int64, order: UInt32) -> VersionRecord? {
-        guard let previous = key.withUnsafeBytes({ live.remove(.before($0)) }) else { return nil }
-        forget(1, modified: modified, order: order) { _ in (key, previous) }
-        return previous
+    mutating func delete(_ key: [UInt8], modified: Int64, order: UInt32) -> KeyValue? {
+        guard let id = key.withUnsafeBytes({ live.remove($0) }) else { return nil }
+        key.withUnsafeBytes { _ = deleted.set(versions.nextID, for: $0) }
+        return appendTombstone(of: key, after: id, .tombstone(modified: modified, order: order))
     }
 
     /// Deletes the first keys of the range, at most `keysMax`, and returns their last versions.
     /// `order` is the position of the first deletion in its revision.
-    mutating func delete(
-        _ range: KeyRange, atMost keysMax: Int, modified: Int64, order: UInt32
-    ) -> [(key: [UInt8], record: VersionRecord)] {
-        let found = first(keysMax, of: range)
+    mutating func delete(_ range: KeyRange, atMost keysMax: Int, modified: Int64, order: UInt32) -> [KeyValue] {
+        var found = first(keysMax, of: range)
         guard let first = found.first else { return [] }
-        first.key.withUnsafeBytes { live.remove(found.count, from: .before($0)) }
-        forget(found.count, modified: modified, order: order) { found[$0] }
-        return found
-    }
-
-    /// Adds deleted versions to the history, each followed by its tombstone.
-    private mutating func forget(
-        _ count: Int, modified: Int64, order: UInt32, _ deleted: (Int) -> (key: [UInt8], record: VersionRecord)
-    ) {
-        for place in 0..<count {
-            let (key, record) = deleted(place)
-            liveSize.add(record, keyBytes: key.count, sign: -1, isLive: true)
-            // The tombstone has the key too.
-            historySize.add(record, keyBytes: 2 * key.count, isLive: false)
-            key.withUnsafeBytes { changes.note($0, at: modified, order: order &+ UInt32(truncatingIfNeeded: place)) }
+        first.key.withUnsafeBytes { live.remove(found.count, from: $0) }
+        let previous = found.indices.map { place in
+            let (key, id) = found[place]
+            found[place].id = versions.nextID
+            let tombstone = VersionHeader.tombstone(
+                modified: modified, order: order &+ UInt32(truncatingIfNeeded: place))
+            return appendTombstone(of: key, after: id, tombstone)
         }
-        history.insert(2 * count) { place in
-            let (key, record) = deleted(place / 2)
-            guard place % 2 == 1 else { return (key, record) }
-            return (key, .tombstone(modified: modified, order: order &+ UInt32(truncatingIfNeeded: place / 2)))
+        deleted.insert(found)
+        return previous
+    }
+
+    private mutating func appendTombstone(of key: [UInt8], after id: VersionID, _ tombstone: VersionHeader) -> KeyValue
+    {
+        var header = tombstone
+        let previous: KeyValue
+        do {
+            let last = moveToHistory(id)
+            (header.link, previous) = (versions.link(after: last.header, id), last.keyValue(key))
         }
-    }
-
-    mutating func remember(_ key: UnsafeRawBufferPointer, _ record: VersionRecord) {
-        historySize.add(record, keyBytes: key.count, isLive: false)
-        history.upsert(record.position(of: key)) { _ in record }
-    }
-}
-
-extension VersionRecord {
-    /// The position of the record in a tree of versions.
-    func position(of key: UnsafeRawBufferPointer) -> TreePosition {
-        TreePosition(key: key, revision: UInt64(clamping: modified), order: order)
+        deletedKeyBytes += key.count
+        key.withUnsafeBytes {
+            append(header, key: $0, value: UnsafeRawBufferPointer(start: nil, count: 0), isLive: false)
+        }
+        return previous
     }
 }

@@ -1,7 +1,7 @@
 /// The keys and values in a result.
 ///
 /// Every member applies a write, but only one has its client. So a write keeps only few of the keys that it reads; for more, it keeps the state
-/// from which they can be read. Values are shared with the store and take no memory of their own.
+/// from which they can be read. Values of more than 256 bytes are shared with the store and take no memory of their own.
 public enum FoundKeys: Sendable {
     case ready([KeyValue])
     indirect case deferred(DeferredRead)

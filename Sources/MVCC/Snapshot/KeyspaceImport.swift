@@ -1,15 +1,14 @@
 /// Builds the users' keys of a store from their versions, in the order in which these were written.
 public struct KeyspaceImport: Sendable {
-    private(set) var keyspace = Keyspace()
+    private(set) var keyspace: Keyspace
     /// The registries' keys. Only a mirror has any, and only ``view`` contains them.
-    private var system = Keyspace()
+    private var system: Keyspace
     /// The revision and order of the last version.
     public private(set) var last: (revision: Int64, order: UInt32) = (0, .max)
 
     /// - Parameter compacted: versions that no read at this revision or later can see are dropped.
     public init(compacted: Revision) {
-        (keyspace.floor, keyspace.intactFrom) = (compacted, compacted)
-        (system.floor, system.intactFrom) = (compacted, compacted)
+        (keyspace, system) = (Keyspace(floor: compacted), Keyspace(floor: compacted))
     }
 
     /// Continues an import from its ``view``, and the position of its ``last`` version.
@@ -57,32 +56,19 @@ public struct KeyspaceImport: Sendable {
     }
 
     private mutating func insert(_ version: StoredVersion) {
-        let (key, new) = (version.keyValue.key, version.keyValue)
-        let record =
-            version.isDeletion
-            ? .tombstone(modified: new.modified.number, order: version.order)
-            : VersionRecord(
-                value: new.value, created: new.created.number, modified: new.modified.number, version: new.version,
-                lease: new.lease.rawValue, order: version.order)
-        if SystemKeyspace.contains(key) {
-            key.withUnsafeBytes { system.import(record, of: $0) }
-        } else {
-            key.withUnsafeBytes { keyspace.import(record, of: $0) }
-        }
+        if SystemKeyspace.contains(version.keyValue.key) { system.import(version) } else { keyspace.import(version) }
     }
 
     /// Removes keys from their leases if these do not exist. Returns the number of such keys.
     public mutating func detachKeys(unless leaseExists: (LeaseID) -> Bool) -> Int {
-        var keys: [[UInt8]] = []
-        keyspace.forEachLeasedKey { key, lease in if !leaseExists(lease) { keys.append(key) } }
-        for key in keys {
-            guard var record = keyspace.current(key) else { continue }
-            keyspace.liveSize.add(record, keyBytes: key.count, sign: -1, isLive: true)
-            record.lease = LeaseID.none.rawValue
-            keyspace.liveSize.add(record, keyBytes: key.count, isLive: true)
-            key.withUnsafeBytes { _ = keyspace.live.upsert(.before($0)) { _ in record } }
+        var detached: [VersionID] = []
+        keyspace.forEachLeasedKey { if !leaseExists(LeaseID($0.lease)) { detached.append($0.id) } }
+        for id in detached {
+            keyspace.liveSize.add(keyspace.versions.newest(id), sign: -1)
+            keyspace.versions.clearLease(of: id)
+            keyspace.liveSize.add(keyspace.versions.newest(id))
         }
-        return keys.count
+        return detached.count
     }
 }
 
@@ -92,9 +78,7 @@ extension StoreView {
 
     /// A store without any keys, and without a history of the registries before `revision`.
     public init(emptyAt revision: Revision) {
-        var system = Keyspace()
-        (system.floor, system.intactFrom) = (revision, revision)
-        self.init(revision: revision, users: Keyspace(), system: system)
+        self.init(revision: revision, users: Keyspace(), system: Keyspace(floor: revision))
     }
 
     /// This store at a later revision, with other users' keys. Nil if anything in either is newer than `revision`.
@@ -106,30 +90,44 @@ extension StoreView {
     /// Finds the keys of all leases. This reads every key.
     public func leasedKeys() -> LeasedKeys {
         var leased = LeasedKeys()
-        for keyspace in [users, system] { keyspace.forEachLeasedKey { leased.attach($0, to: $1) } }
+        for keyspace in [users, system] { keyspace.forEachLeasedKey { leased.attach($0.key, to: LeaseID($0.lease)) } }
         return leased
     }
 }
 
 extension Keyspace {
-    /// Makes a version or tombstone the newest of its key. Keeps only what a sweep would keep: see ``isReachable(_:_:next:at:)``.
-    fileprivate mutating func `import`(_ record: VersionRecord, of key: UnsafeRawBufferPointer) {
-        let previous = record.isTombstone ? live.remove(.before(key)) : live.upsert(.before(key)) { _ in record }
-        if !record.isTombstone { liveSize.add(record, keyBytes: key.count, isLive: true) }
-        if let previous {
-            liveSize.add(previous, keyBytes: key.count, sign: -1, isLive: true)
-            if record.modified > floor.number { remember(key, previous) }
+    /// Makes a version or tombstone the newest of its key. Keeps only what a sweep would keep.
+    fileprivate mutating func `import`(_ version: StoredVersion) {
+        let (new, id) = (version.keyValue, versions.nextID)
+        var header = VersionHeader.tombstone(modified: new.modified.number, order: version.order)
+        if !version.isDeletion {
+            (header.created, header.version, header.lease) = (new.created.number, new.version, new.lease.rawValue)
         }
-        guard record.modified >= floor.number else { return }
-        changes.note(key, at: record.modified, order: record.order)
-        if record.isTombstone { remember(key, record) }
+        new.key.withUnsafeBytes { key in
+            if let last = version.isDeletion ? makeNextVersionTombstone(key) : makeNextVersionLive(key) {
+                header.link = versions.link(after: last.header, last.id)
+            }
+            let value = version.isDeletion ? [] : new.value
+            value.withUnsafeBytes { append(header, key: key, value: $0, shared: value, isLive: !version.isDeletion) }
+        }
+        guard new.modified <= floor, version.isDeletion || header.link.depth > 0 else { return }
+        removeUnreachable(through: id, at: floor.number)
+        var budget = 1
+        _ = versions.pack(&budget)
     }
 
-    fileprivate func forEachLeasedKey(_ visit: ([UInt8], LeaseID) -> Void) {
+    private mutating func makeNextVersionTombstone(_ key: UnsafeRawBufferPointer) -> VersionRecord? {
+        if let id = deleted.set(versions.nextID, for: key) { return versions.newest(id) }
+        deletedKeyBytes += key.count
+        return live.remove(key).map { moveToHistory($0) }
+    }
+
+    fileprivate func forEachLeasedKey(_ visit: (VersionRecord) -> Void) {
+        guard liveSize.leasedBytes > 0 else { return }
         var cursor = TreeCursor(live)
         while !cursor.isAtEnd {
-            let lease = LeaseID(cursor.record.lease)
-            if lease != .none { visit(cursor.key, lease) }
+            let record = versions.newest(cursor.id)
+            if record.lease != 0 { visit(record) }
             cursor.advance()
         }
     }

@@ -42,12 +42,19 @@ public struct SnapshotDecoder: Sendable {
         pending = []
         return arrived.withUnsafeBytes { buffer in
             var reader = SnapshotReader(cursor: ByteCursor(buffer))
+            // The bytes before this are in the checksum.
+            var summed = 0
+            func sum(through cursor: ByteCursor) {
+                checksum.add(UnsafeRawBufferPointer(rebasing: buffer[summed..<(buffer.count - cursor.count)]))
+                summed = buffer.count - cursor.count
+            }
             while stage != .complete, stage != .malformed {
                 let before = reader.cursor
                 do throws(SnapshotReader.Stop) {
+                    if stage == .checksum { sum(through: before) }
                     try readItem(&reader)
-                    checksum.add(UnsafeRawBufferPointer(rebasing: before.rest[..<(before.count - reader.cursor.count)]))
                 } catch {
+                    sum(through: before)
                     guard case .needsMore(let missing) = error else {
                         stage = .malformed
                         break
@@ -93,12 +100,12 @@ public struct SnapshotDecoder: Sendable {
             let (created, modified, order) = (try reader.number(), try reader.number(), try reader.order())
             let (version, lease) = (try reader.number(), Int64(bitPattern: try reader.varint()))
             let value = try reader.bytes()
-            let record = VersionRecord(
-                value: value, created: created, modified: modified, version: version, lease: lease, order: order)
-            guard !record.isTombstone, builder.add(record) else { throw .malformed }
+            let header = VersionHeader(
+                created: created, modified: modified, version: version, lease: lease, order: order)
+            guard !header.isTombstone, builder.add(header, value) else { throw .malformed }
         case .tombstone:
-            let modified = try reader.number()
-            guard builder.add(.tombstone(modified: modified, order: try reader.order())) else { throw .malformed }
+            let header = VersionHeader.tombstone(modified: try reader.number(), order: try reader.order())
+            guard builder.add(header, UnsafeRawBufferPointer(start: nil, count: 0)) else { throw .malformed }
         case .endOfKeyspace:
             guard let keyspace = builder.finish() else { throw .malformed }
             endKeyspace(keyspace)

@@ -7,9 +7,9 @@ public struct SnapshotEncoder: Sendable {
     private let last: Int64
     private var keyspace: Keyspace
     private var live: TreeCursor
-    private var history: TreeCursor
-    /// The key whose versions are being encoded.
-    private var key: [UInt8]?
+    private var deleted: TreeCursor
+    /// The versions of the key that is being encoded.
+    private var chain = ChainCursor()
     private var hasWrittenKey = false
     private var stage = Stage.users
     private var buffer: [UInt8] = []
@@ -29,7 +29,7 @@ public struct SnapshotEncoder: Sendable {
         last = min(revision ?? view.revision, view.revision).number
         keyspace = view.users
         live = TreeCursor(view.users.live)
-        history = TreeCursor(view.users.history)
+        deleted = TreeCursor(view.users.deleted)
         buffer.append(SnapshotFormat.format)
         buffer.appendVarint(UInt64(bitPattern: last))
         buffer.appendVarint(UInt64(bitPattern: view.users.floor.number + 1))
@@ -43,8 +43,7 @@ public struct SnapshotEncoder: Sendable {
         last = view.revision.number
         stage = SystemKeyspace.contains(key) ? .system : .users
         keyspace = stage == .users ? view.users : view.system
-        live = key.withUnsafeBytes { [keyspace] in TreeCursor(keyspace.live, at: .before($0)) }
-        history = key.withUnsafeBytes { [keyspace] in TreeCursor(keyspace.history, at: .before($0)) }
+        (live, deleted) = (TreeCursor(keyspace.live, at: key), TreeCursor(keyspace.deleted, at: key))
     }
 
     /// Adds the next version to a hash instead of returning it. Returns its size in bytes; nil at the end.
@@ -59,15 +58,12 @@ public struct SnapshotEncoder: Sendable {
 
     /// The next key that has data left, if no key is in progress; empty at the end.
     var nextKey: [UInt8]? {
-        guard key == nil else { return nil }
+        guard chain.isAtEnd else { return nil }
         var ahead = self
         ahead.buffer = []
         while ahead.stage != .ended {
-            let current = ahead.key
-            ahead.writeNext()
-            guard !ahead.buffer.isEmpty else { continue }
-            if let current { return current }
-            return ahead.stage == .ended ? [] : SystemKeyspace.prefix
+            if let record = ahead.writeNext() { return record.key }
+            if !ahead.buffer.isEmpty { return ahead.stage == .ended ? [] : SystemKeyspace.prefix }
         }
         return []
     }
@@ -75,9 +71,9 @@ public struct SnapshotEncoder: Sendable {
     /// Returns the next bytes, between 1 and `bytesMax`; nil at the end.
     public mutating func next(bytesMax: Int) -> [UInt8]? {
         let wanted = max(bytesMax, 1)
-        while buffer.count - sent < wanted, stage != .ended {
+        if stage != .ended {
             let start = buffer.count
-            writeNext()
+            while buffer.count - sent < wanted, stage != .ended { writeNext() }
             buffer.withUnsafeBytes { checksum.add(UnsafeRawBufferPointer(rebasing: $0[start...])) }
             if stage == .ended { buffer.appendBigEndian(checksum.value) }
         }
@@ -91,39 +87,31 @@ public struct SnapshotEncoder: Sendable {
         return piece
     }
 
-    /// Encodes one version, or moves to the next key or keyspace.
-    private mutating func writeNext() {
-        guard let key else {
-            if let next = smallestKey() {
-                key = next
-                hasWrittenKey = false
-            } else {
+    /// Passes one version, and returns it if it was encoded. After the last one, ends the keyspace.
+    @discardableResult
+    private mutating func writeNext() -> VersionRecord? {
+        if chain.isAtEnd {
+            guard let newest = nextKeysVersion() else {
                 endKeyspace()
+                return nil
             }
-            return
+            chain.begin(at: keyspace.versions.newest(newest), floor: keyspace.floor.number, in: keyspace.versions)
+            hasWrittenKey = false
         }
-        key.withUnsafeBytes { bytes in
-            if history.modifiedIfSame(key: bytes) != nil {
-                let record = history.record
-                history.advance()
-                let next = history.modifiedIfSame(key: bytes)
-                if record.modified <= last, keyspace.isReachable(bytes, record, next: next, at: keyspace.floor) {
-                    write(key, record)
-                }
-                return
-            }
-            if live.modifiedIfSame(key: bytes) != nil {
-                if live.modified <= last { write(key, live.record) }
-                live.advance()
-            }
-            self.key = nil
-        }
+        guard let record = chain.next(floor: keyspace.floor.number, in: keyspace.versions), record.modified <= last
+        else { return nil }
+        write(record)
+        return record
     }
 
-    private func smallestKey() -> [UInt8]? {
-        if live.isAtEnd { return history.isAtEnd ? nil : history.key }
-        if history.isAtEnd { return live.key }
-        return live.withKey { key in history.withKey { compareBytes(key, $0) } } <= 0 ? live.key : history.key
+    private mutating func nextKeysVersion() -> VersionID? {
+        if !deleted.isAtEnd, live.isAtEnd || deleted.precedes(live) {
+            defer { deleted.advance() }
+            return deleted.id
+        }
+        guard !live.isAtEnd else { return nil }
+        defer { live.advance() }
+        return live.id
     }
 
     private mutating func endKeyspace() {
@@ -135,27 +123,27 @@ public struct SnapshotEncoder: Sendable {
         stage = .system
         keyspace = view.system
         live = TreeCursor(keyspace.live)
-        history = TreeCursor(keyspace.history)
+        deleted = TreeCursor(keyspace.deleted)
     }
 
-    private mutating func write(_ key: [UInt8], _ record: VersionRecord) {
-        if !hasWrittenKey {
-            hasWrittenKey = true
-            buffer.append(SnapshotFormat.Item.key.rawValue)
-            buffer.appendLengthPrefixed(key)
+    private mutating func write(_ record: VersionRecord) {
+        let (header, writesKey) = (record.header, !hasWrittenKey)
+        hasWrittenKey = true
+        buffer.append(atMost: 2 + 7 * ByteWriter.varintBytesMax + (writesKey ? record.keyCount : 0)) { writer in
+            if writesKey {
+                writer.write(SnapshotFormat.Item.key.rawValue)
+                writer.writeVarint(UInt64(record.keyCount))
+                record.withKey { writer.write($0) }
+            }
+            writer.write((header.isTombstone ? SnapshotFormat.Item.tombstone : .version).rawValue)
+            if !header.isTombstone { writer.writeVarint(UInt64(bitPattern: header.created)) }
+            writer.writeVarint(UInt64(bitPattern: header.modified))
+            writer.writeVarint(UInt64(header.order))
+            guard !header.isTombstone else { return }
+            writer.writeVarint(UInt64(bitPattern: header.version))
+            writer.writeVarint(UInt64(bitPattern: header.lease))
+            writer.writeVarint(UInt64(record.valueCount))
         }
-        if record.isTombstone {
-            buffer.append(SnapshotFormat.Item.tombstone.rawValue)
-            buffer.appendVarint(UInt64(bitPattern: record.modified))
-            buffer.appendVarint(UInt64(record.order))
-            return
-        }
-        buffer.append(SnapshotFormat.Item.version.rawValue)
-        buffer.appendVarint(UInt64(bitPattern: record.created))
-        buffer.appendVarint(UInt64(bitPattern: record.modified))
-        buffer.appendVarint(UInt64(record.order))
-        buffer.appendVarint(UInt64(bitPattern: record.version))
-        buffer.appendVarint(UInt64(bitPattern: record.lease))
-        buffer.appendLengthPrefixed(record.value)
+        record.withValue { buffer.append(contentsOf: $0) }
     }
 }

@@ -36,10 +36,10 @@ struct SnapshotReader {
         return checksum
     }
 
-    mutating func bytes() throws(Stop) -> [UInt8] {
+    mutating func bytes() throws(Stop) -> UnsafeRawBufferPointer {
         let length = try varint()
         guard length <= SnapshotFormat.lengthMax else { throw .malformed }
-        guard let bytes = cursor.readBytes(Int(length)) else { throw .needsMore(Int(length) - cursor.count) }
+        guard let bytes = cursor.readSlice(Int(length)) else { throw .needsMore(Int(length) - cursor.count) }
         return bytes
     }
 }

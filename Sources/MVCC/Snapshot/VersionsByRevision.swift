@@ -25,79 +25,64 @@ public struct StoredVersion: Hashable, Sendable {
 
 /// All readable versions of the users' keys, in the order in which they were written. ``KeyspaceImport`` is the reverse.
 ///
-/// The trees are ordered by key, so this sorts references into them first: 20 bytes for each version, of which 4 stay.
-/// A copy that is made after ``prepare(budget:)`` shares the order.
+/// The change log has those from the compaction floor on. Each key may also have one from before, and these are sorted first:
+/// 24 bytes for each, of which 8 stay. A copy that is made after ``prepare(budget:)`` shares the order.
 public struct VersionsByRevision: Sendable {
     private struct Reference: Sendable {
         var modified: Int64
         var order: UInt32
-        /// The index in `leaves`, followed by ``VersionsByRevision/slotBits`` bits for the index in that leaf.
-        var place: UInt32
+        var id: VersionID
     }
 
     private struct Order: RunOrder {
         func precedes(_ a: Reference, _ b: Reference) -> Bool { (a.modified, a.order) < (b.modified, b.order) }
     }
 
-    private static let slotBits = UInt32(Int.bitWidth - Node.keysMax.leadingZeroBitCount)
-
     private let keyspace: Keyspace
-    private var live: TreeCursor
-    private var history: TreeCursor
-    private var leaves: [Node] = []
+    /// The keys whose versions before the floor are still to be found.
+    private var trees: [TreeCursor] = []
     private var sorted = SortedRuns(Order())
-    /// The places of the versions in order, and how many of them were returned.
-    private var places: [UInt32] = []
+    /// These versions in order, and how many of them were returned.
+    private var older: [VersionID] = []
     private var returned = 0
+    private var changes: ChangeLog.Cursor
 
     public init(_ view: StoreView) {
         keyspace = view.users
-        live = TreeCursor(keyspace.live)
-        history = TreeCursor(keyspace.history)
+        if keyspace.floor > .initial { trees = [TreeCursor(keyspace.live), TreeCursor(keyspace.deleted)] }
+        changes = ChangeLog.Cursor(keyspace.changes, from: keyspace.floor.number, through: view.revision.number)
     }
 
     /// Collects or sorts up to `budget` versions. Returns whether all are sorted, and ``next()`` may be called.
     public mutating func prepare(budget: Int) -> Bool {
-        var key: [UInt8] = []
         for _ in 0..<budget {
-            if !live.isAtEnd {
-                add(live.place)
-                live.advance()
-                continue
+            if let last = trees.indices.last {
+                if trees[last].isAtEnd { trees.removeLast() } else { collect(from: last) }
+            } else if let reference = sorted.next() {
+                older.append(reference.id)
+            } else {
+                sorted = SortedRuns(Order())
+                return true
             }
-            guard !history.isAtEnd else {
-                guard let reference = sorted.next() else {
-                    sorted = SortedRuns(Order())
-                    return true
-                }
-                places.append(reference.place)
-                continue
-            }
-            let (place, record) = (history.place, history.record)
-            history.readKey(into: &key)
-            history.advance()
-            // The history also has compacted versions until they are swept.
-            let isReadable = key.withUnsafeBytes {
-                keyspace.isReachable($0, record, next: history.modifiedIfSame(key: $0), at: keyspace.floor)
-            }
-            if isReadable { add(place) }
         }
         return false
     }
 
     public mutating func next() -> StoredVersion? {
-        guard returned < places.count else { return nil }
-        let place = places[returned]
-        returned += 1
-        let (leaf, slot) = (leaves[Int(place >> Self.slotBits)], Int(place & (1 << Self.slotBits - 1)))
-        let record = leaf.records[slot]
-        return StoredVersion(record.keyValue(leaf.withKey(slot) { Array($0) }), order: record.order)
+        while true {
+            guard let id = returned < older.count ? older[returned] : changes.next(in: keyspace.changes) else {
+                return nil
+            }
+            returned += 1
+            if let record = keyspace.versions[id] { return StoredVersion(record.keyValue, order: record.header.order) }
+        }
     }
 
-    private mutating func add(_ place: (leaf: Node, index: Int)) {
-        if leaves.last !== place.leaf { leaves.append(place.leaf) }
-        let (modified, order) = (place.leaf.records[place.index].modified, place.leaf.records[place.index].order)
-        let number = UInt32((leaves.count - 1) << Self.slotBits | place.index)
-        sorted.add(Reference(modified: modified, order: order, place: number))
+    private mutating func collect(from tree: Int) {
+        let (newest, floor) = (keyspace.versions.newest(trees[tree].id), keyspace.floor.number)
+        trees[tree].advance()
+        let (found, later) = keyspace.versions.search(from: newest) { $0.modified >= floor }
+        guard let found, !found.isTombstone, later?.modified != floor else { return }
+        sorted.add(Reference(modified: found.modified, order: found.header.order, id: found.id))
     }
 }

@@ -10,17 +10,17 @@ public struct DeferredRead: Sendable {
     private var revision: Revision
     private var orderEnd = UInt32.max
     /// Nil while it is detached.
-    private var trees: Keyspace.Trees?
-    /// Whether the trees have no later change.
+    private var contents: Keyspace.Contents?
+    /// Whether the contents have no later change.
     private var isLatest: Bool
 
-    init(_ query: RangeQuery, at revision: Revision, in trees: Keyspace.Trees, isLatest: Bool) {
-        (self.query, self.revision, self.trees, self.isLatest) = (query, revision, trees, isLatest)
+    init(_ query: RangeQuery, at revision: Revision, in contents: Keyspace.Contents, isLatest: Bool) {
+        (self.query, self.revision, self.contents, self.isLatest) = (query, revision, contents, isLatest)
     }
 
     var start: VersionCursor {
-        guard let trees else { unreachable("a detached read is attached before it is read") }
-        return VersionCursor(query.range, at: isLatest ? nil : revision, before: orderEnd, in: trees)
+        guard let contents else { unreachable("a detached read is attached before it is read") }
+        return VersionCursor(query.range, at: isLatest ? nil : revision, before: orderEnd, in: contents)
     }
 
     /// The same read without a state if this view has what it reads, and otherwise unchanged.
@@ -28,16 +28,16 @@ public struct DeferredRead: Sendable {
         let oldest = orderEnd == .max ? revision.number : revision.number - 1
         guard revision <= view.revision, view[keyspaceOf: query.range.key].floor.number <= oldest else { return self }
         var read = self
-        read.trees = nil
+        read.contents = nil
         return read
     }
 
     /// - Parameter view: the one that it was detached for, or a later one without a further compaction.
     public func attached(to view: StoreView) -> DeferredRead {
-        guard trees == nil else { return self }
+        guard contents == nil else { return self }
         var read = self
-        (read.trees, read.isLatest) = (
-            view[keyspaceOf: query.range.key].trees, orderEnd == .max && revision == view.revision
+        (read.contents, read.isLatest) = (
+            view[keyspaceOf: query.range.key].contents, orderEnd == .max && revision == view.revision
         )
         return read
     }
@@ -45,7 +45,7 @@ public struct DeferredRead: Sendable {
     /// A read of a transaction that has made these changes so far.
     func detached(in writing: PendingRevision) -> DeferredRead {
         var read = self
-        read.trees = nil
+        read.contents = nil
         if isLatest, !writing.changes.isEmpty {
             (read.revision, read.orderEnd) = (writing.revision, UInt32(clamping: writing.changes.count))
         }
@@ -71,6 +71,8 @@ public struct DeferredRead: Sendable {
         private var matched = 0
         private var keyBytes = 0
         private var valueBytes = 0
+        /// The memory of copies of the short values.
+        private var copiedBytes = 0
         private var longestKey = 0
         /// The bytes of the largest key with its value.
         private var largest = 0
@@ -90,6 +92,7 @@ public struct DeferredRead: Sendable {
             guard !query.isInKeyOrder else { return 0 }
             let held = SortedRuns<RangeQuery>.elementsHeld(of: matched, limit: query.keysMax)
             return held * Self.sortedKeyBytes + min(keyBytes, held * longestKey)
+                + min(copiedBytes, held * (VersionRecord.inlineValueBytesMax + VersionChunk.allocationBytes))
         }
 
         /// Visits up to `keysMax` more keys. Returns whether the figures are complete.
@@ -98,11 +101,12 @@ public struct DeferredRead: Sendable {
             let endsAtLimit = query.isInKeyOrder || query.cutsBeforeSorting
             for _ in 0..<keysMax {
                 if walk.isAtEnd || (endsAtLimit && matched > query.keysMax) { return true }
-                let seen = walk.next { key, record -> (key: Int, value: Int)? in
-                    !hasFilters || query.admits(record) ? (key().count, query.keysOnly ? 0 : record.value.count) : nil
-                }
                 visited += 1
-                guard let size = seen ?? nil else { continue }
+                guard let record = walk.next(), !hasFilters || query.admits(record) else { continue }
+                let size = (key: record.keyCount, value: query.keysOnly ? 0 : record.valueCount)
+                if record.valueCount <= VersionRecord.inlineValueBytesMax, !query.keysOnly || query.target == .value {
+                    copiedBytes += record.valueCount + VersionChunk.allocationBytes
+                }
                 matched += 1
                 (keyBytes, valueBytes) = (keyBytes + size.key, valueBytes + size.value)
                 (longestKey, largest) = (max(longestKey, size.key), max(largest, size.key + size.value))

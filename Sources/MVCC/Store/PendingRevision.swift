@@ -18,22 +18,11 @@ struct PendingRevision: Sendable {
     private var order: UInt32 { UInt32(truncatingIfNeeded: changes.count) }
 
     mutating func put(_ operation: PutOperation, in view: inout StoreView) -> PutResult {
-        let modified = revision.number
-        let order = order
-        let (record, previous) = view.withKeyspace(of: operation.key) { keyspace in
-            keyspace.put(operation.key) { previous in
-                VersionRecord(
-                    value: operation.ignoresValue ? previous?.value ?? [] : operation.value,
-                    created: previous?.created ?? modified,
-                    modified: modified,
-                    version: (previous?.version ?? 0) + 1,
-                    lease: operation.ignoresLease ? previous?.lease ?? 0 : operation.lease.rawValue,
-                    order: order)
-            }
-        }
-        let previousKeyValue = previous?.keyValue(operation.key)
-        add(Change(kind: .put, current: record.keyValue(operation.key), previous: previousKeyValue))
-        return PutResult(previous: operation.returnsPrevious ? previousKeyValue : nil)
+        let (modified, order) = (revision.number, order)
+        let change = view.withKeyspace(of: operation.key) { $0.put(operation, modified: modified, order: order) }
+        let result = PutResult(previous: operation.returnsPrevious ? change.previous : nil)
+        add(change)
+        return result
     }
 
     /// Deletes the first keys of the range, at most `keysMax`, and returns their number. If it is less than `keysMax`, the range is empty.
@@ -42,7 +31,7 @@ struct PendingRevision: Sendable {
         let deleted = view.withKeyspace(of: range.key) { keyspace in
             keyspace.delete(range, atMost: keysMax, modified: revision.number, order: order)
         }
-        for (key, record) in deleted { note(key, record.keyValue(key)) }
+        for previous in deleted { note(previous.key, previous) }
         return deleted.count
     }
 
@@ -51,7 +40,7 @@ struct PendingRevision: Sendable {
     mutating func delete(_ key: [UInt8], in view: inout StoreView) -> KeyValue? {
         let order = order
         let record = view.withKeyspace(of: key) { $0.delete(key, modified: revision.number, order: order) }
-        guard let previous = record?.keyValue(key) else { return nil }
+        guard let previous = record else { return nil }
         note(key, previous)
         return previous
     }
@@ -64,7 +53,7 @@ struct PendingRevision: Sendable {
     func revisionNow(_ view: StoreView) -> Revision { changes.isEmpty ? view.revision : revision }
 
     @inline(__always)
-    private mutating func add(_ change: Change) {
+    private mutating func add(_ change: consuming Change) {
         change.add(to: &hash)
         if changes.capacity == 0 { changes = [change] } else { changes.append(change) }
     }

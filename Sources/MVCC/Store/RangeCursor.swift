@@ -45,11 +45,11 @@ public struct RangeCursor: Sendable {
         let keyspace = view[keyspaceOf: query.range.key]
         let isLatest = query.revision <= .zero || (query.revision == view.revision && !hasUnpublishedChanges)
         self.init(
-            query, VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace.trees),
+            query, VersionCursor(query.range, at: isLatest ? nil : query.revision, in: keyspace.contents),
             knownCount: isLatest ? keyspace.count(query.range) : nil, keyBytesKept: keyBytesKept)
         guard keyBytesKept != nil else { return }
         deferred = DeferredRead(
-            query, at: isLatest ? view.revision : query.revision, in: keyspace.trees, isLatest: isLatest)
+            query, at: isLatest ? view.revision : query.revision, in: keyspace.contents, isLatest: isLatest)
     }
 
     /// The count is not needed again, so any will do.
@@ -124,20 +124,17 @@ public struct RangeCursor: Sendable {
 
     private mutating func lookAtNext() {
         let wantsKey = !query.countOnly && !isDeferred && (query.isInKeyOrder ? !hasAll : !hasEnoughToCut)
-        let seen = walk.next { key, record -> (matches: Bool, keyValue: KeyValue?) in
-            guard !hasFilters || query.admits(record) else { return (false, nil) }
-            guard wantsKey else { return (true, nil) }
-            if query.limit == 1, let rank = query.rank(of: record) {
-                // Of equal ones, the result has the lowest key, which came first.
-                guard rank < lowestRank else { return (true, nil) }
-                lowestRank = rank
-            }
-            return (true, record.keyValue(key()))
-        }
-        guard let seen else { return }
+        guard let record = walk.next() else { return }
         walked += 1
-        if seen.matches { matched += 1 }
-        guard let keyValue = seen.keyValue else { return }
+        guard !hasFilters || query.admits(record) else { return }
+        matched += 1
+        guard wantsKey else { return }
+        if query.limit == 1, let rank = query.rank(of: record) {
+            // Of equal ones, the result has the lowest key, which came first.
+            guard rank < lowestRank else { return }
+            lowestRank = rank
+        }
+        let keyValue = record.header.keyValue(record.key, query.keysOnly && query.target != .value ? [] : record.value)
         if sorting != nil {
             sorting?.add(keyValue)
         } else if first == nil {

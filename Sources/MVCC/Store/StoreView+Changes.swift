@@ -14,7 +14,9 @@ extension StoreView {
 
     /// The keys in the same keyspace as `key` that were changed at a revision, in the order of their changes. The revision must not be swept.
     public func changedKeys(at revision: Revision, ofKeysLike key: [UInt8]) -> [[UInt8]] {
-        self[keyspaceOf: key].changes.changes(at: revision.number).map(\.key)
+        self[keyspaceOf: key].changes.changes(at: revision.number).compactMap {
+            self[keyspaceOf: key].versions[$0]?.key
+        }
     }
 
     /// The changes of one revision to keys of the range, in order. The revision must not be swept.
@@ -24,55 +26,30 @@ extension StoreView {
     public func changes(
         at revision: Revision, in range: KeyRange, withPrevious: Bool, budget: inout Int
     ) -> [Change] {
-        let keyspace = self[keyspaceOf: range.key]
-        let noted = keyspace.changes.changes(at: revision.number)
-        budget -= max(1, noted.count)
-        return noted.compactMap { key, order in
-            guard range.contains(key), let record = keyspace.version(of: key, at: revision.number, order) else {
-                return nil
-            }
-            guard withPrevious, revision > keyspace.intactFrom else {
-                return Change(record, of: key, previous: nil)
-            }
-            #if Mutations
-                if hasMutation(.readsPreviousValueAtChange) {
-                    return Change(
-                        record, of: key, previous: keyspace.version(of: key, before: revision.number + 1)?.keyValue(key)
-                    )
-                }
-            #endif
-            return Change(record, of: key, previous: keyspace.version(of: key, before: revision.number)?.keyValue(key))
-        }
-    }
-}
-
-extension Change {
-    init(_ record: VersionRecord, of key: [UInt8], previous: KeyValue?) {
-        if record.isTombstone {
-            let current = KeyValue(key: key, modified: Revision(record.modified))
-            self.init(kind: .delete, current: current, previous: previous)
-        } else {
-            self.init(kind: .put, current: record.keyValue(key), previous: previous)
-        }
+        self[keyspaceOf: range.key].changes(at: revision, in: range, withPrevious: withPrevious, &budget)
     }
 }
 
 extension Keyspace {
-    /// The version or tombstone that one change created.
-    func version(of key: [UInt8], at revision: Int64, _ order: UInt32) -> VersionRecord? {
-        key.withUnsafeBytes { bytes in
-            if let current = live.find(.before(bytes)), current.modified == revision, current.order == order {
-                return current
-            }
-            return history.find(TreePosition(key: bytes, revision: UInt64(clamping: revision), order: order))
+    fileprivate func changes(at revision: Revision, in range: KeyRange, withPrevious: Bool, _ budget: inout Int)
+        -> [Change]
+    {
+        let noted = changes.changes(at: revision.number)
+        budget -= max(1, noted.count)
+        return noted.compactMap { id in
+            guard let record = versions[id], case let key = record.key, range.contains(key) else { return nil }
+            let previous = withPrevious && revision > intactFrom ? version(before: record)?.keyValue(key) : nil
+            return Change(kind: record.isTombstone ? .delete : .put, current: record.keyValue(key), previous: previous)
         }
     }
 
-    /// The last version of a key before a revision; nil when the key did not exist then.
-    func version(of key: [UInt8], before revision: Int64) -> VersionRecord? {
-        key.withUnsafeBytes { bytes in
-            let record = history.last(through: .through(bytes, revision: revision - 1))
-            return record.flatMap { $0.isTombstone ? nil : $0 }
-        }
+    /// The version that the key had before the revision of this one; nil if it did not exist then.
+    private func version(before record: VersionRecord) -> VersionRecord? {
+        #if Mutations
+            if hasMutation(.readsPreviousValueAtChange) { return record.isTombstone ? nil : record }
+        #endif
+        var found = versions[record.header.link.previous]
+        while let same = found, same.modified == record.modified { found = versions[same.header.link.previous] }
+        return found?.isTombstone == false ? found : nil
     }
 }

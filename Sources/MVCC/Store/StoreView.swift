@@ -6,8 +6,8 @@ internal import Bytes
 public struct StoreView: Sendable {
     /// The revision of the last change.
     public internal(set) var revision: Revision
-    var users: Keyspace
-    var system: Keyspace
+    @Indirect var users: Keyspace
+    @Indirect var system: Keyspace
 
     /// An empty store without any writes.
     public init() { self.init(revision: .initial, users: Keyspace(), system: Keyspace()) }
@@ -46,8 +46,8 @@ public struct StoreView: Sendable {
 
     /// The result of a valid query for which ``RangeQuery/isLookup`` is true, at a fifth of the cost of a ``RangeCursor``.
     public func lookUp(_ query: RangeQuery) -> RangeResult {
-        guard var found = get(query.range.key) else { return RangeResult(keyValues: [], more: false, count: 0) }
-        if query.keysOnly { found.value = [] }
+        guard let record = record(of: query.range.key) else { return RangeResult(keyValues: [], more: false, count: 0) }
+        let found = record.header.keyValue(query.range.key, query.keysOnly ? [] : record.value)
         return RangeResult(keyValues: [found], more: false, count: 1)
     }
 
@@ -65,8 +65,7 @@ public struct StoreView: Sendable {
 
     @inline(__always)
     func record(of key: [UInt8]) -> VersionRecord? {
-        let live = SystemKeyspace.contains(key) ? system.live : users.live
-        return key.withUnsafeBytes { live.find(.before($0)) }
+        SystemKeyspace.contains(key) ? system.current(key) : users.current(key)
     }
 
     /// The current number of keys in a range, in logarithmic time.
@@ -74,17 +73,22 @@ public struct StoreView: Sendable {
 
     /// Calls `goesOn` with each key of a range and its value, in order, until it returns false. Copies no keys.
     public func scan(_ range: KeyRange, _ goesOn: (_ key: UnsafeRawBufferPointer, _ value: [UInt8]) -> Bool) {
-        let live = self[keyspaceOf: range.key].live
-        var cursor = range.key.withUnsafeBytes { TreeCursor(live, at: .before($0)) }
-        while !cursor.isBehind(range), cursor.withKey({ goesOn($0, cursor.record.value) }) { cursor.advance() }
+        let versions = self[keyspaceOf: range.key].versions
+        var cursor = TreeCursor(self[keyspaceOf: range.key].live, at: range.key)
+        while !cursor.isBehind(range), cursor.withKey({ goesOn($0, versions.newest(cursor.id).value) }) {
+            cursor.advance()
+        }
     }
 
     /// Calls `goesOn` with the key itself, if it exists, and then with the keys before it in descending order, until it returns false.
     public func scanBackwards(
         from key: [UInt8], _ goesOn: (_ key: UnsafeRawBufferPointer, _ value: [UInt8]) -> Bool
     ) {
+        let versions = self[keyspaceOf: key].versions
         key.withUnsafeBytes { bytes in
-            self[keyspaceOf: key].live.scanBackwards(from: .before(bytes)) { goesOn($0, $1.value) }
+            self[keyspaceOf: key].live.scanBackwards(from: bytes, inclusive: true) {
+                goesOn($0, versions.newest($1).value)
+            }
         }
     }
 

@@ -79,7 +79,7 @@ struct TransactionPlan: Sendable {
             if holds { frame.comparison += 1 } else { decide(&frame, succeeded: false) }
             return
         }
-        var cursor = frame.cursor ?? VersionCursor(comparison.range, at: nil, in: keyspace.trees)
+        var cursor = frame.cursor ?? VersionCursor(comparison.range, at: nil, in: keyspace.contents)
         frame.cursor = nil
         if cursor.isAtEnd {
             guard frame.sawKey || comparison.holds(for: nil) else {
@@ -90,7 +90,7 @@ struct TransactionPlan: Sendable {
             frame.sawKey = false
             return
         }
-        let holds = cursor.next { _, record in comparison.holds(for: record) } ?? true
+        let holds = cursor.next().map { comparison.holds(for: $0) } ?? true
         guard holds else {
             decide(&frame, succeeded: false)
             return
@@ -116,7 +116,7 @@ extension Comparison {
         case .value(let value):
             // A comparison with the value of a missing key never holds, not even `notEqual`.
             if let record {
-                holds(record.value.withUnsafeBytes { a in value.withUnsafeBytes { compareBytes(a, $0) } }, 0)
+                holds(record.withValue { a in value.withUnsafeBytes { compareBytes(a, $0) } }, 0)
             } else {
                 false
             }

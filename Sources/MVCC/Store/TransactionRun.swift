@@ -126,7 +126,7 @@ struct TransactionRun: Sendable {
             return count
         case .range(let query):
             try view.checkReadable(query.range, at: query.revision)
-            return view[keyspaceOf: query.range.key].countOfVersions(query.range)
+            return view[keyspaceOf: query.range.key].countWithDeleted(query.range)
         }
     }
 

@@ -143,7 +143,7 @@ public struct VersionedStore: Sendable {
         return advance(&work, leaseExists, &budget)
     }
 
-    /// Removes compacted versions and checks up to `budget` records of the history. Returns whether nothing is left to remove.
+    /// Removes compacted versions after up to `budget` changes. Returns whether nothing is left to remove.
     ///
     /// Members may call this at any time: it affects neither reads nor snapshots. It does nothing while a write is in progress.
     @discardableResult

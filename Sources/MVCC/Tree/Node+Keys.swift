@@ -5,27 +5,16 @@ extension Node {
     /// Arrays grow by a few elements instead of doubling: otherwise most of a store's memory would be unused capacity in nodes.
     private static let growth = 8
 
-    func insertKey(_ position: TreePosition, at index: Int) {
-        let length = position.key.count + suffix
-        if keyBytes.capacity < keyBytes.count + length {
-            keyBytes.reserveCapacity(keyBytes.count + max(length, min(length * Self.growth, Self.keyBytesMax / 8)))
+    func insertKey(_ key: UnsafeRawBufferPointer, at index: Int) {
+        if keyBytes.capacity < keyBytes.count + key.count {
+            keyBytes.reserveCapacity(
+                keyBytes.count + max(key.count, min(key.count * Self.growth, Self.keyBytesMax / 8)))
         }
-        if suffix == 0 {
-            keyBytes.insert(contentsOf: position.key, at: keyStart(index))
-        } else {
-            position.withStoredBytes { keyBytes.insert(contentsOf: $0, at: keyStart(index)) }
-        }
-        insertSlot(for: position.key, length: length, at: index)
+        keyBytes.insert(contentsOf: key, at: keyStart(index))
+        insertSlot(for: key, at: index)
     }
 
-    /// Inserts a key in the stored format of another node.
-    func insertKey(_ bytes: [UInt8], at index: Int) {
-        keyBytes.insert(contentsOf: bytes, at: keyStart(index))
-        bytes.withUnsafeBytes { stored in
-            let key = UnsafeRawBufferPointer(rebasing: stored[..<(stored.count - suffix)])
-            insertSlot(for: key, length: bytes.count, at: index)
-        }
-    }
+    func insertKey(_ key: [UInt8], at index: Int) { key.withUnsafeBytes { insertKey($0, at: index) } }
 
     func removeKey(at index: Int) { removeKeys(index..<(index + 1)) }
 
@@ -37,7 +26,7 @@ extension Node {
         shiftEnds(from: range.lowerBound, by: start - end)
     }
 
-    func insertRecord(_ record: consuming VersionRecord, at index: Int) {
+    func insertRecord(_ record: VersionID, at index: Int) {
         Self.makeRoom(in: &records)
         records.insert(record, at: index)
     }
@@ -57,12 +46,12 @@ extension Node {
         guard keyCount > 0 else { return }
         keyBytes.withUnsafeBytes { bytes in
             prefixCount = Self.countShared(
-                UnsafeRawBufferPointer(rebasing: bytes[..<(keyEnd(0) - suffix)]),
-                UnsafeRawBufferPointer(rebasing: bytes[keyStart(keyCount - 1)..<(keyEnd(keyCount - 1) - suffix)]))
+                UnsafeRawBufferPointer(rebasing: bytes[..<keyEnd(0)]),
+                UnsafeRawBufferPointer(rebasing: bytes[keyStart(keyCount - 1)..<keyEnd(keyCount - 1)]))
             var start = 0
             for index in slots.indices {
                 let end = keyEnd(index)
-                let key = UnsafeRawBufferPointer(rebasing: bytes[start..<(end - suffix)])
+                let key = UnsafeRawBufferPointer(rebasing: bytes[start..<end])
                 slots[index] = UInt64(Self.head(of: key, behind: prefixCount)) << 32 | UInt64(end)
                 start = end
             }
@@ -70,8 +59,8 @@ extension Node {
     }
 
     /// Adds the slot for a key whose bytes were already inserted.
-    private func insertSlot(for key: UnsafeRawBufferPointer, length: Int, at index: Int) {
-        let start = keyStart(index)
+    private func insertSlot(for key: UnsafeRawBufferPointer, at index: Int) {
+        let (start, length) = (keyStart(index), key.count)
         Self.makeRoom(in: &slots)
         slots.insert(UInt64(start), at: index)
         shiftEnds(from: index, by: length)
@@ -109,17 +98,5 @@ extension Node {
 
     private static func makeRoom<Element>(in array: inout [Element]) {
         if array.count == array.capacity { array.reserveCapacity(array.count + growth) }
-    }
-}
-
-extension TreePosition {
-    /// The bytes of the position in a tree with versions. For keys of equal length they sort like the positions.
-    fileprivate func withStoredBytes(_ body: (UnsafeRawBufferPointer) -> Void) {
-        withUnsafeTemporaryAllocation(byteCount: key.count + OrderedTree.versionSuffix, alignment: 1) { bytes in
-            bytes.copyMemory(from: key)
-            bytes.storeBytes(of: revision.bigEndian, toByteOffset: key.count, as: UInt64.self)
-            bytes.storeBytes(of: order.bigEndian, toByteOffset: key.count + 8, as: UInt32.self)
-            body(UnsafeRawBufferPointer(bytes))
-        }
     }
 }

@@ -3,8 +3,6 @@
 /// Keys are packed in one array instead of separate objects. A node is changed only through the only reference to it and is immutable otherwise,
 /// so it is safe to send. For the same reason accesses cannot overlap. The run-time check for that takes a tenth of a search, so it is disabled.
 final class Node: @unchecked Sendable {
-    /// The number of bytes after each stored key for its revision and order: 0 or ``OrderedTree/versionSuffix``.
-    let suffix: Int
     /// The concatenated keys. In an inner node, key `i` separates child `i` from child `i + 1`: it is greater than every key in the first,
     /// and not greater than any key in the second.
     @exclusivity(unchecked) var keyBytes: [UInt8]
@@ -16,22 +14,20 @@ final class Node: @unchecked Sendable {
     /// The length of the prefix that all keys of the node have in common. A key's head is the four bytes after it.
     @exclusivity(unchecked) var prefixCount: Int
     /// The records of a leaf, one for each key.
-    @exclusivity(unchecked) var records: [VersionRecord]
+    @exclusivity(unchecked) var records: [VersionID]
     /// The children of an inner node, one more than keys. Empty in a leaf.
     @exclusivity(unchecked) var children: [Node]
     /// The number of records below each child.
     @exclusivity(unchecked) var counts: [Int]
 
     init(
-        suffix: Int,
         keyBytes: [UInt8] = [],
         slots: [UInt64] = [],
         prefixCount: Int = 0,
-        records: [VersionRecord] = [],
+        records: [VersionID] = [],
         children: [Node] = [],
         counts: [Int] = []
     ) {
-        self.suffix = suffix
         self.keyBytes = keyBytes
         self.slots = slots
         self.prefixCount = prefixCount
@@ -42,11 +38,11 @@ final class Node: @unchecked Sendable {
 
     func copy() -> Node {
         Node(
-            suffix: suffix, keyBytes: keyBytes, slots: slots, prefixCount: prefixCount, records: records,
+            keyBytes: keyBytes, slots: slots, prefixCount: prefixCount, records: records,
             children: children, counts: counts)
     }
 
-    /// Maximum number of keys in a node. A node of 3 KiB is still small enough for fast insertions in the middle.
+    /// Maximum number of keys in a node. A node of 2 KiB is still small enough for fast insertions in the middle.
     static let keysMax = 64
     /// Maximum bytes of keys in a node that has enough keys to be split, so that long keys do not slow down insertions.
     static let keyBytesMax = 8192
@@ -68,9 +64,8 @@ final class Node: @unchecked Sendable {
 
     func key(_ index: Int) -> ArraySlice<UInt8> { keyBytes[keyStart(index)..<keyEnd(index)] }
 
-    /// The key without its revision.
     func withKey<R>(_ index: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
-        let bounds = keyStart(index)..<(keyEnd(index) - suffix)
+        let bounds = keyStart(index)..<keyEnd(index)
         return keyBytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[bounds])) }
     }
 
@@ -94,7 +89,7 @@ extension Node {
     private func splitLeaf(inserted: Int) -> Split {
         let middle = inserted == keyCount - 1 ? inserted : keyCount / 2
         let separator = Array(key(middle))
-        let right = Node(suffix: suffix, records: Array(records[middle...]))
+        let right = Node(records: Array(records[middle...]))
         right.appendKeys(middle..<keyCount, of: self)
         records = Array(records[..<middle])
         cutKeys(to: middle)
@@ -105,7 +100,7 @@ extension Node {
         let middle = inserted == keyCount - 1 ? inserted - 1 : keyCount / 2
         let separator = Array(key(middle))
         let right = Node(
-            suffix: suffix, children: Array(children[(middle + 1)...]), counts: Array(counts[(middle + 1)...]))
+            children: Array(children[(middle + 1)...]), counts: Array(counts[(middle + 1)...]))
         right.appendKeys((middle + 1)..<keyCount, of: self)
         children = Array(children[...middle])
         counts = Array(counts[...middle])

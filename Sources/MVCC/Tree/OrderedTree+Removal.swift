@@ -1,22 +1,22 @@
 extension OrderedTree {
-    /// Removes up to `records` records below `node`, starting with the first one at or after `position`. There must be no other reference to the
+    /// Removes up to `records` records below `node`, starting with the first one at or after `key`. There must be no other reference to the
     /// node. Returns the number of removed records.
-    func remove(_ records: Int, from position: TreePosition, below node: Node) -> Int {
+    func remove(_ records: Int, from key: UnsafeRawBufferPointer, below node: Node) -> Int {
         guard !node.isLeaf else {
-            let first = node.rank(position, inclusive: false)
+            let first = node.search(key).index
             let range = first..<min(first + records, node.keyCount)
             node.removeKeys(range)
             node.records.removeSubrange(range)
             return range.count
         }
-        let first = node.rank(position, inclusive: true)
+        let first = node.child(for: key)
         var (index, removed) = (first, 0)
         while removed < records, index < node.children.count {
-            // Everything after the first child is after the position.
+            // Everything after the first child is after the key.
             let goesWhole = removed > 0 && node.counts[index] <= records - removed
             let part =
                 goesWhole
-                ? node.counts[index] : remove(records - removed, from: position, below: node.uniqueChild(index))
+                ? node.counts[index] : remove(records - removed, from: key, below: node.uniqueChild(index))
             removed += part
             node.counts[index] -= part
             if node.counts[index] == 0 { node.removeChild(index) } else { index += 1 }

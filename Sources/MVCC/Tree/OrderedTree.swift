@@ -1,51 +1,35 @@
 internal import Bytes
 
-/// An ordered copy-on-write B+ tree that maps keys, or versions of keys, to records.
+/// An ordered copy-on-write B+ tree that maps keys to versions.
 ///
 /// Copying the tree copies one reference. A write copies the nodes on its path only if another copy of the tree still uses them.
 /// Inner nodes store the number of records below each child, so counting a range takes logarithmic time.
 struct OrderedTree: Sendable {
-    /// The number of bytes for revision and order after each key in a tree of versions.
-    static let versionSuffix = 12
-
     private(set) var root: Node
     private(set) var count: Int
 
-    /// An empty tree. It has one record per key or, with `versions`, one per version of a key.
-    init(versions: Bool) {
-        self.init(root: Node(suffix: versions ? Self.versionSuffix : 0), count: 0)
-    }
+    init(root: Node = Node(), count: Int = 0) { (self.root, self.count) = (root, count) }
 
-    init(root: Node, count: Int) {
-        self.root = root
-        self.count = count
-    }
+    /// The memory of a tree with so many keys: a slot and an ID for each, its share of a node, and a quarter of spare capacity.
+    static func memoryBytes(keys: Int, keyBytes: Int) -> Int { keys * 26 + keyBytes + keyBytes / 4 }
 
-    func find(_ position: TreePosition) -> VersionRecord? {
+    func find(_ key: UnsafeRawBufferPointer) -> VersionID? {
         var node = root
-        while !node.isLeaf { node = node.children[node.rank(position, inclusive: true)] }
-        let index = node.rank(position, inclusive: false)
-        return node.isAt(index, position) ? node.records[index] : nil
+        while !node.isLeaf { node = node.children[node.child(for: key)] }
+        let (index, isAtKey) = node.search(key)
+        return isAtKey ? node.records[index] : nil
     }
 
-    /// The last record at or before `position`, if it belongs to the same key.
-    func last(through position: TreePosition) -> VersionRecord? {
-        guard let (leaf, index) = place(before: position, inclusive: true), leaf.hasKey(position.key, at: index) else {
-            return nil
-        }
-        return leaf.records[index]
-    }
-
-    /// Calls `goesOn` with the record at `position`, if there is one, and then with those before it in descending order,
-    /// until it returns false.
-    func scanBackwards(from position: TreePosition, _ goesOn: (UnsafeRawBufferPointer, VersionRecord) -> Bool) {
-        guard var (leaf, index) = place(before: position, inclusive: true) else { return }
+    /// Calls `goesOn` with the keys before `key` in descending order, until it returns false.
+    ///
+    /// - Parameter inclusive: whether `key` itself comes first, if it exists.
+    func scanBackwards(
+        from key: UnsafeRawBufferPointer, inclusive: Bool, _ goesOn: (UnsafeRawBufferPointer, VersionID) -> Bool
+    ) {
+        guard var (leaf, index) = place(before: key, inclusive: inclusive) else { return }
         while leaf.withKey(index, { goesOn($0, leaf.records[index]) }) {
             if index == 0 {
-                let first = leaf.records[0]
-                guard let next = leaf.withKey(0, { place(before: first.position(of: $0), inclusive: false) }) else {
-                    return
-                }
+                guard let next = leaf.withKey(0, { place(before: $0, inclusive: false) }) else { return }
                 (leaf, index) = next
             } else {
                 index -= 1
@@ -53,77 +37,74 @@ struct OrderedTree: Sendable {
         }
     }
 
-    /// The location of the last record before `position`, or, if `inclusive`, at or before it.
-    private func place(before position: TreePosition, inclusive: Bool) -> (leaf: Node, index: Int)? {
+    /// The location of the last record before `key`, or, if `inclusive`, at or before it.
+    private func place(before key: UnsafeRawBufferPointer, inclusive: Bool) -> (leaf: Node, index: Int)? {
         var node = root
         var before: Node?
         while !node.isLeaf {
-            let child = node.rank(position, inclusive: true)
+            let child = node.child(for: key)
             if child > 0 { before = node.children[child - 1] }
             node = node.children[child]
         }
-        let index = node.rank(position, inclusive: inclusive) - 1
-        if index >= 0 { return (node, index) }
+        let (index, isAtKey) = node.search(key)
+        if inclusive, isAtKey { return (node, index) }
+        if index > 0 { return (node, index - 1) }
         guard var left = before else { return nil }
         while !left.isLeaf { left = left.children[left.children.count - 1] }
         return (left, left.keyCount - 1)
     }
 
-    /// The number of records before `position`, or, if `inclusive`, up to and including it.
-    func rank(_ position: TreePosition, inclusive: Bool) -> Int {
+    /// The number of keys before `key`.
+    func rank(_ key: UnsafeRawBufferPointer) -> Int {
         var node = root
         var rank = 0
         while !node.isLeaf {
-            let child = node.rank(position, inclusive: true)
+            let child = node.child(for: key)
             for index in 0..<child { rank += node.counts[index] }
             node = node.children[child]
         }
-        return rank + node.rank(position, inclusive: inclusive)
+        return rank + node.search(key).index
     }
 
-    /// Stores the result of `make`, which gets the existing record. Returns the existing record.
-    @discardableResult
-    @inline(__always)
-    mutating func upsert(_ position: TreePosition, _ make: (VersionRecord?) -> VersionRecord) -> VersionRecord? {
+    /// Returns the version that the key had before.
+    mutating func set(_ id: VersionID, for key: UnsafeRawBufferPointer) -> VersionID? {
         if !isKnownUniquelyReferenced(&root) { root = root.copy() }
-        return withUnsafeTemporaryAllocation(of: Path.Step.self, capacity: Path.stepsMax) { steps in
-            let path = Path(from: root, to: position, in: steps)
-            if path.isAtRecord { return path.replace(make) }
+        switch root.set(id, for: key) {
+        case .replaced(let previous): return previous
+        case .inserted(let split):
             count += 1
-            if let split = path.insert(make(nil), at: position) { grow(split) }
+            if let split { grow(split) }
             return nil
         }
     }
 
-    /// Inserts this many new records, in the order of their positions. Adjacent records share one search.
-    mutating func insert(_ records: Int, _ record: (Int) -> (key: [UInt8], record: VersionRecord)) {
+    /// Inserts new keys, which are in ascending order. Adjacent ones share one search.
+    mutating func insert(_ records: [(key: [UInt8], id: VersionID)]) {
         if !isKnownUniquelyReferenced(&root) { root = root.copy() }
-        var next = 0
-        while next < records {
-            if let split = insert(into: root, from: &next, upTo: records, before: nil, record) { grow(split) }
+        var rest = records[...]
+        while !rest.isEmpty {
+            if let split = root.insert(&rest, before: nil) { grow(split) }
         }
-        count += records
+        count += records.count
     }
 
     private mutating func grow(_ split: Node.Split) {
         let left = root
-        root = Node(
-            suffix: left.suffix, children: [left, split.right], counts: [left.recordCount, split.right.recordCount])
+        root = Node(children: [left, split.right], counts: [left.recordCount, split.right.recordCount])
         root.insertKey(split.separator, at: 0)
     }
 
-    /// Removes the record and returns it.
-    @discardableResult
-    mutating func remove(_ position: TreePosition) -> VersionRecord? {
-        guard let record = find(position) else { return nil }
-        remove(1, from: position)
-        return record
+    /// Removes the key and returns its version.
+    mutating func remove(_ key: UnsafeRawBufferPointer) -> VersionID? {
+        guard let id = find(key) else { return nil }
+        remove(1, from: key)
+        return id
     }
 
-    /// Removes this many records, starting with the first one at or after `position`. That many records must exist.
-    mutating func remove(_ records: Int, from position: TreePosition) {
+    /// Removes this many records, starting with the first one at or after `key`. That many records must exist.
+    mutating func remove(_ records: Int, from key: UnsafeRawBufferPointer) {
         if !isKnownUniquelyReferenced(&root) { root = root.copy() }
-        let removed = remove(records, from: position, below: root)
+        let removed = remove(records, from: key, below: root)
         invariant(removed == records, "records are there when they are taken out")
         count -= records
         while root.children.count == 1 { root = root.children[0] }

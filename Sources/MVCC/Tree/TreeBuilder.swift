@@ -3,7 +3,7 @@ struct TreeBuilder: Sendable {
     /// The number of keys in a finished node. It leaves some room; otherwise the first write to each node would split it.
     private static let keysPerNode = 56
 
-    private var leaf: Node
+    private var leaf = Node()
     /// The nodes of each level that have no parent yet, starting with the leaves.
     private var levels: [Level] = [Level()]
     private var count = 0
@@ -15,16 +15,14 @@ struct TreeBuilder: Sendable {
         var separators: [[UInt8]] = []
     }
 
-    init(versions: Bool) { leaf = Node(suffix: versions ? OrderedTree.versionSuffix : 0) }
-
-    /// Appends a record. Its position must be after all previous ones.
-    mutating func append(_ position: TreePosition, _ record: VersionRecord) {
+    /// Appends a record. Its key must be after all previous ones.
+    mutating func append(_ key: UnsafeRawBufferPointer, _ record: VersionID) {
         if leaf.keyCount >= Self.keysPerNode || (leaf.keyBytes.count > Node.keyBytesMax && leaf.keyCount > 1) {
             finishLeaf()
         }
         if !isKnownUniquelyReferenced(&leaf) { leaf = leaf.copy() }
-        if leaf.keyCount == 0 { reserve(forKeysOf: position.key.count + leaf.suffix) }
-        leaf.insertKey(position, at: leaf.keyCount)
+        if leaf.keyCount == 0 { reserve(forKeysOf: key.count) }
+        leaf.insertKey(key, at: leaf.keyCount)
         leaf.insertRecord(record, at: leaf.records.count)
         count += 1
     }
@@ -49,7 +47,7 @@ struct TreeBuilder: Sendable {
     private mutating func finishLeaf() {
         let separator = leaf.keyCount > 0 ? Array(leaf.key(0)) : []
         add(leaf, count: leaf.records.count, separator: separator, at: 0)
-        leaf = Node(suffix: leaf.suffix)
+        leaf = Node()
     }
 
     private mutating func add(_ node: Node, count: Int, separator: [UInt8], at depth: Int) {
@@ -63,7 +61,7 @@ struct TreeBuilder: Sendable {
     private mutating func finishParent(at depth: Int) {
         let level = levels[depth]
         levels[depth] = Level()
-        let parent = Node(suffix: leaf.suffix, children: level.nodes, counts: level.counts)
+        let parent = Node(children: level.nodes, counts: level.counts)
         for separator in level.separators.dropFirst() { parent.insertKey(separator, at: parent.keyCount) }
         add(parent, count: level.counts.reduce(0, +), separator: level.separators[0], at: depth + 1)
     }

@@ -1,0 +1,117 @@
+internal import Bytes
+
+/// The versions of a keyspace, in the order in which they were appended.
+///
+/// A copy shares all chunks. An append then copies the open chunk, and a removal the list of 64 chunks that it changes.
+struct VersionLog: Sendable {
+    /// The chunks whose numbers differ only in the lowest six bits.
+    private struct Page: Sendable {
+        var present = SlotSet()
+        var chunks: [VersionChunk] = []
+
+        static let overheadBytes = 128
+    }
+
+    private var pages = IntegerMap<Page>()
+    private var open = VersionChunk()
+    /// The ID that the next version gets.
+    private(set) var nextID = VersionID(number: 64)
+    /// The chunks that are worth packing.
+    private var sparse: [UInt64] = []
+    /// The memory of the chunks in `pages`, and of all long values.
+    private var bytes = 0
+
+    var memoryBytes: Int { bytes + open.memoryBytes + pages.count * Page.overheadBytes }
+
+    /// Nil if the version was removed.
+    subscript(id: VersionID) -> VersionRecord? {
+        if id.chunk == nextID.chunk { return open[id] }
+        guard let page = pages[id.chunk >> 6], page.present[id.chunk & 63] else { return nil }
+        return page.chunks[page.present.rank(of: id.chunk & 63)][id]
+    }
+
+    /// The version to which a tree refers.
+    @inline(__always)
+    func newest(_ id: VersionID) -> VersionRecord {
+        guard let record = self[id] else { unreachable("the newest version of a key is stored") }
+        return record
+    }
+
+    /// Stores a version as ``nextID``, and returns its bytes in the chunk.
+    ///
+    /// - Parameter shared: the value as an array, if the caller has one.
+    mutating func append(
+        _ header: VersionHeader, key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer, shared: [UInt8]? = nil
+    ) -> Int {
+        let size = open.append(nextID, header, key: key, value: value) { shared ?? [UInt8](value) }
+        bytes &+= Self.memoryBytes(ofValue: value.count)
+        if open.isFull { closeChunk() } else { nextID.number &+= 1 }
+        return size
+    }
+
+    /// What a value takes beside its chunk.
+    static func memoryBytes(ofValue count: Int) -> Int {
+        count > VersionRecord.inlineValueBytesMax ? count + VersionChunk.allocationBytes + 8 : 0
+    }
+
+    @inline(never)
+    private mutating func closeChunk() {
+        let (number, chunk) = (nextID.chunk, open.packed())
+        pages.change(number >> 6, default: Page()) { page in
+            page.present[number & 63] = true
+            page.chunks.append(chunk)
+        }
+        bytes += chunk.memoryBytes
+        open.reset()
+        nextID.number = (number + 1) << 6
+    }
+
+    mutating func remove(_ record: consuming VersionRecord) {
+        let (id, size) = (record.id, record.size)
+        bytes -= Self.memoryBytes(ofValue: record.valueCount)
+        guard id.chunk != nextID.chunk else { return open.remove(id, size: size) }
+        var becameSparse = false
+        change(id.chunk) { chunk in
+            let wasSparse = chunk.isSparse
+            chunk.remove(id, size: size)
+            becameSparse = chunk.isSparse && !wasSparse
+        }
+        if becameSparse { sparse.append(id.chunk) }
+    }
+
+    /// The version must have a lease.
+    mutating func clearLease(of id: VersionID) {
+        if id.chunk == nextID.chunk { open.clearLease(of: id) } else { change(id.chunk) { $0.clearLease(of: id) } }
+    }
+
+    /// Copies what lives out of sparse chunks. Returns whether none is left.
+    mutating func pack(_ budget: inout Int) -> Bool {
+        while budget > 0, let number = sparse.popLast() {
+            budget -= 1
+            change(number) { chunk in
+                chunk = chunk.packed()
+                budget -= 8
+            }
+        }
+        if sparse.isEmpty { sparse = [] }
+        return sparse.isEmpty
+    }
+
+    /// Changes a closed chunk if it still exists, and drops it if it is empty then.
+    private mutating func change(_ number: UInt64, _ body: (inout VersionChunk) -> Void) {
+        guard pages[number >> 6]?.present[number & 63] == true else { return }
+        var (growth, isPageEmpty) = (0, false)
+        pages.change(number >> 6, default: Page()) { page in
+            let rank = page.present.rank(of: number & 63)
+            growth -= page.chunks[rank].memoryBytes
+            body(&page.chunks[rank])
+            guard page.chunks[rank].isEmpty else { return growth += page.chunks[rank].memoryBytes }
+            page.present[number & 63] = false
+            page.chunks.remove(at: rank)
+            if page.chunks.count < page.chunks.capacity / 4 { page.chunks = page.chunks.map { $0 } }
+            isPageEmpty = page.present.isEmpty
+        }
+        bytes += growth
+        if isPageEmpty { _ = pages.remove(number >> 6) }
+    }
+}
