@@ -29,6 +29,8 @@ public struct RecoveryPoint: Sendable {
     public var digest: SHA256Digest {
         var bytes: [UInt8] = []
         for number in [clusterID, state.appliedIndex, state.hash] { bytes.appendBigEndian(number) }
+        // The states in the middle of a batch have the index and the hash from before it.
+        if state.isApplying { bytes.appendBigEndian(UInt64(state.revision.number)) }
         return SHA256.of(bytes)
     }
 
@@ -144,9 +146,12 @@ private struct Replay {
             state.configure(
                 index: index, term: term, stamp: stamp, memberIDs: decoded.configuration.members.map(\.rawValue))
         case .command:
-            let command = entry.payload.dropFirst(ProposalHeader.byteCount)
-            guard case .done = state.apply(index: index, term: term, stamp: stamp, payload: command) else {
-                throw unreadable
+            var commands = EntryCommands(entry.payload.dropFirst(ProposalHeader.byteCount))
+            while let command = commands.next() {
+                let isLast = commands.isAtEnd
+                guard case .done = state.apply(index: index, term: term, stamp: stamp, payload: command, isLast: isLast)
+                else { throw unreadable }
+                if found == nil, isAtRevision { found = state }
             }
         }
     }

@@ -1,4 +1,5 @@
 import BackupArchive
+import Bytes
 import Coordination
 import Foundation
 import LinuxSystem
@@ -48,6 +49,28 @@ private final class Archiver {
         guard isLogged else { return }
         try appender.append(chunk, beginsFile: beginsFile, space)
         beginsFile = false
+    }
+
+    /// Logs one entry with several puts.
+    func putTogether(_ count: Int) throws {
+        var (state, chunk) = (states[states.count - 1], LogChunk())
+        let index = UInt64(states.count)
+        let batch = [UInt8](atMost: 64 * count) { writer in
+            writer.beginBatch()
+            for number in 1...count {
+                let command = Command.put(PutOperation(key: [9, UInt8(number)], value: [])).encode()
+                writer.writeLengthPrefixed(command)
+                _ = state.apply(
+                    index: index, term: 1, stamp: state.time, payload: command[...], isLast: number == count)
+            }
+        }
+        states.append(state)
+        let payload = ProposalHeader(origin: MemberID(1), incarnationID: 1, sequence: index).payload(with: batch)
+        let stamp = ClusterTime(nanoseconds: state.time)
+        chunk.entries = [Entry(index: LogIndex(index), term: Term(1), stamp: stamp, kind: .command, payload: payload)]
+        (chunk.lastIndex, chunk.revision, chunk.hash) = (index, state.revision.number, state.hash)
+        (chunk.clusterTime, chunk.unixNanoseconds) = (state.time, UInt64(Self.start) * 1_000_000_000 + state.time)
+        try appender.append(chunk, beginsFile: beginsFile, space)
     }
 
     @discardableResult
@@ -105,6 +128,14 @@ private final class Archiver {
             #expect(found == ((2...20).contains(second) ? second : nil))
         }
         #expect(try member.folder.end() == 20)
+    }
+
+    @Test func `each revision of a batch is rebuilt, and has its own digest`() throws {
+        _ = try fill()
+        try member.putTogether(4)
+        let points = try (21...25).map { try RecoveryPoint.rebuild(.revision($0), from: member.path) }
+        #expect(points.map(\.state.revision.number) == Array(21...25))
+        #expect(points.map(\.state.view.keyCount) == Array(5...9) && Set(points.map(\.digest)).count == 5)
     }
 
     @Test func `a write from before the moment counts although it was committed after it`() throws {

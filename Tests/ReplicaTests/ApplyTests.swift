@@ -20,10 +20,10 @@ import Testing
         cluster.becomesLevel()
 
         let numbers = cluster.deleteAll(letters.map { [$0.asciiValue ?? 0] }, at: leader)
-        var applied: [UInt64] = []
+        var applied: [Int64] = []
         #expect(
             cluster.run(milliseconds: 1_000) { cluster in
-                if let index = cluster[leader]?.state.appliedIndex, index != applied.last { applied.append(index) }
+                if let now = cluster[leader]?.state.revision.number, now != applied.last { applied.append(now) }
                 return numbers.allSatisfy { cluster.replies[$0] != nil }
             })
         #expect(zip(applied, applied.dropFirst()).allSatisfy { $1 - $0 <= 2 })

@@ -46,7 +46,8 @@ public struct AuthStore: Hashable, Sendable {
     func place(of role: RoleName) -> Int { Self.place(roles.count) { roles[$0].name < role } }
 
     /// The first index for which `isBefore` is false.
-    private static func place(_ count: Int, _ isBefore: (Int) -> Bool) -> Int {
+    @inline(__always)
+    static func place(_ count: Int, _ isBefore: (Int) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2

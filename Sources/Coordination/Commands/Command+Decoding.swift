@@ -11,26 +11,12 @@ extension Command {
     /// The command, or the error in the bytes.
     public static func decode(_ bytes: ArraySlice<UInt8>) -> Result<Command, CommandDecodingError> {
         bytes.withUnsafeBytes { buffer in
-            var reader = CommandReader(cursor: ByteCursor(buffer))
-            return buffer.first == CommandFormat.Kind.attributed.rawValue ? attributed(&reader) : read(&reader)
+            Result { () throws(CommandDecodingError) in try CommandEnvelope(decoding: buffer).nested }
         }
     }
 
-    /// The request in an encoded put or transaction without origin, user and conditions; nil for all other bytes.
-    static func plainWrite(in command: ArraySlice<UInt8>) -> WriteRequest? {
-        command.withUnsafeBytes { buffer in
-            var reader = CommandReader(cursor: ByteCursor(buffer))
-            guard let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init),
-                (try? reader.byte()) == CommandFormat.version(of: kind)
-            else { return nil }
-            let request: WriteRequest? =
-                switch kind {
-                case .put: try? .put(reader.put())
-                case .transaction: try? .transaction(reader.transaction())
-                default: nil
-                }
-            return reader.cursor.isAtEnd ? request : nil
-        }
+    public static func isDecodable(_ bytes: ArraySlice<UInt8>) -> Bool {
+        bytes.withUnsafeBytes { (try? CommandEnvelope(decoding: $0)) != nil }
     }
 
     /// The leases that an encoded command renews. Of other commands only the first byte is read.
@@ -68,65 +54,7 @@ extension Command {
         }
     }
 
-    /// Reads a command that ends where the bytes end.
-    private static func read(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
-        guard let number = try? reader.byte() else { return .failure(.empty) }
-        guard let version = try? reader.byte() else { return .failure(.malformed(kind: number)) }
-        guard let kind = CommandFormat.Kind(rawValue: number), version == CommandFormat.version(of: kind) else {
-            return .failure(.unknown(kind: number, version: version))
-        }
-        if kind == .authorised { return authorised(&reader) }
-        if kind == .conditional { return conditional(&reader) }
-        guard let command = try? body(of: kind, &reader), reader.cursor.isAtEnd else {
-            return .failure(.malformed(kind: number))
-        }
-        return .success(command)
-    }
-
-    /// An origin can only be the very first part of a client's command, so `read` rejects it.
-    private static func attributed(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
-        let kind = CommandFormat.Kind.attributed
-        let malformed = CommandDecodingError.malformed(kind: kind.rawValue)
-        guard (try? reader.byte()) != nil, let version = try? reader.byte() else { return .failure(malformed) }
-        guard version == CommandFormat.version(of: kind) else {
-            return .failure(.unknown(kind: kind.rawValue, version: version))
-        }
-        guard let origin = try? WriteOrigin(&reader), !reader.cursor.isAtEnd else { return .failure(malformed) }
-        return read(&reader).flatMap {
-            $0.requirement == .membership ? .failure(malformed) : .success(.attributed(origin, $0))
-        }
-    }
-
-    /// A principal can only precede a client's command, and only once.
-    private static func authorised(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
-        let malformed = CommandDecodingError.malformed(kind: CommandFormat.Kind.authorised.rawValue)
-        guard let principal = try? reader.principal(),
-            reader.cursor.rest.first != CommandFormat.Kind.authorised.rawValue
-        else { return .failure(malformed) }
-        switch read(&reader) {
-        case .failure(.empty): return .failure(malformed)
-        case .failure(let failure): return .failure(failure)
-        case .success(let command):
-            return command.requirement == .membership ? .failure(malformed) : .success(.authorised(principal, command))
-        }
-    }
-
-    /// Conditions can only precede commands that may have them, and only once.
-    private static func conditional(_ reader: inout CommandReader) -> Result<Command, CommandDecodingError> {
-        let malformed = CommandDecodingError.malformed(kind: CommandFormat.Kind.conditional.rawValue)
-        guard let conditions = try? Conditions(&reader),
-            reader.cursor.rest.first != CommandFormat.Kind.conditional.rawValue,
-            reader.cursor.rest.first != CommandFormat.Kind.authorised.rawValue
-        else { return .failure(malformed) }
-        switch read(&reader) {
-        case .failure(.empty): return .failure(malformed)
-        case .failure(let failure): return .failure(failure)
-        case .success(let command):
-            return command.mayHaveConditions ? .success(.conditional(conditions, command)) : .failure(malformed)
-        }
-    }
-
-    private static func body(
+    static func body(
         of kind: CommandFormat.Kind, _ reader: inout CommandReader
     ) throws(CommandReader.Malformed) -> Command {
         switch kind {
@@ -162,7 +90,7 @@ extension Command {
         case .migration: return .migration(try MigrationCommand(&reader))
         case .policy: return .policy(try PolicyCommand(&reader))
         case .reclaim: return .policy(.reclaim(try Reclaim(&reader)))
-        case .attributed: throw CommandReader.Malformed()
+        case .attributed, .batch: throw CommandReader.Malformed()
         case .openOperations: return .operation(.open)
         case .closeOperations: return .operation(.close(client: try reader.varint()))
         case .settleOperation:

@@ -92,11 +92,9 @@ extension Command {
             if case .reclaim = command { bytes.begin(.reclaim) } else { bytes.begin(.policy) }
             command.encode(to: &bytes)
         case .attributed(let origin, let command):
-            let encoded = command.encode()
-            bytes.reserveCapacity(encoded.count + origin.address.count + origin.certificate.count + 24)
             bytes.begin(.attributed)
             origin.encode(to: &bytes)
-            bytes += encoded
+            bytes += command.encode()
         case .operation(.open): bytes.begin(.openOperations)
         case .operation(.close(let client)):
             bytes.begin(.closeOperations)
@@ -126,7 +124,7 @@ extension Command {
 }
 
 extension [UInt8] {
-    fileprivate mutating func begin(_ kind: CommandFormat.Kind) {
+    mutating func begin(_ kind: CommandFormat.Kind) {
         append(kind.rawValue)
         append(CommandFormat.version(of: kind))
     }

@@ -31,6 +31,8 @@ enum CommandFormat {
         case attributed = 24
         case reclaim = 25
         case timeOfDay = 26
+        /// Not a command, but several: see ``CommandBatch``.
+        case batch = 27
         /// A principal, followed by a complete command of a client.
         case authorised = 32
         case authEnable = 33
@@ -77,7 +79,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay:
+            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch:
             1
         }
     }
@@ -96,7 +98,7 @@ enum CommandFormat {
             2
         case .migration, .policy, .attributed: 4
         case .reclaim: Reclaim.featureLevel
-        case .timeOfDay: Command.correctedRulesLevel
+        case .timeOfDay, .batch: Command.correctedRulesLevel
         }
     }
 

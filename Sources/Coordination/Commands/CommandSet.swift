@@ -90,9 +90,9 @@ public struct CommandSet: Hashable, Sendable {
 
 extension CommandReader {
     /// Skips what precedes a client's own command. Returns false if this command contains no other one.
-    fileprivate mutating func skipsToCommand(behind kind: CommandFormat.Kind) -> Bool {
+    mutating func skipsToCommand(behind kind: CommandFormat.Kind) -> Bool {
         switch kind {
-        case .authorised: (try? principal()) != nil
+        case .authorised: cursor.skipLengthPrefixed() != nil && cursor.readVarint() != nil
         case .attributed: (try? WriteOrigin(&self)) != nil
         case .conditional: (try? Conditions(&self)) != nil
         default: false

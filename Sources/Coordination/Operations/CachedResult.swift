@@ -17,6 +17,9 @@ enum CachedResult {
         case registry = 8
     }
 
+    /// The most frequent result, which all its records share.
+    static let plainPut = encode(.success(.put(PutResult())))
+
     /// Encodes the result of a command that may have conditions (``Command/mayHaveConditions``).
     static func encode(_ response: Result<CommandResult, StoreError>) -> [UInt8] {
         var bytes: [UInt8] = []
@@ -91,6 +94,10 @@ extension ClientRequestRecord {
     ///
     /// - Parameter keyBytesKept: a result with deferred keys has more bytes of keys than this.
     init(_ outcome: Outcome, digest: UInt64, keyBytesKept: Int = FoundKeys.keyBytesKept) {
+        if case .success(.put(let put)) = outcome.result, put.previous == nil {
+            self.init(digest: digest, revision: outcome.revision, result: .whole(CachedResult.plainPut))
+            return
+        }
         let read = (try? outcome.result.get())?.readSize ?? ReadSize()
         let bytesAtLeast = max(read.bytes, read.hasDeferred ? keyBytesKept + 1 : 0)
         if bytesAtLeast <= ClientRequestLimits.responseBytesMax, case let whole = CachedResult.encode(outcome.result),

@@ -27,22 +27,22 @@ struct ClientRequestRecord: Hashable, Sendable {
     }
 
     func add(to hash: inout StableHash) {
-        var bytes: [UInt8] = []
-        encode(to: &bytes)
-        hash.add(bytes)
+        ByteWriter.withBytes(atMost: bytes, write) { hash.add($0) }
     }
 
-    func encode(to bytes: inout [UInt8]) {
-        bytes.appendBigEndian(digest)
-        bytes.appendVarint(UInt64(bitPattern: revision.number))
+    func encode(to bytes: inout [UInt8]) { bytes.append(atMost: self.bytes, write) }
+
+    private func write(to writer: inout ByteWriter) {
+        writer.writeBigEndian(digest)
+        writer.writeVarint(UInt64(bitPattern: revision.number))
         switch result {
         case .whole(let result):
-            bytes.append(0)
-            bytes.appendLengthPrefixed(result)
+            writer.write(0)
+            writer.writeLengthPrefixed(result)
         case .shortened(let result):
-            bytes.append(1)
-            bytes.appendLengthPrefixed(result)
-        case .abandoned: bytes.append(2)
+            writer.write(1)
+            writer.writeLengthPrefixed(result)
+        case .abandoned: writer.write(2)
         }
     }
 

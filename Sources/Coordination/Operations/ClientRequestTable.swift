@@ -316,7 +316,10 @@ public struct ClientRequestTable: Sendable {
 
     private mutating func change(of user: UserName, _ body: (inout Usage) -> Void) {
         body(&total)
-        body(&shares[user, default: Share()].usage)
-        if usage(of: user) == Usage() { shares[user] = nil }
+        func isUnused(_ usage: inout Usage) -> Bool {
+            body(&usage)
+            return usage == Usage()
+        }
+        if isUnused(&shares[user, default: Share()].usage) { shares[user] = nil }
     }
 }

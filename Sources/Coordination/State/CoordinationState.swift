@@ -16,7 +16,12 @@ public struct CoordinationState: Sendable {
     /// Cluster time in nanoseconds: the highest time stamp of all applied entries.
     public private(set) var time: UInt64
     /// A ``StableHash`` of all applied entries and all their changes. Members with the same `appliedIndex` have the same hash.
-    public private(set) var hash: UInt64
+    public var hash: UInt64 { beforeBatch?.hash ?? runningHash }
+    private var runningHash: UInt64
+    /// The state after the last complete entry, while some commands of a batch are applied and others are not.
+    private var beforeBatch: (hash: UInt64, revision: Revision)?
+    /// The user of the last command that had one. It is not part of the state.
+    private var lastUser: UserName?
     /// Determines which kinds of entries may be logged: those that all members understood when this level was raised.
     public private(set) var featureLevel: UInt32
     public private(set) var members: MemberTable
@@ -41,6 +46,8 @@ public struct CoordinationState: Sendable {
         var index: UInt64
         var term: UInt64
         var stamp: UInt64
+        /// Whether the command is the last of its entry.
+        var isLast = true
         /// Nil for a client's own write.
         var purpose: Purpose?
     }
@@ -68,7 +75,7 @@ public struct CoordinationState: Sendable {
         self.appliedIndex = appliedIndex
         self.appliedTerm = appliedTerm
         self.time = time
-        self.hash = hash
+        runningHash = hash
         self.featureLevel = featureLevel
         self.members = members
         self.store = store
@@ -78,6 +85,9 @@ public struct CoordinationState: Sendable {
 
     /// The revision of the store, for response headers.
     public var revision: Revision { store.revision }
+
+    /// The revision after the entry at ``appliedIndex``. The store is ahead of it in the middle of a batch.
+    public var appliedRevision: Revision { beforeBatch?.revision ?? revision }
 
     /// The store as it is now, for reads and snapshots. Later entries do not change it.
     public var view: StoreView { store.view }
@@ -100,113 +110,108 @@ public struct CoordinationState: Sendable {
         set { store.keyBytesKept = newValue }
     }
 
-    /// Whether an entry must be continued with ``continueApply(budget:)``.
-    public var isApplying: Bool { unfinished != nil }
+    /// Whether a part of an entry was applied. A snapshot of such a state cannot be continued with the log.
+    public var isApplying: Bool { unfinished != nil || beforeBatch != nil }
 
     /// Applies the next command of the log completely.
     public mutating func apply(
-        index: UInt64, term: UInt64, stamp: UInt64, payload: ArraySlice<UInt8>
+        index: UInt64, term: UInt64, stamp: UInt64, payload: ArraySlice<UInt8>, isLast: Bool = true
     ) -> ApplyProgress {
         var unlimited = Int.max
-        return apply(index: index, term: term, stamp: stamp, payload: payload, budget: &unlimited)
+        return apply(index: index, term: term, stamp: stamp, payload: payload, isLast: isLast, budget: &unlimited)
     }
 
     /// Applies the next command of the log, or as much of it as `budget` allows. Each key that is read or changed takes one from the budget.
+    ///
+    /// - Parameter isLast: whether it is the last of its ``EntryCommands``. Only then does the entry count as applied.
     public mutating func apply(
-        index: UInt64, term: UInt64, stamp: UInt64, payload: ArraySlice<UInt8>, budget: inout Int
+        index: UInt64, term: UInt64, stamp: UInt64, payload: ArraySlice<UInt8>, isLast: Bool = true, budget: inout Int
     ) -> ApplyProgress {
         checkFollows(index: index, term: term)
-        let place = Place(index: index, term: term, stamp: stamp)
-        if !hasRulesForWrites, let request = Command.plainWrite(in: payload) {
-            return write(request, at: place, &budget)
+        let envelope: CommandEnvelope
+        do throws(CommandDecodingError) {
+            envelope = try payload.withUnsafeBytes { [lastUser] bytes in
+                Result { () throws(CommandDecodingError) in try CommandEnvelope(decoding: bytes, likelyUser: lastUser) }
+            }.get()
+        } catch {
+            return .unknownCommand(error)
         }
-        return admit(payload, at: place, &budget)
-    }
-
-    /// Whether ``admit(_:at:_:)`` may reject or record a write without user and conditions. If not, such a write goes straight to the store.
-    @inline(__always)
-    private var hasRulesForWrites: Bool {
-        auth.isEnabled || audit.isRecording || isMigrating || !alarms.raised.isEmpty || !quotas.isEmpty
+        if let principal = envelope.principal { lastUser = principal.user }
+        if !isLast, beforeBatch == nil { beforeBatch = (runningHash, revision) }
+        return admit(
+            envelope, at: Place(index: index, term: term, stamp: stamp, isLast: isLast), about: payload, &budget)
     }
 
     /// Checks permissions, conditions, alarms and quotas, then executes the command.
-    @inline(never)
-    private mutating func admit(_ payload: ArraySlice<UInt8>, at place: Place, _ budget: inout Int) -> ApplyProgress {
-        var decoded = Command.decode(payload)
-        var origin: WriteOrigin?
-        if case .success(.attributed(let given, let command)) = decoded {
-            (origin, decoded) = (given, .success(command))
-        }
-        let user = decoded.user
-        if let rejection = auth.admit(&decoded, leases.attached) {
+    @inline(__always)
+    private mutating func admit(
+        _ envelope: borrowing CommandEnvelope, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
+    ) -> ApplyProgress {
+        let (command, user) = (envelope.command, envelope.user)
+        if auth.isEnabled, let rejection = auth.rejection(of: envelope, leases.attached) {
             return provisional(finish(.denied(rejection), at: place, about: payload))
         }
-        let isPolicy = if case .success(.policy) = decoded { true } else { false }
-        if audit.isRecording || isPolicy { audit.author = WriteRecord.Author(user: user.utf8, origin: origin) }
-        if isMigrating, case .success(let command) = decoded, command.isForbiddenDuringMigration {
+        let isPolicy = if case .policy = command { true } else { false }
+        if audit.isRecording || isPolicy { audit.author = WriteRecord.Author(user: user.utf8, origin: envelope.origin) }
+        if isMigrating, command.isForbiddenDuringMigration {
             return provisional(finish(.rejected(Self.closedForMigration), at: place, about: payload))
         }
-        if case .success(.conditional(let conditions, let command)) = decoded {
+        if let conditions = envelope.conditions {
             switch settle(conditions, by: user, at: place) {
             case .decided(let outcome): return conclude(outcome, at: place, about: payload)
             case .open(let operation): underWay = operation
             }
             if audit.isRecording, let id = conditions.operation { audit.author.requestID = Array(id.description.utf8) }
-            decoded = .success(command)
         }
-        if case .success(let command) = decoded, let rejection = alarms.prohibition(of: command),
+        if !alarms.raised.isEmpty, let rejection = alarms.prohibition(of: command),
             rejection != .noSpace || !passesNoSpace(command, hasID: underWay != nil)
         {
             return forget(finish(.failure(rejection), at: place, about: payload))
         }
-        if !quotas.isEmpty, case .success(let command) = decoded,
-            let rejection = quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain)
-        {
+        if !quotas.isEmpty, let rejection = quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain) {
             return forget(finish(.rejected(rejection), at: place, about: payload))
         }
-        return remember(execute(decoded, by: user, at: place, about: payload, &budget))
+        let progress = execute(command, by: user, at: place, about: payload, &budget)
+        return underWay == nil ? progress : remember(progress)
     }
 
     private mutating func execute(
-        _ decoded: Result<Command, CommandDecodingError>, by user: UserName, at place: Place,
-        about payload: ArraySlice<UInt8>,
-        _ budget: inout Int
+        _ command: Command, by user: UserName, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
-        switch decoded {
-        case .failure(let failure): return .unknownCommand(failure)
-        case .success(.put(let put)): return write(.put(put), at: place, &budget)
-        case .success(.deleteRange(let delete)): return write(.deleteRange(delete), at: place, &budget)
-        case .success(.transaction(let transaction)): return write(.transaction(transaction), at: place, &budget)
-        case .success(.compact(let compaction)): return write(.compact(compaction), at: place, &budget)
-        case .success(.compactByItself(let compaction)): return write(.compact(compaction), at: place, &budget)
-        case .success(.registry(let command, let transaction)):
+        switch command {
+        case .put(let put): return write(.put(put), at: place, &budget)
+        case .deleteRange(let delete): return write(.deleteRange(delete), at: place, &budget)
+        case .transaction(let transaction): return write(.transaction(transaction), at: place, &budget)
+        case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
+        case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)
+        case .registry(let command, let transaction):
             return decide(command, with: transaction, by: user, at: place, about: payload, &budget)
-        case .success(.operation(let command)): return apply(command, by: user, at: place, about: payload)
-        case .success(.publish(let attributes)):
+        case .operation(let command): return apply(command, by: user, at: place, about: payload)
+        case .publish(let attributes):
             members.publish(attributes)
             return finish(.publish, at: place, about: payload)
-        case .success(.raiseFeatureLevel(let level)):
+        case .raiseFeatureLevel(let level):
             featureLevel = max(featureLevel, level)
             return finish(.raiseFeatureLevel, at: place, about: payload)
-        case .success(.pledgeVote(let pledge)):
+        case .pledgeVote(let pledge):
             members.take(pledge)
             return finish(.pledgeVote, at: place, about: payload)
-        case .success(.grantLease(let lease, let timeToLive)):
+        case .grantLease(let lease, let timeToLive):
             return grant(lease, timeToLive, at: place, about: payload)
-        case .success(.revokeLease(let lease)): return revoke(lease, at: place, about: payload, &budget)
-        case .success(.renewLeases(let leases)): return renew(leases, at: place, about: payload, &budget)
-        case .success(.expireLeases(let expiry)): return expire(expiry, at: place, about: payload, &budget)
-        case .success(.deferLeases(let deferral)): return `defer`(deferral, at: place, about: payload)
-        case .success(.alarm(let change)): return apply(change, at: place, about: payload)
-        case .success(.checkpoint(let checkpoint)):
+        case .revokeLease(let lease): return revoke(lease, at: place, about: payload, &budget)
+        case .renewLeases(let leases): return renew(leases, at: place, about: payload, &budget)
+        case .expireLeases(let expiry): return expire(expiry, at: place, about: payload, &budget)
+        case .deferLeases(let deferral): return `defer`(deferral, at: place, about: payload)
+        case .alarm(let change): return apply(change, at: place, about: payload)
+        case .checkpoint(let checkpoint):
             return finish(.checkpoint(checkpoint), at: place, about: payload)
-        case .success(.compareStates(let result)): return compare(result, at: place, about: payload)
-        case .success(.migration(let command)): return apply(command, at: place, about: payload, &budget)
-        case .success(.policy(let command)): return apply(command, at: place, about: payload)
-        case .success(.stamp): return finish(.stamp, at: place, about: payload)
-        case .success(.timeOfDay(let timeOfDay)): return apply(timeOfDay, at: place, about: payload)
-        case .success(.auth(let command)): return change(command, at: place)
-        case .success(.authorised), .success(.conditional), .success(.attributed):
+        case .compareStates(let result): return compare(result, at: place, about: payload)
+        case .migration(let command): return apply(command, at: place, about: payload, &budget)
+        case .policy(let command): return apply(command, at: place, about: payload)
+        case .stamp: return finish(.stamp, at: place, about: payload)
+        case .timeOfDay(let timeOfDay): return apply(timeOfDay, at: place, about: payload)
+        case .auth(let command): return change(command, at: place)
+        case .authorised, .conditional, .attributed:
             unreachable("a command is applied without its origin, its principal and its conditions")
         }
     }
@@ -237,9 +242,9 @@ public struct CoordinationState: Sendable {
         guard case .done(let outcome) = progress, let operation = underWay else { return progress }
         guard stores(outcome, under: operation.id) else { return forget(progress) }
         underWay = nil
-        var extended = StableHash(continuing: hash)
+        var extended = StableHash(continuing: runningHash)
         remember(operation, outcome, &extended)
-        hash = extended.value
+        runningHash = extended.value
         return progress
     }
 
@@ -274,7 +279,7 @@ public struct CoordinationState: Sendable {
     /// Makes the state the start of another log, for a cluster that has no members yet.
     mutating func startOver(hash: UInt64) {
         invariant(unfinished == nil, "a whole state begins anew")
-        (appliedIndex, appliedTerm, self.hash) = (1, 0, hash)
+        (appliedIndex, appliedTerm, runningHash, beforeBatch) = (1, 0, hash, nil)
         (members, alarms) = (MemberTable(), AlarmTable())
         migration = migration?.inAnotherLog
         history = ClusterHistory(awaitsRevision: history.awaitsRevision)
@@ -403,18 +408,17 @@ public struct CoordinationState: Sendable {
     func time(at place: Place) -> UInt64 { max(time, place.stamp) }
 
     private mutating func extendHash(at place: Place, changes: StableHash) {
-        appliedIndex = place.index
-        appliedTerm = place.term
+        if place.isLast { (appliedIndex, appliedTerm, beforeBatch) = (place.index, place.term, nil) }
         time = time(at: place)
         audit.expire(at: time)
-        var extended = StableHash(continuing: hash)
+        var extended = StableHash(continuing: runningHash)
         extended.add(place.index)
         extended.add(place.term)
         extended.add(time)
         extended.add(UInt64(bitPattern: revision.number))
-        extended.add(UInt64(bitPattern: view.compacted.number))
+        extended.add(UInt64(bitPattern: store.view.compacted.number))
         extended.add(changes.value)
-        hash = extended.value
+        runningHash = extended.value
     }
 
     /// Inlined, because a call would copy the whole state.

@@ -55,14 +55,13 @@ public struct SurvivingState: Sendable {
             let members = ConfigurationEntry(decoding: entry.payload)?.configuration.members ?? []
             state.configure(index: index, term: term, stamp: stamp, memberIDs: members.map(\.rawValue))
         case .command:
-            var budget = Int.max
-            let progress = state.apply(
-                index: index, term: term, stamp: stamp, payload: entry.payload.dropFirst(ProposalHeader.byteCount),
-                budget: &budget)
-            switch progress {
-            case .done: break
-            case .unknownCommand(let failure): return failure
-            case .unfinished: unreachable("no entry uses up a budget without end")
+            var commands = EntryCommands(entry.payload.dropFirst(ProposalHeader.byteCount))
+            while let command = commands.next() {
+                switch state.apply(index: index, term: term, stamp: stamp, payload: command, isLast: commands.isAtEnd) {
+                case .done: break
+                case .unknownCommand(let failure): return failure
+                case .unfinished: unreachable("no entry uses up a budget without end")
+                }
             }
         }
         return nil

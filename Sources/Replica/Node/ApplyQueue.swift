@@ -1,9 +1,20 @@
+internal import Coordination
 internal import Raft
 
 /// Committed entries that the state machine has not executed yet.
 struct ApplyQueue: Sendable {
     private var entries: [Entry] = []
     private var taken = 0
+    /// The first entry, from its first command until it is removed.
+    var begun: Begun?
+
+    struct Begun: Sendable {
+        var commands: EntryCommands
+        /// The sequence number of its first command, if this process has proposed it.
+        var ownSequence: UInt64?
+        /// Whether the last command that was taken must be continued.
+        var isCommandUnfinished = false
+    }
 
     /// Executed entries are removed once there are this many, or when no others are left.
     private static let takenMax = 4_096
@@ -24,6 +35,7 @@ struct ApplyQueue: Sendable {
 
     mutating func removeFirst() {
         taken += 1
+        begun = nil
         if isEmpty {
             removeAll()
         } else if taken >= Self.takenMax {
@@ -33,6 +45,7 @@ struct ApplyQueue: Sendable {
     }
 
     mutating func removeAll() {
+        begun = nil
         entries = []
         taken = 0
     }

@@ -16,11 +16,11 @@ extension ReplicaNode {
         while budget > 0, mode != .failed, !snapshots.isRestoring, !applying.isEmpty {
             var last: LogIndex?
             while budget > 0, let entry = applying.first {
-                guard execute(entry, &budget, &effects) else { break }
+                guard let commands = execute(entry, &budget, &effects) else { break }
                 last = entry.index
                 applying.removeFirst()
                 retained.applied(entry)
-                snapshots.applied(entry)
+                snapshots.applied(entry, commands: commands)
             }
             if let last { consensus(.applied(through: last), &effects) }
             if isApplyUnfinished { break }
@@ -54,15 +54,12 @@ extension ReplicaNode {
     /// How many old versions one step removes after a compaction. A step that has applied much removes more, so that the sweep keeps up.
     private static let sweepBudget = 2_000
 
-    /// Applies one entry or a part of it. Returns false while the entry is unfinished.
-    private mutating func execute(_ entry: Entry, _ budget: inout Int, _ effects: inout Effects) -> Bool {
-        budget -= 1
+    /// Applies one entry or a part of it. Returns the number of its commands, at least 1; nil while it is unfinished.
+    private mutating func execute(_ entry: Entry, _ budget: inout Int, _ effects: inout Effects) -> Int? {
         let (index, term, stamp) = (entry.index.position, entry.term.number, time(of: entry))
         switch entry.kind {
-        case .command: break
-        case .noOperation:
-            state.skip(index: index, term: term, stamp: stamp)
-            return true
+        case .command: return executeCommands(of: entry, at: stamp, &budget, &effects)
+        case .noOperation: state.skip(index: index, term: term, stamp: stamp)
         case .configuration:
             guard let decoded = ConfigurationEntry(decoding: entry.payload) else {
                 unreachable("the consensus core appends only configurations that it understands")
@@ -72,39 +69,70 @@ extension ReplicaNode {
             respond(decoded, &effects)
             incarnations = incarnations.filter { decoded.configuration.contains($0.key) }
             earliestIncarnations = earliestIncarnations.filter { decoded.configuration.contains($0.key) }
-            return true
         }
-        let progress: ApplyProgress
-        let command = entry.payload.dropFirst(ProposalHeader.byteCount)
-        if isApplyUnfinished {
-            progress = state.continueApply(budget: &budget)
-        } else if let failure = options.commandSet.decodingError(of: command) {
-            progress = .unknownCommand(failure)
-        } else {
-            progress = state.apply(index: index, term: term, stamp: stamp, payload: command, budget: &budget)
+        budget -= 1
+        return 1
+    }
+
+    /// What most commands take from the budget at most.
+    private static let budgetOfCommand = 16
+
+    /// Snapshots and the sweep wait for the end of an entry. So a step ends before a batch that may not fit, and after one that did not.
+    private mutating func executeCommands(
+        of entry: Entry, at stamp: UInt64, _ budget: inout Int, _ effects: inout Effects
+    ) -> Int? {
+        let isResumed = applying.begun != nil
+        var begun = applying.begun.take() ?? begin(entry)
+        let count = begun.commands.count
+        if !isResumed, count > 1, budget < min(options.applyBudget, count * Self.budgetOfCommand) {
+            budget = 0
+            return nil
         }
-        switch progress {
-        case .unfinished:
-            isApplyUnfinished = true
-            budget = 0
-            return false
-        case .unknownCommand(let failure):
-            fail(.commandNotUnderstood(entry.index, failure), &effects)
-            budget = 0
-            return false
-        case .done(let outcome):
-            isApplyUnfinished = false
-            if case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
-            let results = effects.results.count
-            respond(entry, outcome, &effects)
-            if mode == .failed { budget = 0 }
-            // Such a result keeps this state until its owner has it, and later entries would copy what they change.
-            if effects.results.count > results, case .success(let result) = outcome.result, result.readSize.hasDeferred
-            {
+        repeat {
+            budget -= 1
+            switch advance(&begun, of: entry, at: stamp, &budget) {
+            case .unfinished: (begun.isCommandUnfinished, budget) = (true, 0)
+            case .unknownCommand(let failure):
+                fail(.commandNotUnderstood(entry.index, failure), &effects)
                 budget = 0
+                return nil
+            case .done(let outcome):
+                begun.isCommandUnfinished = false
+                if count == 1, case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
+                if respond(with: outcome, to: begun, &effects) || mode == .failed { budget = 0 }
             }
-            return true
+            isApplyUnfinished = begun.isCommandUnfinished || !begun.commands.isAtEnd
+        } while isApplyUnfinished && budget > 0
+        guard !isApplyUnfinished else {
+            applying.begun = begun
+            #if Mutations
+                if !begun.isCommandUnfinished, hasMutation(.snapshotsHalfBatch) { isApplyUnfinished = false }
+            #endif
+            return nil
         }
+        if isResumed, count > 1 { budget = 0 }
+        return count
+    }
+
+    private func begin(_ entry: Entry) -> ApplyQueue.Begun {
+        let header = ProposalHeader(frontOf: entry.payload)
+        return ApplyQueue.Begun(
+            commands: EntryCommands(entry.payload.dropFirst(ProposalHeader.byteCount)),
+            ownSequence: header?.origin == id && header?.incarnationID == incarnationID ? header?.sequence : nil)
+    }
+
+    /// Continues the current command, or begins the next.
+    @inline(__always)
+    private mutating func advance(
+        _ begun: inout ApplyQueue.Begun, of entry: Entry, at stamp: UInt64, _ budget: inout Int
+    ) -> ApplyProgress {
+        guard !begun.isCommandUnfinished, let command = begun.commands.next() else {
+            return state.continueApply(budget: &budget)
+        }
+        if let failure = options.commandSet.decodingError(of: command) { return .unknownCommand(failure) }
+        return state.apply(
+            index: entry.index.position, term: entry.term.number, stamp: stamp, payload: command,
+            isLast: begun.commands.isAtEnd, budget: &budget)
     }
 
     /// The cluster time of the entry: its leader's stamp, not the time of this member's clock.
@@ -140,13 +168,23 @@ extension ReplicaNode {
         }
     }
 
-    private mutating func respond(_ entry: Entry, _ outcome: Outcome, _ effects: inout Effects) {
-        guard let header = ProposalHeader(frontOf: entry.payload), header.origin == id,
-            header.incarnationID == incarnationID
-        else { return }
-        if leaseWatch.isUnderway { leaseWatch.applied(header.sequence) }
-        guard let waiter = waiters.remove(header.sequence) else { return }
+    /// Responds to the request of the last command, if this member has it. Returns whether the step must end:
+    /// a deferred result keeps this state until its owner has it, and later commands would copy what they change.
+    @inline(__always)
+    private mutating func respond(with outcome: Outcome, to begun: ApplyQueue.Begun, _ effects: inout Effects) -> Bool {
+        guard let first = begun.ownSequence else { return false }
+        var sequence = first
+        sequence &+= UInt64(begun.commands.position - 1)
+        #if Mutations
+            if begun.commands.count > 1, sequence < first + 2, hasMutation(.batchAnswersFirstRequest) {
+                sequence = sequence == first ? first + 1 : first
+            }
+        #endif
+        if leaseWatch.isUnderway { leaseWatch.applied(sequence) }
+        guard let waiter = waiters.remove(sequence) else { return false }
         effects.results.append(RequestResult(id: waiter.id, result: .applied(outcome)))
+        guard case .success(let result) = outcome.result else { return false }
+        return result.readSize.hasDeferred
     }
 
     /// Drops applied entries from memory that only a member far behind would need. Such a member gets a snapshot instead.

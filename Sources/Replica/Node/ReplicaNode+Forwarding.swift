@@ -47,23 +47,18 @@ extension ReplicaNode {
     /// Whether the log can store the entry and the state machine can decode it. An undecodable entry would stop every member, at every start.
     func isExecutable(_ payload: [UInt8]) -> Bool {
         guard payload.count <= storage.options.payloadBytesMax else { return false }
-        switch Command.decode(payload.dropFirst(ProposalHeader.byteCount)) {
-        case .success: return true
-        case .failure: return false
-        }
+        let commands = EntryCommands(payload.dropFirst(ProposalHeader.byteCount))
+        return commands.allSatisfy { Command.isDecodable($0) && (commands.count == 1 || CommandBatch.mayContain($0)) }
     }
 
     /// Holds the requests that the leader did not append, so that they are handed over again.
     mutating func take(_ rejection: ForwardError, from sender: MemberID, _ effects: inout Effects) {
         guard rejection.incarnationID == incarnationID else { return }
-        var requests: [Request] = []
-        for sequence in rejection.sequences {
-            guard let waiter = waiters[sequence], waiter.leader == sender, waiter.term == rejection.term,
-                let request = waiter.retry
-            else { continue }
-            _ = waiters.remove(sequence)
-            requests.append(request)
+        let entries = Set(rejection.sequences)
+        let rejected = waiters.removeAll { _, waiter in
+            waiter.leader == sender && waiter.term == rejection.term && waiter.retry != nil
+                && entries.contains(waiter.entry)
         }
-        hold(requests, &effects)
+        hold(rejected.compactMap(\.retry), &effects)
     }
 }

@@ -38,7 +38,7 @@ extension ReplicaNode {
         let header = nextHeader()
         let waiter = PendingWrite(
             id: request.id, deadline: request.deadline, term: raft.term, leader: leader,
-            retry: leader == id ? nil : request)
+            retry: leader == id ? nil : request, entry: header.sequence)
         guard leader == id else {
             waiters.insert(waiter, sequence: header.sequence)
             return forward(.change(change), header, to: leader, &effects)

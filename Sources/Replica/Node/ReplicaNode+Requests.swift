@@ -1,9 +1,10 @@
 #if Mutations
-    internal import Coordination
     internal import MVCC
     internal import Mutations
 #endif
 
+internal import Bytes
+internal import Coordination
 internal import Determinism
 internal import Raft
 internal import Storage
@@ -63,24 +64,24 @@ extension ReplicaNode {
             hold(writes, &effects)
             return
         }
-        let first = nextSequence
-        var payloads: [[UInt8]] = []
-        payloads.reserveCapacity(writes.count)
-        for request in writes {
-            guard case .write(let command) = request.operation else { continue }
-            let header = ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence)
+        let commands: [[UInt8]] = writes.map { request in
+            guard case .write(let command) = request.operation else { unreachable("writes are sorted out before") }
             #if Mutations
-                payloads.append(header.payload(with: decidedNow(command)))
+                return decidedNow(command)
             #else
-                payloads.append(header.payload(with: command))
+                return command
             #endif
-            nextSequence += 1
         }
+        let allowsBatches = state.featureLevel >= CommandBatch.featureLevel
+        let entries = WriteEntries.make(
+            commands, from: ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence),
+            bytesMax: allowsBatches ? min(WriteEntries.batchBytesMax, storage.options.entryBytesMax) : 0)
+        nextSequence += UInt64(writes.count)
         if leader == id {
-            propose(writes, payloads, first: first, &effects)
+            propose(writes, entries, &effects)
         } else {
-            wait(for: writes, from: first, at: leader, mayRetry: true)
-            forward(payloads, to: leader, &effects)
+            wait(for: writes, in: entries, at: leader, mayRetry: true)
+            forward(entries.map(\.payload), to: leader, &effects)
         }
     }
 
@@ -91,24 +92,24 @@ extension ReplicaNode {
         return leader
     }
 
-    private mutating func wait(for writes: [Request], from first: UInt64, at leader: MemberID, mayRetry: Bool) {
-        for (offset, request) in writes.enumerated() {
+    private mutating func wait(for writes: [Request], in entries: [Proposal], at leader: MemberID, mayRetry: Bool) {
+        var (sequence, entry, later) = (entries[0].id.rawValue, entries[0].id.rawValue, entries.dropFirst())
+        for request in writes {
+            if later.first?.id.rawValue == sequence { (entry, later) = (sequence, later.dropFirst()) }
             let waiter = PendingWrite(
                 id: request.id, deadline: request.deadline, term: raft.term, leader: leader,
-                retry: mayRetry ? request : nil)
-            waiters.insert(waiter, sequence: first + UInt64(offset))
+                retry: mayRetry ? request : nil, entry: entry)
+            waiters.insert(waiter, sequence: sequence)
+            sequence += 1
         }
     }
 
-    private mutating func propose(
-        _ writes: [Request], _ payloads: [[UInt8]], first: UInt64, _ effects: inout Effects
-    ) {
-        let proposals = payloads.enumerated().map { Proposal(id: ProposalID(first + UInt64($0)), payload: $1) }
-        let wanted = stepCore(.propose(proposals), &effects)
+    private mutating func propose(_ writes: [Request], _ entries: [Proposal], _ effects: inout Effects) {
+        let wanted = stepCore(.propose(entries), &effects)
         let isTaken = wanted.dropped.isEmpty
-        if isTaken { wait(for: writes, from: first, at: id, mayRetry: false) }
+        if isTaken { wait(for: writes, in: entries, at: id, mayRetry: false) }
         #if Mutations
-            if isTaken { respondToRenewals(writes, from: first, &effects) }
+            if isTaken { respondToRenewals(writes, from: entries[0].id.rawValue, &effects) }
         #endif
         carryOut(wanted, &effects)
         if !isTaken { hold(writes, &effects) }

@@ -8,7 +8,7 @@ struct SnapshotWork: Sendable {
     /// The newest durable snapshot on this member, and the size of its payload in bytes.
     private(set) var latest: SnapshotMetadata?
     private(set) var latestBytes: Int
-    /// Entries and bytes applied since the latest snapshot was started.
+    /// Entries and bytes applied since the latest snapshot was started. Each command of a batch counts as an entry.
     private(set) var entriesSince: UInt64 = 0
     private(set) var bytesSince: UInt64 = 0
     /// Whether the consensus core waits for a snapshot to send.
@@ -56,8 +56,8 @@ struct SnapshotWork: Sendable {
     @inline(__always)
     var isRestoring: Bool { restoring != nil }
 
-    mutating func applied(_ entry: Entry) {
-        entriesSince += 1
+    mutating func applied(_ entry: Entry, commands: Int) {
+        entriesSince += UInt64(commands)
         bytesSince += UInt64(entry.payload.count)
     }
 

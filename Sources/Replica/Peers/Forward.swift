@@ -23,6 +23,7 @@ public struct ForwardError: Hashable, Sendable {
     public var term: Term
     /// The incarnationID of the origin that sent them.
     public var incarnationID: UInt64
+    /// Those in the headers of the entries.
     public var sequences: [UInt64]
 
     public init(term: Term, incarnationID: UInt64, sequences: [UInt64]) {
@@ -33,7 +34,7 @@ public struct ForwardError: Hashable, Sendable {
 }
 
 extension Forward {
-    /// Maximum number of requests in one forward.
+    /// Maximum number of entries in one forward.
     public static let payloadsMax = 8_192
     /// Maximum bytes of commands in one forward. A single longer command is sent alone.
     public static let bytesMax = 1 << 20

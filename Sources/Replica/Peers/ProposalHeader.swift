@@ -10,7 +10,7 @@ public struct ProposalHeader: Hashable, Sendable {
     public var origin: MemberID
     /// ``Coordination/MemberIncarnation/number`` of that member, so that requests of earlier incarnations are not confused with current ones.
     public var incarnationID: UInt64
-    /// Strictly increasing within one incarnationID, in the order in which requests were handed over.
+    /// Strictly increasing within one incarnationID, in the order in which requests were handed over. In a batch, that of its first request.
     public var sequence: UInt64
 
     public init(origin: MemberID, incarnationID: UInt64, sequence: UInt64) {
@@ -25,11 +25,15 @@ public struct ProposalHeader: Hashable, Sendable {
     /// The header followed by the command, as an entry's payload.
     public func payload(with command: [UInt8]) -> [UInt8] {
         [UInt8](atMost: Self.byteCount + command.count) {
-            $0.writeBigEndian(origin.rawValue)
-            $0.writeBigEndian(incarnationID)
-            $0.writeBigEndian(sequence)
+            write(to: &$0)
             $0.write(command)
         }
+    }
+
+    func write(to writer: inout ByteWriter) {
+        writer.writeBigEndian(origin.rawValue)
+        writer.writeBigEndian(incarnationID)
+        writer.writeBigEndian(sequence)
     }
 
     /// The header alone: the tag of a configuration entry.

@@ -10,4 +10,6 @@ struct PendingWrite: Sendable {
     let leader: MemberID
     /// The request, as long as the leader may still reject it; nil once this member has appended it itself.
     let retry: Request?
+    /// The sequence number in the header of its entry.
+    let entry: UInt64
 }

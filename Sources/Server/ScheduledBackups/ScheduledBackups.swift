@@ -101,7 +101,7 @@ final class ScheduledBackups {
         chunk?.entries += entries
         chunk?.lastIndex = applied.position
         chunk?.hash = member.host.node?.state.hash ?? 0
-        chunk?.revision = member.host.node?.state.revision.number ?? 0
+        chunk?.revision = member.host.node?.state.appliedRevision.number ?? 0
         chunkBytes += entries.reduce(0) { $0 + $1.payload.count + 64 }
         if chunkBytes >= Self.chunkBytes { writeChunk() }
     }
@@ -153,7 +153,7 @@ final class ScheduledBackups {
         if full.entries.isEmpty {
             guard let idleAt, node.state.appliedIndex == full.lastIndex else { return }
             time = idleAt
-            (full.hash, full.revision) = (node.state.hash, node.state.revision.number)
+            (full.hash, full.revision) = (node.state.hash, node.state.appliedRevision.number)
         }
         (full.unixNanoseconds, full.clusterTime) = (time, node.clusterTime(at: member.loop.readClock()))
         let bytes = chunkBytes + 4_096

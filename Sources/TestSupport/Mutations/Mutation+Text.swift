@@ -191,6 +191,10 @@ extension Mutation {
             "a first copy counts as complete before it has the changes of the keys that it left out"
         case .restoreKeepsClusterID: "a cluster that is restored with its usual flags has the ID of the old one"
         case .cacheIgnoresHistory: "a cache goes on with the changes of a rebuilt cluster"
+        case .snapshotsHalfBatch: "a snapshot may be taken between two commands of an entry"
+        case .batchAnswersFirstRequest: "the first request of an entry with several gets the result of the second"
+        case .batchIgnoresFences: "a write in a batch of calls is applied without its fencing tokens"
+        case .batchIgnoresRequestIDs: "a write in a batch of calls is applied without its request ID"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

@@ -149,6 +149,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     // Memory.
     case writeKeepsAllKeysRead = 256
 
+    // Batches.
+    case batchAnswersFirstRequest = 257
+    case snapshotsHalfBatch = 258
+
     // Services and the client library. Only whole runs execute them.
     case countsSessionFromResponse = 301
     case releasesPartitionAtRecall = 302
@@ -213,6 +217,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case mirrorCompletesBeforeChanges = 361
     case restoreKeepsClusterID = 362
     case cacheIgnoresHistory = 363
+    case batchIgnoresFences = 364
+    case batchIgnoresRequestIDs = 365
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

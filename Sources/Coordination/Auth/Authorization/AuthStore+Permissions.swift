@@ -15,22 +15,20 @@ extension AuthStore {
         case .membership: return nil
         case .administration: return adminError(principal)
         case .effects:
-            return evaluate(principal) { user in
-                command.allEffects { permits($0, to: user, attachedKeys) }
-            }
+            return evaluate(principal) { user in command.allEffects { user.permits($0, attachedKeys) } }
         }
     }
 
     /// The error if the principal may not read the keys of a range, or their changes.
     public func readError(_ range: KeyRange, _ principal: Principal?) -> AuthError? {
-        evaluate(principal) { permits(.reads(range), to: $0) { _ in [] } }
+        evaluate(principal) { $0.permits(.reads(range)) }
     }
 
     /// The keys outside the registries that the principal may read, as ascending ranges with an end and with gaps between them.
     public func readableRanges(_ principal: Principal?) throws(AuthError) -> [KeyRange] {
         var ranges = [KeyRange.all]
         let rejection = evaluate(principal) { user in
-            ranges = KeyCoverage(user.roles.flatMap { self[$0]?.readable.ranges ?? [] }).ranges
+            ranges = KeyCoverage(user.names.flatMap { self[$0]?.readable.ranges ?? [] }).ranges
             return true
         }
         if let rejection { throw rejection }
@@ -39,18 +37,18 @@ extension AuthStore {
 
     /// The error if the principal may not execute a transaction that only reads.
     public func readError(_ transaction: Transaction, _ principal: Principal?) -> AuthError? {
-        evaluate(principal) { user in transaction.allEffects { permits($0, to: user) { _ in [] } } }
+        evaluate(principal) { user in transaction.allEffects { user.permits($0) } }
     }
 
     /// The error if the principal may not change these keys: all of them must be writable.
     public func writeError(_ keys: [[UInt8]], _ principal: Principal?) -> AuthError? {
-        evaluate(principal) { user in keys.allSatisfy { permits(.writes(KeyRange(key: $0)), to: user) { _ in [] } } }
+        evaluate(principal) { user in keys.allSatisfy { user.permits(.writes(KeyRange(key: $0))) } }
     }
 
     /// The error if the principal may not see the names of a lease's keys: all of them must be readable.
     public func readError(attachedKeys: [[UInt8]], _ principal: Principal?) -> AuthError? {
         evaluate(principal) { user in
-            attachedKeys.allSatisfy { permits(.reads(KeyRange(key: $0)), to: user) { _ in [] } }
+            attachedKeys.allSatisfy { user.permits(.reads(KeyRange(key: $0))) }
         }
     }
 
@@ -110,12 +108,15 @@ extension AuthStore {
 
     // MARK: Rules
 
-    private func evaluate(_ principal: Principal?, _ isPermitted: (AuthUser) -> Bool) -> AuthError? {
+    @inline(__always)
+    private func evaluate(_ principal: Principal?, _ isPermitted: (RolesOfUser) -> Bool) -> AuthError? {
         guard isEnabled else { return nil }
         guard let principal, principal.revision != .none else { return .userEmpty }
         guard isCurrent(principal) else { return .oldRevision }
-        guard let user = self[principal.user] else { return .permissionDenied }
-        return user.isRoot || isPermitted(user) ? nil : .permissionDenied
+        let place = place(of: principal.user)
+        guard place < users.count, users[place].name == principal.user else { return .permissionDenied }
+        return users[place].isRoot || isPermitted(RolesOfUser(names: users[place].roles, all: roles))
+            ? nil : .permissionDenied
     }
 
     /// Whether users and roles are unchanged since the principal was authenticated.
@@ -125,27 +126,5 @@ extension AuthStore {
             if !isCurrent, hasMutation(.checksPermissionsByOldRevision) { return true }
         #endif
         return isCurrent
-    }
-
-    private func permits(_ effect: KeyAccess, to user: AuthUser, _ attachedKeys: (LeaseID) -> [[UInt8]]) -> Bool {
-        switch effect {
-        case .reads(let range):
-            contains(range, user, SystemKeyspace.contains(range.key) ? \.readableOfRegistries : \.readable)
-        case .writes(let range): mayWrite(range, user)
-        case .attaches(let lease): attachedKeys(lease).allSatisfy { mayWrite(KeyRange(key: $0), user) }
-        }
-    }
-
-    /// A write to a registry's key stands for a request to that registry. No client writes the key itself.
-    private func mayWrite(_ range: KeyRange, _ user: AuthUser) -> Bool {
-        contains(range, user, SystemKeyspace.contains(range.key) ? \.writableOfRegistries : \.writable)
-    }
-
-    private func contains(_ range: KeyRange, _ user: AuthUser, _ coverage: (AuthRole) -> KeyCoverage) -> Bool {
-        #if Mutations
-            let first = KeyRange(key: range.key)
-            if range != first, hasMutation(.checksFirstKeyOfRangeOnly) { return contains(first, user, coverage) }
-        #endif
-        return KeyCoverage.contains(range, in: user.roles.compactMap { self[$0].map(coverage) })
     }
 }

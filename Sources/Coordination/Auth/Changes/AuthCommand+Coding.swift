@@ -125,7 +125,7 @@ extension CommandReader {
         case .authExtendToken: return .extendToken(try digest())
         case .pledgeVote: return nil
         case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .authorised, .grantLease,
-            .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .alarm, .checkpoint,
+            .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .batch, .alarm, .checkpoint,
             .compareStates,
             .compactByItself, .conditional, .openOperations, .closeOperations, .settleOperation, .migration, .policy,
             .attributed, .reclaim, .fence,

@@ -1,3 +1,5 @@
+internal import MVCC
+
 /// The name of a role: UTF-8, compared byte by byte.
 public struct RoleName: Hashable, Comparable, Sendable {
     public var utf8: [UInt8]
@@ -11,5 +13,5 @@ public struct RoleName: Hashable, Comparable, Sendable {
     /// The role that can do everything, whether or not it is stored.
     public static let root = RoleName("root")
 
-    public static func < (a: Self, b: Self) -> Bool { a.utf8.lexicographicallyPrecedes(b.utf8) }
+    public static func < (a: Self, b: Self) -> Bool { KeyRange.precedes(a.utf8, b.utf8) }
 }

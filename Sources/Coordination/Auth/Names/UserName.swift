@@ -1,3 +1,5 @@
+internal import MVCC
+
 /// The name of a user: UTF-8, compared byte by byte.
 public struct UserName: Hashable, Comparable, Sendable {
     public var utf8: [UInt8]
@@ -11,5 +13,7 @@ public struct UserName: Hashable, Comparable, Sendable {
     /// The user that must exist before authentication can be enabled.
     public static let root = UserName("root")
 
-    public static func < (a: Self, b: Self) -> Bool { a.utf8.lexicographicallyPrecedes(b.utf8) }
+    public func hash(into hasher: inout Hasher) { utf8.withUnsafeBytes { hasher.combine(bytes: $0) } }
+
+    public static func < (a: Self, b: Self) -> Bool { KeyRange.precedes(a.utf8, b.utf8) }
 }

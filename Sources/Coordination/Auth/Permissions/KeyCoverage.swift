@@ -56,6 +56,8 @@ struct KeyCoverage: Hashable, Sendable {
         }
     }
 
+    func contains(_ key: [UInt8]) -> Bool { end(ofIntervalContaining: key) != nil }
+
     /// The end of the interval that contains the key.
     private func end(ofIntervalContaining key: [UInt8]) -> Bound? {
         var (low, high) = (0, intervals.count)

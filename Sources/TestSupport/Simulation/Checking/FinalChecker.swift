@@ -10,6 +10,7 @@ struct FinalChecker: WorldPart {
     func check() {
         guard let reference = replayLog() else { return }
         world.counters[.stateComparisons] += reference.comparisons
+        world.counters[.batches] += reference.batches
         checkStates(reference)
         for workload in world.workloads.all { workload.check(against: reference) }
     }
@@ -25,9 +26,9 @@ struct FinalChecker: WorldPart {
                 return nil
             }
             do throws(ReferenceState.Failure) {
-                let outcome = try reference.apply(index: index, entry)
-                let committed = CommittedEntry(index: index, entry, outcome)
-                for workload in world.workloads.all { workload.replay(committed, reference) }
+                try reference.apply(index: index, entry) { committed, reference in
+                    for workload in world.workloads.all { workload.replay(committed, reference) }
+                }
             } catch {
                 violate(.s14, "entry \(index) is committed and cannot be applied: \(error)")
                 return nil

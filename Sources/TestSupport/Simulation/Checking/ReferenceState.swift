@@ -11,34 +11,43 @@ struct ReferenceState {
     private(set) var changes: [Int64: [Change]] = [:]
     /// Number of state comparisons between members.
     private(set) var comparisons = 0
+    /// Number of entries with several commands.
+    private(set) var batches = 0
 
     init(resultsKept: Int) { state.resultsKept = resultsKept }
 
     /// Length of the request header, which precedes the command in an entry's payload.
-    fileprivate static let headerBytes = 24
+    private static let headerBytes = 24
 
     enum Failure: Error {
         case notUnderstood
         case configurationNotUnderstood
     }
 
-    /// Returns the result of the entry's command; nil if it has none.
-    mutating func apply(index: UInt64, _ entry: EntryOracle.Entry) throws(Failure) -> Outcome? {
+    /// Calls `applied` after each command of the entry, or once if it has none.
+    mutating func apply(
+        index: UInt64, _ entry: EntryOracle.Entry, _ applied: (CommittedEntry, ReferenceState) -> Void
+    ) throws(Failure) {
         switch entry.kind {
         case 0: state.skip(index: index, term: entry.term, stamp: entry.stamp)
         case 1:
-            let progress = state.apply(
-                index: index, term: entry.term, stamp: entry.stamp, payload: entry.payload.dropFirst(Self.headerBytes))
-            guard case .done(let outcome) = progress else { throw .notUnderstood }
-            record(outcome)
-            return outcome
+            var commands = EntryCommands(entry.payload.dropFirst(Self.headerBytes))
+            if commands.count > 1 { batches += 1 }
+            while let command = commands.next() {
+                let progress = state.apply(
+                    index: index, term: entry.term, stamp: entry.stamp, payload: command, isLast: commands.isAtEnd)
+                guard case .done(let outcome) = progress else { throw .notUnderstood }
+                record(outcome)
+                applied(CommittedEntry(index: index, entry, command, outcome), self)
+            }
+            return
         default:
             guard let ids = ConfigurationEntry(decoding: entry.payload)?.configuration.members.map(\.rawValue) else {
                 throw .configurationNotUnderstood
             }
             state.configure(index: index, term: entry.term, stamp: entry.stamp, memberIDs: ids)
         }
-        return nil
+        applied(CommittedEntry(index: index, entry, [], nil), self)
     }
 
     private mutating func record(_ outcome: Outcome) {
@@ -68,23 +77,23 @@ struct ReferenceState {
     static func number(of value: [UInt8]) -> UInt64 { value.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 }
 
-/// An entry that the reference state has just applied.
+/// An entry that the reference state has just applied, or one command of its batch.
 struct CommittedEntry {
     let index: UInt64
     let term: UInt64
     let stamp: UInt64
     /// The result of its command; nil if it has none.
     let outcome: Outcome?
-    private let payload: [UInt8]
+    private let command: ArraySlice<UInt8>
 
-    init(index: UInt64, _ entry: EntryOracle.Entry, _ outcome: Outcome?) {
+    init(index: UInt64, _ entry: EntryOracle.Entry, _ command: ArraySlice<UInt8>, _ outcome: Outcome?) {
         self.index = index
         term = entry.term
         stamp = entry.stamp
         self.outcome = outcome
-        payload = entry.payload
+        self.command = command
     }
 
     /// Decodes the command of an entry that has an outcome. Most runs do not need it.
-    func decodeCommand() -> Command? { try? Command.decode(payload.dropFirst(ReferenceState.headerBytes)).get() }
+    func decodeCommand() -> Command? { try? Command.decode(command).get() }
 }

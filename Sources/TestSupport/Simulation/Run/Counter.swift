@@ -31,6 +31,8 @@ public enum Counter: UInt8, CaseIterable, Hashable, Sendable {
     case transfersDone
     /// Completed comparisons of the members' states.
     case stateComparisons
+    /// Committed entries with several commands.
+    case batches
     // Injected faults, by class.
     case networkFaults, processFaults, clockFaults, diskFaults, damageFaults, membershipFaults, loadFaults
 

@@ -1,0 +1,71 @@
+import Coordination
+import MVCC
+import Raft
+import Testing
+
+@testable import Replica
+
+@Suite("Writes of one turn share an entry") struct WriteEntriesTests {
+    private let keys = (0..<12).map { "k\($0)" }
+
+    private func cluster(_ commandSet: CommandSet = .current) throws
+        -> (cluster: SimulatedCluster, leader: MemberID, followers: [MemberID])
+    {
+        var options = SimulatedCluster.smallOptions
+        options.commandSet = commandSet
+        var led = try SimulatedCluster.led(options: options)
+        led.cluster.run(milliseconds: 500)
+        try #require(led.cluster[led.leader]?.state.featureLevel == commandSet.level)
+        return led
+    }
+
+    @Test(arguments: [CommandSet.current, .previous], [false, true])
+    func `each has its own revision, and below the feature level its own entry`(set: CommandSet, isForwarded: Bool)
+        throws
+    {
+        var (cluster, leader, followers) = try cluster(set)
+        let before = try #require(cluster[leader]).state.appliedIndex
+        let writes = cluster.putAll(keys, at: isForwarded ? followers[0] : leader)
+        #expect(cluster.run(milliseconds: 1_000) { $0.history.pending.isEmpty && $0.isLevel })
+        #expect(writes.map(cluster.revision) == Array(2...13))
+        #expect(cluster[leader]?.state.appliedIndex == before + (set == .current ? 1 : 12))
+        try cluster.checkHistory(at: leader)
+    }
+
+    @Test func `an entry ends at its size and at a command that must be alone`() {
+        let put = Command.put(PutOperation(key: [1], value: [UInt8](repeating: 2, count: 90))).encode()
+        let commands = [put, put, put, put, Command.stamp.encode(), put, put]
+        let first = ProposalHeader(origin: MemberID(1), incarnationID: 2, sequence: 10)
+        let entries = WriteEntries.make(commands, from: first, bytesMax: 360)
+        #expect(entries.map { ProposalHeader(frontOf: $0.payload)?.sequence } == [10, 13, 14, 15])
+        #expect(entries.allSatisfy { $0.payload.count <= 360 })
+        #expect(
+            entries.flatMap { EntryCommands($0.payload.dropFirst(ProposalHeader.byteCount)).map(Array.init) }
+                == commands)
+    }
+
+    @Test func `all writes of an entry that a leaving leader rejects are taken by the next one`() throws {
+        var (cluster, leader, followers) = try cluster()
+        for follower in followers { cluster.machine(follower).diskNanoseconds = 10_000_000 }
+        cluster.step(leader, .handOver)
+        let other = try #require(followers.first { $0 != cluster[leader]?.raft.transferTarget })
+        let writes = cluster.putAll(keys, at: other)
+        #expect(cluster.run(milliseconds: 1_000) { $0.history.pending.isEmpty && $0.isLevel })
+        #expect(writes.allSatisfy(cluster.isApplied) && cluster.leader != leader)
+        try cluster.checkHistory(at: leader)
+    }
+
+    @Test func `entries that take several steps are whole after snapshots and restarts`() throws {
+        var (cluster, leader, followers) = try cluster()
+        for round in 0..<6 {
+            _ = cluster.putAll(keys + keys + keys, at: cluster.ids[round % 3])
+            #expect(cluster.run(milliseconds: 1_000) { $0.history.pending.isEmpty })
+            cluster.stop(followers[0])
+            cluster.start(followers[0])
+            #expect(cluster.run(milliseconds: 3_000) { $0.isLed && $0.isLevel })
+        }
+        #expect(cluster[followers[0]]?.state.revision == Revision(217))
+        #expect(cluster[followers[0]]?.state.hash == cluster[leader]?.state.hash)
+        try cluster.checkHistory(at: followers[0])
+    }
+}
