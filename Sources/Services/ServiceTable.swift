@@ -9,7 +9,7 @@ public final class ServiceTable {
         AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
         OperationsService.self, FencesService.self, FencedLocksService.self, TopicsService.self, UniqueService.self,
         PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self, AuditService.self,
-        QuotasService.self,
+        QuotasService.self, BatchService.self,
     ]
 
     /// The supported methods. All others fail with `Unimplemented`. Sessions refer to a method by its place in this list.
@@ -35,6 +35,7 @@ public final class ServiceTable {
     let quotas: QuotasService
     let fencedLocks: FencedLocksService
     let topics: TopicsService
+    let batches: BatchService
 
     init(of member: ServiceHost) {
         let all = Self.types.map { $0.init(member) }
@@ -47,6 +48,7 @@ public final class ServiceTable {
         quotas = Self.find(in: all)
         fencedLocks = Self.find(in: all)
         topics = Self.find(in: all)
+        batches = Self.find(in: all)
     }
 
     static func find<Wanted: Service>(_ type: Wanted.Type = Wanted.self, in all: [any Service]) -> Wanted {

@@ -104,6 +104,11 @@ final class RecordingConnection: CallConnection {
         finish(call)
     }
 
+    /// The calls of batches, as the metrics count them.
+    private(set) var parts = (begun: 0, ended: [StatusCode]())
+    func countBegin(ofPart method: Int) { parts.begun += 1 }
+    func countEnd(ofPart method: Int, _ code: StatusCode, in call: CallID) { parts.ended.append(code) }
+
     func beginResponse(_ call: CallID) {}
     func finish(_ call: CallID) { end(call, .ok) }
     func endStream(_ call: CallID, _ error: RequestError) { reject(call, error) }

@@ -98,6 +98,7 @@ enum SampleRequests {
         case .electionLeader, .electionObserve: #"{"name":"\#(election)"}"#
         case .operationsClose: #"{"client":1}"#
         case .operationsOutcome: #"{"id":"c/1/1"}"#
+        case .batchesSend: #"{"calls":[{"method":"RANGE","message":"CgF4"}]}"#
         case .fencesCheck, .fencesAdvance: #"{"resource":"eA==","token":5}"#
         case .topicsConfigure: #"{"topic":"other"}"#
         case .topicsPublish: #"{"topic":"events","payloads":["eA=="]}"#

@@ -3,7 +3,7 @@ extension EtcdMethod {
     public var gatewayPaths: [String] {
         switch self {
         case .kvRange: ["/v3/kv/range"]
-        case .kvRangeStream: []
+        case .kvRangeStream, .batchesSend: []
         case .kvPut: ["/v3/kv/put"]
         case .kvDeleteRange: ["/v3/kv/deleterange"]
         case .kvTxn: ["/v3/kv/txn"]

@@ -71,6 +71,9 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case operationsOutcome = "/holdfast.v1.Operations/Outcome"
     case operationsTime = "/holdfast.v1.Operations/Time"
 
+    // holdfast.v1.Batches
+    case batchesSend = "/holdfast.v1.Batches/Send"
+
     // holdfast.v1.Fences
     case fencesCheck = "/holdfast.v1.Fences/Check"
     case fencesAdvance = "/holdfast.v1.Fences/Advance"
@@ -156,7 +159,7 @@ extension EtcdMethod {
         switch self {
         case .watch, .leaseKeepAlive, .reflection, .reflectionAlpha: .bidirectional
         case .kvRangeStream, .snapshot, .electionObserve, .healthWatch: .serverStreaming
-        case .topicsSubscribe: .serverStreaming
+        case .topicsSubscribe, .batchesSend: .serverStreaming
         default: .unary
         }
     }

@@ -8,10 +8,12 @@ extension APISchema {
             MessageDescriptor(
                 "holdfast.v1.Header",
                 [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
-        ] + messagesOfOperations + messagesOfFences + messagesOfTopics + messagesOfLocks + messagesOfUnique
+        ] + messagesOfOperations + messagesOfBatches + messagesOfFences + messagesOfTopics + messagesOfLocks
+            + messagesOfUnique
             + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade + messagesOfInspect + messagesOfPolicies,
         enums: [
             EnumDescriptor("holdfast.v1.OutcomeResponse.State", ["UNKNOWN", "APPLIED", "NOT_APPLIED"]),
+            EnumDescriptor("holdfast.v1.BatchCall.Method", ["NONE", "RANGE", "PUT", "DELETE_RANGE", "TXN", "PUBLISH"]),
             EnumDescriptor("holdfast.v1.LockMode", ["EXCLUSIVE", "SHARED", "PERMIT"]),
             EnumDescriptor("holdfast.v1.CommitRequest.Change", ["ADVANCE", "RESET", "FORGET"]),
             EnumDescriptor(
@@ -28,6 +30,10 @@ extension APISchema {
     private static let messagesOfOperations = [
         OpenRequest.descriptor, OpenResponse.descriptor, CloseRequest.descriptor, CloseResponse.descriptor,
         OutcomeRequest.descriptor, OutcomeResponse.descriptor, TimeRequest.descriptor, TimeResponse.descriptor,
+    ]
+
+    private static let messagesOfBatches = [
+        BatchRequest.descriptor, BatchCall.descriptor, BatchResponse.descriptor, BatchResult.descriptor,
     ]
 
     private static let messagesOfLocks = [

@@ -72,6 +72,7 @@ extension EtcdMethod {
         case .operationsClose: Messages(CloseRequest.name, CloseResponse.name)
         case .operationsOutcome: Messages(OutcomeRequest.name, OutcomeResponse.name)
         case .operationsTime: Messages(TimeRequest.name, TimeResponse.name)
+        case .batchesSend: Messages(BatchRequest.name, BatchResponse.name)
         case .fencesCheck, .fencesAdvance: Messages(FenceRequest.name, FenceResponse.name)
         case .migrationStatus: Messages(MigrationStatusRequest.name, MigrationResponse.name)
         case .migrationApply: Messages(MigrationApplyRequest.name, MigrationResponse.name)

@@ -183,6 +183,19 @@ final class GRPCSession: ConnectionHandler, CallConnection {
             progress.method, code, after: member.loop.now.nanoseconds &- progress.begunAt)
     }
 
+    func countBegin(ofPart method: Int) {
+        let member = member
+        member.metrics.calls.began(method)
+        member.metrics.calls.receivedMessage(method)
+    }
+
+    func countEnd(ofPart method: Int, _ code: StatusCode, in call: CallID) {
+        let member = member
+        let now = member.loop.now.nanoseconds
+        if code == .ok { member.metrics.calls.sentMessages(method) }
+        member.metrics.calls.ended(method, code, after: now &- (transport.progress(of: call)?.begunAt ?? now))
+    }
+
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
     func beginResponse(_ call: CallID) {
         transport.sendInitialMetadata(call)

@@ -11,26 +11,43 @@ internal import ServerConfiguration
 extension AuthService {
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
-        guard let node = member.node else { return nil }
-        let auth = node.state.auth
+        let member = member
+        guard let index = member.node?.state.appliedIndex else { return nil }
         guard let text = call.token else {
-            guard member.settings.authenticatesByCertificate, let name = call.certifiedName else { return nil }
-            return Principal(UserName(name), at: auth.revision)
+            guard member.settings.authenticatesByCertificate, let name = call.certifiedName,
+                let revision = member.node?.state.auth.revision
+            else { return nil }
+            return Principal(UserName(name), at: revision)
         }
-        switch tokens {
-        case .sealed, .signed:
-            guard let token = tokens.readSigned(text, now: Clocks.realtime() / 1_000_000_000) else { break }
+        let (known, moment) = (checkedTokens[text], CheckedTokens.Moment(now: member.loop.now, appliedIndex: index))
+        if let known, known.checkedAt == moment { return known.principal }
+        guard let claim = known?.claim ?? claim(of: text), let principal = principal(claiming: claim) else {
+            throw RequestError(EtcdError.invalidAuthToken)
+        }
+        checkedTokens.keep(CheckedTokens.Token(text: text, claim: claim, principal: principal, checkedAt: moment))
+        return principal
+    }
+
+    private func claim(of text: [UInt8]) -> CheckedTokens.Claim? {
+        if case .simple = tokens { return CallToken(text: text).map { .simple($0) } }
+        return tokens.readSigned(text, now: Clocks.realtime() / 1_000_000_000).map { .signed($0) }
+    }
+
+    /// Nil if the token is not valid now.
+    private func principal(claiming claim: CheckedTokens.Claim) -> Principal? {
+        switch claim {
+        case .signed(let token):
+            guard token.expiry > Clocks.realtime() / 1_000_000_000 else { return nil }
             return Principal(UserName(token.username), at: AuthRevision(token.revision))
-        case .simple:
-            let time = node.clusterTime(at: member.loop.now)
-            guard let token = CallToken(text: text), let known = auth.token(token.digest, at: time),
-                known.index == token.index
-            else { break }
+        case .simple(let token):
+            let member = member
+            guard let time = member.node?.clusterTime(at: member.loop.now), let auth = member.node?.state.auth,
+                let known = auth.token(token.digest, at: time), known.index == token.index
+            else { return nil }
             if known.wantsExtension(at: time) { extend(token) }
             // As in etcd, a simple token is valid with the user's present permissions.
             return Principal(known.user, at: auth.revision)
         }
-        throw RequestError(EtcdError.invalidAuthToken)
     }
 
     /// Further extensions are not logged. Such a token expires a little earlier, or its next use extends it.
@@ -101,12 +118,17 @@ extension AuthService {
     /// Also while authentication is off here: the entry that turns it on may be among those that are not applied yet.
     private func hasTokenFromAhead(_ call: Call) -> Bool {
         guard let text = call.token else { return false }
-        if case .simple = tokens {
-            return CallToken(text: text).map { $0.index > member.node?.appliedIndex.position ?? .max } ?? false
+        let revision: UInt64?
+        switch checkedTokens[text]?.claim {
+        case .simple: return false
+        case .signed(let token): revision = token.revision
+        case nil:
+            if case .simple = tokens {
+                return CallToken(text: text).map { $0.index > member.node?.appliedIndex.position ?? .max } ?? false
+            }
+            revision = tokens.unverifiedRevision(of: text)
         }
-        guard let revision = tokens.unverifiedRevision(of: text), let auth = member.node?.state.auth else {
-            return false
-        }
+        guard let revision, let auth = member.node?.state.auth else { return false }
         // Turning authentication off raises the revision, turning it on does not.
         return auth.isEnabled ? AuthRevision(revision) > auth.revision : AuthRevision(revision) >= auth.revision
     }

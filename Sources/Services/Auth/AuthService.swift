@@ -27,6 +27,7 @@ final class AuthService: Service {
     /// Checks the passwords. Started for the first one.
     var passwordThread: WorkerThread?
     var failures = LoginFailures()
+    var checkedTokens = CheckedTokens()
 
     init(_ member: ServiceHost) {
         self.member = member

@@ -53,6 +53,8 @@ extension EtcdMethod {
         case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups: .anyUser
         case .auditConfigure, .auditRanges, .auditRead, .quotasSet, .quotasClear: .root
         case .quotasList: .anyUser
+        // Each of its calls is checked as if it had come alone.
+        case .batchesSend: .byContents
         case .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
         }
     }

@@ -147,6 +147,11 @@ public struct Call: Hashable {
     /// Whether the client has memory left for another watcher.
     func hasRoom(forWatcherOf range: KeyRange) -> Bool { connection.hasRoom(forWatcherOf: range) }
 
-    /// Counts the memory of watchers for the client; negative when they end.
+    /// Counts a call of this batch in the metrics of its method.
+    func countBegin(ofPart method: Int) { connection.countBegin(ofPart: method) }
+
+    func countEnd(ofPart method: Int, _ code: StatusCode) { connection.countEnd(ofPart: method, code, in: id) }
+
+    /// Counts the memory of watchers and batches for the client; negative when they end.
     func addWatcherBytes(_ bytes: Int) { connection.watcherBytes += bytes }
 }

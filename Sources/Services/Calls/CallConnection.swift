@@ -32,6 +32,11 @@ public protocol CallConnection: AnyObject {
     func wake(_ call: CallID)
     func endStream(_ call: CallID, _ error: RequestError)
 
+    // MARK: Metrics
+
+    func countBegin(ofPart method: Int)
+    func countEnd(ofPart method: Int, _ code: StatusCode, in call: CallID)
+
     // MARK: Backpressure
 
     var hasUnreadResponses: Bool { get }

@@ -9,22 +9,35 @@ public enum ConditionsText {
 
     /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>;expires=<cluster time in milliseconds>`.
     static func operation(_ value: [UInt8]) -> (id: ClientRequestID, acknowledged: UInt64)? {
+        if value.count > 2, value[0] == UInt8(ascii: "c"), value[1] == UInt8(ascii: "/") { return issued(value) }
         let text = String(decoding: value, as: UTF8.self)
-        if text.hasPrefix("c/") {
-            let parts = text.dropFirst(2).split(separator: "/", omittingEmptySubsequences: false).map { UInt64($0) }
-            guard (2...3).contains(parts.count), let client = parts[0], let sequence = parts[1], client > 0,
-                sequence > 0
-            else { return nil }
-            guard parts.count == 3 else { return (.issued(client: client, sequence: sequence), 0) }
-            guard let acknowledged = parts[2], acknowledged < sequence else { return nil }
-            return (.issued(client: client, sequence: sequence), acknowledged)
-        }
         guard text.hasPrefix("u/"), let mark = text.utf8.lastIndex(of: UInt8(ascii: ";")) else { return nil }
         let (name, expiry) = (text[..<mark].utf8.dropFirst(2), text[mark...])
         guard !name.isEmpty, name.count <= ClientRequestLimits.nameBytesMax, expiry.hasPrefix(";expires="),
             let milliseconds = UInt64(expiry.dropFirst(9)), milliseconds <= UInt64.max / 1_000_000
         else { return nil }
         return (.named(Array(name), expires: milliseconds * 1_000_000), 0)
+    }
+
+    /// Parses the bytes directly, because every write of the Swift client has such an ID.
+    private static func issued(_ value: [UInt8]) -> (id: ClientRequestID, acknowledged: UInt64)? {
+        var next = 2
+        func number() -> UInt64? {
+            if next < value.count, value[next] == UInt8(ascii: "+") { next += 1 }
+            let start = next
+            var number: UInt64 = 0
+            while next < value.count, value[next] != UInt8(ascii: "/") {
+                let digit = UInt64(value[next] &- UInt8(ascii: "0"))
+                guard digit < 10, number <= (UInt64.max - digit) / 10 else { return nil }
+                (number, next) = (number * 10 + digit, next + 1)
+            }
+            defer { next += 1 }
+            return next > start ? number : nil
+        }
+        guard let client = number(), let sequence = number(), client > 0, sequence > 0,
+            let acknowledged = next > value.count ? 0 : number(), acknowledged < sequence, next > value.count
+        else { return nil }
+        return (.issued(client: client, sequence: sequence), acknowledged)
     }
 
     /// `lock/<name>=<token>` for locks and elections of etcd's API, `held/<name>=<token>` for fenced locks, `claim/<namespace>/<value>=<token>`,

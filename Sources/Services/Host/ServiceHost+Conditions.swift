@@ -8,22 +8,19 @@ internal import Replica
 
 /// Writes that are executed once, and writes that require current fencing tokens.
 extension ServiceHost {
-    /// The command with the conditions in the call's metadata.
-    /// Rejects the write if the conditions are malformed, or if the command does not support them.
+    /// The conditions in the call's metadata. Rejects the write if they are malformed, or if the command does not support them.
     ///
-    /// Two requests with the same request ID are the same if `request` is equal, or the command if there is no `request`.
-    func conditional(
-        _ command: Command, requested request: (any ProtobufMessage)? = nil, _ call: Call
-    ) throws(RequestError) -> Command {
-        guard var conditions = try conditions(of: call) else { return command }
+    /// - Parameter content: two requests with the same request ID are the same if this is equal.
+    func conditions(for command: Command, _ call: Call, content: () -> [UInt8]) throws(RequestError) -> Conditions? {
+        guard var conditions = try conditions(of: call) else { return nil }
         if !command.mayHaveConditions { try rejectConditions(of: call) }
         if let id = conditions.operation {
             try checkShare(for: id, call)
             var digest = StableHash()
-            digest.add(request?.encoded() ?? command.encode())
+            digest.add(content())
             conditions.digest = digest.value
         }
-        return .conditional(conditions, command)
+        return conditions
     }
 
     /// Writes that are not a single command: they may take several, or none.

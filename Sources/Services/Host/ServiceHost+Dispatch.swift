@@ -14,11 +14,11 @@ extension ServiceHost {
     ///
     /// - Parameter mayWait: whether the call may wait for its token, see ``AuthService/waitsForToken(_:_:_:)``.
     public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, mayWait: Bool = true) {
-        guard node != nil else {
-            return call.fail(.memberIsStarting)
-        }
         let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
+            // Each call of a batch comes here by itself.
+            if case .batchesSend = method { return try services.batches.request(method, message, call) }
+            guard node != nil else { throw .memberIsStarting }
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             try checkRestrictionsAreApplied(for: method)

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
@@ -19,7 +20,7 @@ extension ServiceHost {
         var read: () throws(RequestError) -> Void
     }
 
-    private static let minRevisionField = Array("holdfast-min-revision".utf8)
+    static let minRevisionField = Array("holdfast-min-revision".utf8)
 
     /// The revision that this member must apply before it may serve the call; nil if it may serve the call now.
     func revisionToWaitFor(_ call: Call) -> Revision? {
@@ -38,7 +39,8 @@ extension ServiceHost {
         revisionWaitShare.add(1, of: user)
         let timeLimit = loop.now + requestTimeout
         let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
-        revisionWaits.append(RevisionWait(call: call, user: user, revision: revision, deadline: deadline, read: read))
+        let wait = RevisionWait(call: call, user: user, revision: revision, deadline: deadline, read: read)
+        revisionWaits.set(wait, for: call.requestID.number)
     }
 
     /// Resumes the reads whose revision has been applied in this turn.
@@ -57,13 +59,15 @@ extension ServiceHost {
         for wait in takeRevisionWaits(where: isOver) { wait.call.fail(error) }
     }
 
-    func cancelRevisionWait(_ call: Call) { _ = takeRevisionWaits { $0.call == call } }
+    func cancelRevisionWait(_ call: Call) { _ = takeRevisionWait(call.requestID.number) }
 
     private func takeRevisionWaits(where isTaken: (RevisionWait) -> Bool) -> [RevisionWait] {
-        guard !revisionWaits.isEmpty else { return [] }
-        let taken = revisionWaits.filter(isTaken)
-        if !taken.isEmpty { revisionWaits.removeAll(where: isTaken) }
-        for wait in taken { revisionWaitShare.add(-1, of: wait.user) }
-        return taken
+        revisionWaits.keys { isTaken($1) }.compactMap(takeRevisionWait)
+    }
+
+    private func takeRevisionWait(_ number: UInt64) -> RevisionWait? {
+        guard let wait = revisionWaits.remove(number) else { return nil }
+        revisionWaitShare.add(-1, of: wait.user)
+        return wait
     }
 }

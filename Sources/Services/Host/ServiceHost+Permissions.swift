@@ -44,23 +44,26 @@ extension ServiceHost {
 
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
 
-    /// The command for the log: with its user while authentication is enabled, and with its origin if the audit log may need that.
+    /// The command for the log: see ``attribute(_:to:)``.
     func authorised(_ command: Command, _ call: Call) throws(RequestError) -> Command {
-        let whole =
-            isAuthEnabled
-            ? .authorised(try principal(of: call) ?? Principal(UserName(""), at: .none), command) : command
-        guard needsOrigin(command) else { return whole }
-        let origin = WriteOrigin(
+        var envelope = CommandEnvelope(command)
+        try attribute(&envelope, to: call)
+        return envelope.nested
+    }
+
+    /// Adds the user while authentication is enabled, and the origin if the audit log may need that.
+    func attribute(_ envelope: inout CommandEnvelope, to call: Call) throws(RequestError) {
+        if isAuthEnabled { envelope.principal = try principal(of: call) ?? Principal(UserName(""), at: .none) }
+        guard needsOrigin(envelope.command) else { return }
+        envelope.origin = WriteOrigin(
             member: id.rawValue, unixMilliseconds: Clocks.realtime() / 1_000_000, address: call.peer.description,
             certificate: call.certifiedName ?? "")
-        return .attributed(origin, whole)
     }
 
     private func needsOrigin(_ command: Command) -> Bool {
         switch command {
         case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
         case .put, .deleteRange, .transaction, .revokeLease, .registry(_, .some): node?.state.audit.isRecording == true
-        case .conditional(_, let command): needsOrigin(command)
         default: false
         }
     }

@@ -36,15 +36,21 @@ extension ServiceHost {
     ) throws(RequestError) {
         if case .alarm = command {} else { try checkReliable() }
         if node?.state.quotas.isEmpty == false, try !services.quotas.admits(command, call) { return }
-        let command = try conditional(command, requested: request, call)
-        try propose(authorised(command, call), call, completion)
+        var envelope = CommandEnvelope(command)
+        let encoded = command.encode()
+        envelope.conditions = try conditions(for: command, call) { request?.encoded() ?? encoded }
+        try attribute(&envelope, to: call)
+        try propose(command, as: envelope.encode(around: encoded), call, completion)
     }
 
     /// Proposes a command that already contains its user, or needs none.
-    func propose(
-        _ command: Command, _ call: Call, _ completion: PendingRequest.Completion
+    func propose(_ command: Command, _ call: Call, _ completion: PendingRequest.Completion) throws(RequestError) {
+        try propose(command, as: command.encode(), call, completion)
+    }
+
+    private func propose(
+        _ command: Command, as encoded: [UInt8], _ call: Call, _ completion: PendingRequest.Completion
     ) throws(RequestError) {
-        let encoded = command.encode()
         guard encoded.count <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
         if command.isOfRegistry { try check(command, encoded) }
         submit(.write(command: encoded), call, completion, growth: try checkMemory(for: command, bytes: encoded.count))
@@ -53,7 +59,7 @@ extension ServiceHost {
     /// Registries have their own limits, and members apply them to each entry that they read from the log.
     /// An entry beyond them would stop every member.
     private func check(_ command: Command, _ encoded: [UInt8]) throws(RequestError) {
-        guard Command(decoding: encoded) != nil else {
+        guard Command.isDecodable(encoded[...]) else {
             throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
         }
         if command.needsRoom { try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count) }

@@ -35,7 +35,7 @@ public final class ServiceHost {
     /// By the number of the ``RequestID``.
     var pending = IntegerMap<PendingRequest>(seed: SystemRandom.seed())
     var internalRequests: UInt32 = 0
-    var revisionWaits: [RevisionWait] = []
+    var revisionWaits = IntegerMap<RevisionWait>(seed: SystemRandom.seed())
     var revisionWaitShare = FairShare(limit: 65_536)
     var revisionWaitsSeen = Revision.zero
     /// Users and roles at the last check of the open calls.
@@ -98,6 +98,7 @@ public final class ServiceHost {
         checkOpenCalls()
         for service in services.all { service.endTurn() }
         largeResponses.advance()
+        services.batches.sendResults()
     }
 
     /// Call this about once a second.

@@ -59,6 +59,7 @@ extension EtcdMethod {
         case .operationsClose: [CloseRequest.self, CloseResponse.self]
         case .operationsOutcome: [OutcomeRequest.self, OutcomeResponse.self]
         case .operationsTime: [TimeRequest.self, TimeResponse.self]
+        case .batchesSend: [BatchRequest.self, BatchResponse.self]
         case .fencesCheck, .fencesAdvance: [FenceRequest.self, FenceResponse.self]
         case .migrationStatus: [MigrationStatusRequest.self, MigrationResponse.self]
         case .migrationApply: [MigrationApplyRequest.self, MigrationResponse.self]

@@ -1,0 +1,50 @@
+internal import Bytes
+internal import Coordination
+internal import Determinism
+internal import LinuxSystem
+internal import Security
+
+/// The tokens that this member has lately found valid, so that a call costs no SHA-256 and no check of a signature.
+///
+/// It keeps what a text *says*, which never changes. Whether that is still valid is decided again after each entry and in each turn.
+struct CheckedTokens {
+    enum Claim {
+        case simple(CallToken)
+        case signed(JSONWebToken)
+    }
+
+    /// Nothing that decides about a token changes while this stays the same.
+    struct Moment: Equatable {
+        var now: Instant
+        var appliedIndex: UInt64
+    }
+
+    struct Token {
+        var text: [UInt8]
+        var claim: Claim
+        var principal: Principal
+        var checkedAt: Moment
+    }
+
+    /// With more tokens in use, all are forgotten and checked again.
+    private static let bytesMax = 4 << 20
+    private static let overheadBytes = 384
+
+    private var tokens = IntegerMap<Token>(seed: SystemRandom.seed())
+    private var bytes = 0
+
+    subscript(text: [UInt8]) -> Token? { tokens[Self.key(text)].flatMap { $0.text == text ? $0 : nil } }
+
+    mutating func keep(_ token: Token) {
+        if bytes > Self.bytesMax { self = CheckedTokens() }
+        let before = tokens.count
+        tokens.set(token, for: Self.key(token.text))
+        if tokens.count > before { bytes += 2 * token.text.count + Self.overheadBytes }
+    }
+
+    private static func key(_ text: [UInt8]) -> UInt64 {
+        var hash = StableHash()
+        hash.add(text)
+        return hash.value
+    }
+}

@@ -1,0 +1,227 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
+internal import Coordination
+internal import Determinism
+internal import GRPC
+internal import HTTP2
+internal import HoldfastAPI
+internal import LinuxSystem
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+
+/// The calls of one batch. To their services it is a connection; to the real connection it is one stream of responses.
+///
+/// While the client has not read that stream, its reads and large responses wait as those of a connection do.
+final class BatchConnection: CallConnection {
+    struct Part {
+        let method: Int
+        let requestID: [UInt8]?
+        let fences: [[UInt8]]
+        let minRevision: UInt64
+        var hasEnded = false
+
+        init(method: Int, _ call: BatchCall.Borrowed) {
+            (self.method, requestID, fences, minRevision) = (method, call.requestID, call.fences, call.minRevision)
+        }
+
+        /// What the call takes while its batch is open, beside its request. It counts for the memory of the client's connection.
+        var memoryBytes: Int { fences.reduce(512 + (requestID?.count ?? 0)) { $0 + 72 + $1.count } }
+    }
+
+    /// So many bytes of results are sent at once, so that the connection knows how much its client has not read.
+    private static let resultBytesMax = 16 << 10
+
+    private let stream: Call
+    private unowned let service: BatchService
+    private let firstNumber: UInt32
+    private var parts: [Part]
+    private let partBytes: Int
+    private(set) var openCount: Int
+    private let token: [UInt8]?
+    private let deadline: Instant?
+    private let requiresLeader: Bool
+    /// A ``HoldfastAPI/BatchResponse`` that was not sent yet.
+    private var results: [UInt8] = []
+    private var isDue = false
+    private var isCongested = false
+    private var hasEnded = false
+    private var postponed: [(call: CallID, read: () throws(RequestError) -> Void)] = []
+    private var countedBytes = 0
+
+    init(_ stream: Call, _ parts: [Part], from firstNumber: UInt32, of service: BatchService) {
+        (self.stream, self.parts, self.firstNumber, self.service) = (stream, parts, firstNumber, service)
+        (token, deadline, requiresLeader, openCount) = (
+            stream.token, stream.deadline, stream.requiresLeader, parts.count
+        )
+        partBytes = parts.reduce(0) { $0 + $1.memoryBytes }
+        results.reserveCapacity(40 * parts.count)
+        countMemory()
+    }
+
+    func call(at place: Int) -> Call {
+        Call(CallID(number: firstNumber + UInt32(place)), on: self, number: stream.connectionNumber)
+    }
+
+    private func place(of call: CallID) -> Int { Int(call.number &- firstNumber) }
+
+    // MARK: The stream
+
+    func sendResults() {
+        isDue = false
+        guard !hasEnded, !isCongested, !results.isEmpty else { return }
+        switch stream.send(results) {
+        case .accepted: results = []
+        case .congested: (results, isCongested) = ([], true)
+        case .rejected: isCongested = true
+        case .gone: return cancel()
+        }
+        guard openCount == 0, results.isEmpty else { return countMemory() }
+        end()
+        stream.finish()
+    }
+
+    func isWritable() {
+        isCongested = false
+        sendResults()
+        while !hasEnded, !isCongested, let (call, read) = postponed.popLast() { resume(call, read) }
+        service.member.loop.requestTurn()
+    }
+
+    func cancel() {
+        guard !hasEnded else { return }
+        end()
+        service.wasCancelled(self)
+    }
+
+    /// Ends the calls of a cancelled batch that have no result.
+    func cancelCalls() {
+        for place in parts.indices where !parts[place].hasEnded {
+            service.member.cancelled(call(at: place))
+            parts[place].hasEnded = true
+            stream.countEnd(ofPart: parts[place].method, .cancelled)
+        }
+    }
+
+    private func end() {
+        (hasEnded, results, postponed) = (true, [], [])
+        countMemory()
+        service.hasEnded(stream)
+    }
+
+    private func countMemory() {
+        let bytes = hasEnded ? 0 : partBytes + results.count
+        stream.addWatcherBytes(bytes - countedBytes)
+        countedBytes = bytes
+    }
+
+    // MARK: What the client has sent
+
+    var memberFacts: any MemberFacts { stream.memberFacts }
+    var peer: SocketAddress { stream.peer }
+    var certifiedName: String? { stream.certifiedName }
+    func methodIndex(of call: CallID) -> Int? { parts[place(of: call)].method }
+    func deadline(of call: CallID) -> Instant? { deadline }
+    func requiresLeader(_ call: CallID) -> Bool { requiresLeader }
+    func token(of call: CallID) -> [UInt8]? { token }
+
+    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) {
+        let place = place(of: call)
+        #if Mutations
+            if !parts[place].fences.isEmpty, hasMutation(.batchIgnoresFences) { return (parts[place].requestID, []) }
+            if parts[place].requestID != nil, hasMutation(.batchIgnoresRequestIDs) { return (nil, parts[place].fences) }
+        #endif
+        return (parts[place].requestID, parts[place].fences)
+    }
+
+    func number(of field: [UInt8], _ call: CallID) -> UInt64? {
+        let revision = parts[place(of: call)].minRevision
+        return revision > 0 && field == ServiceHost.minRevisionField ? revision : nil
+    }
+
+    // MARK: Responses
+
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
+        end(call, .ok) { place, results in
+            guard replay != .none else { return BatchResult.encodeElement(call: place, message: message, to: &results) }
+            var result = BatchResult()
+            (result.call, result.message, result.replay) = (place, message, replay == .whole ? "whole" : "shortened")
+            results.appendElement(1, result)
+        }
+    }
+
+    func reject(_ call: CallID, _ error: RequestError) {
+        end(call, error.code) { place, results in
+            var result = BatchResult()
+            (result.call, result.code, result.error) = (place, UInt32(error.code.rawValue), error.message)
+            (result.outcome, result.details) = (error.outcome.rawValue, error.details ?? [])
+            results.appendElement(1, result)
+        }
+    }
+
+    @inline(__always)
+    private func end(_ call: CallID, _ code: StatusCode, _ encode: (_ place: UInt32, inout [UInt8]) -> Void) {
+        let place = place(of: call)
+        guard !hasEnded, !parts[place].hasEnded else { return }
+        parts[place].hasEnded = true
+        openCount -= 1
+        stream.countEnd(ofPart: parts[place].method, code)
+        encode(UInt32(place), &results)
+        if isCongested {
+            countMemory()
+        } else if openCount == 0 || results.count >= Self.resultBytesMax {
+            sendResults()
+        } else if !isDue {
+            isDue = true
+            service.hasResults(self)
+        }
+    }
+
+    // MARK: Backpressure
+
+    var hasUnreadResponses: Bool { isCongested || stream.hasUnreadResponses }
+    var responseCopies: Int { 2 * stream.responseCopies }
+    var hasStalledLately: Bool { stream.hasStalledLately }
+    func hasRoom(forResponseOf bytes: Int) -> Bool { !isCongested && stream.hasRoom(forResponseOf: bytes) }
+
+    func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) {
+        guard !isCongested else { return postponed.append((call, read)) }
+        stream.whenResponsesAreRead { [self] in resume(call, read) }
+    }
+
+    private func resume(_ id: CallID, _ read: () throws(RequestError) -> Void) {
+        guard !hasEnded else { return }
+        service.member.resume(read, call(at: place(of: id)))
+        service.member.loop.requestTurn()
+    }
+
+    // MARK: What only streams and lists need
+
+    /// The methods of a batch have one response.
+    @discardableResult
+    private func noStream(_ call: CallID) -> SendOutcome {
+        reject(call, service.member.unexpected("a call of a batch is used as a stream"))
+        return .gone
+    }
+
+    var watcherBytes = 0
+    func countBegin(ofPart method: Int) {}
+    func countEnd(ofPart method: Int, _ code: StatusCode, in call: CallID) {}
+    func beginResponse(_ call: CallID) { noStream(call) }
+    func send(_ call: CallID, _ message: [UInt8]) -> SendOutcome { noStream(call) }
+    func send(_ call: CallID, _ batch: MessageBatch) -> SendOutcome { noStream(call) }
+    func finish(_ call: CallID) { noStream(call) }
+    func stream(_ call: CallID, _ responses: any ResponseStream) { noStream(call) }
+    func wake(_ call: CallID) { noStream(call) }
+    func endStream(_ call: CallID, _ error: RequestError) { reject(call, error) }
+    func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) { noStream(call) }
+    func waitForMemory(_ call: CallID) { noStream(call) }
+    func pauseRequests(_ call: CallID) { noStream(call) }
+    func resumeRequests(_ call: CallID) { noStream(call) }
+    func holdsBack(_ call: CallID) -> Bool { false }
+    func mayReadHistory(_ call: CallID) -> Bool { false }
+    func hasRoom(forWatcherOf range: KeyRange) -> Bool { false }
+}
