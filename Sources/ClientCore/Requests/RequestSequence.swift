@@ -9,8 +9,10 @@ public struct RequestSequence: Sendable {
     /// The maximum distance between numbers with an open outcome.
     public let spanMax: UInt64
     private var last: UInt64 = 0
-    /// The numbers with an open outcome, in ascending order, and whether a caller still waits for the outcome.
-    private var open: [(number: UInt64, isWanted: Bool)] = []
+    /// The state of each number from the lowest one with an open outcome up to `last`.
+    private var numbers: ArraySlice<State> = []
+
+    private enum State { case wanted, abandoned, settled }
 
     public init(client: UInt64, kept: UInt64) {
         self.client = client
@@ -20,25 +22,31 @@ public struct RequestSequence: Sendable {
     /// Returns a number for a write and the matching value of `holdfast-request-id`; nil while the open numbers span too much.
     public mutating func next() -> (number: UInt64, id: String)? {
         // Drops abandoned writes. Until now their outcome could still be requested.
-        while let first = open.first, last + 1 - first.number >= spanMax {
-            guard !first.isWanted else { return nil }
-            open.removeFirst()
+        while UInt64(numbers.count) >= spanMax {
+            guard numbers.first != .wanted else { return nil }
+            settle(last + 1 - UInt64(numbers.count))
         }
         last += 1
-        open.append((last, true))
-        let acknowledged = open[0].number - 1
+        numbers.append(.wanted)
+        let acknowledged = last - UInt64(numbers.count)
         return (last, "c/\(client)/\(last)" + (acknowledged > 0 ? "/\(acknowledged)" : ""))
     }
 
     /// Whether the outcomes of all writes are known.
-    public var isSettled: Bool { open.isEmpty }
+    public var isSettled: Bool { numbers.isEmpty }
 
     /// Records that the write's outcome is known.
-    public mutating func settle(_ number: UInt64) { open.removeAll { $0.number == number } }
+    public mutating func settle(_ number: UInt64) {
+        if let place = place(of: number) { numbers[place] = .settled }
+        while numbers.first == .settled { numbers.removeFirst() }
+    }
 
     /// Records that no caller waits for the write any more. Its outcome stays open and can be requested until later numbers need the space.
     public mutating func giveUp(_ number: UInt64) {
-        guard let place = open.firstIndex(where: { $0.number == number }) else { return }
-        open[place].isWanted = false
+        if let place = place(of: number), numbers[place] == .wanted { numbers[place] = .abandoned }
+    }
+
+    private func place(of number: UInt64) -> Int? {
+        number <= last && last - number < UInt64(numbers.count) ? numbers.endIndex - 1 - Int(last - number) : nil
     }
 }

@@ -40,7 +40,7 @@ public struct CallRouter: Sendable {
         case .disconnected(let endpoint, let reason): disconnected(endpoint, reason, now)
         case .learned(let endpoint, let member, let leader, let term):
             learned(endpoint, member, leader: leader, term: term, now)
-        case .received(let term): if term > self.term { pollForLeader(now, &effects) }
+        case .received(let term): if term > self.term, nextPollAt == nil { pollForLeader(now, &effects) }
         }
         return effects
     }

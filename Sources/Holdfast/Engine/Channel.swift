@@ -11,6 +11,7 @@ internal import Reactor
 final class Channel: ConnectionHandler {
     private enum Owner {
         case call(PendingCall)
+        case batch(CallBatch)
         /// A status request of the client itself, to find the leader.
         case infoRequest
     }
@@ -21,6 +22,12 @@ final class Channel: ConnectionHandler {
     private var grpc: ClientConnection
     private var methods: [EtcdMethod: ClientConnection.MethodID] = [:]
     private var owners: [CallID: Owner] = [:]
+    /// The calls that are sent at the end of this turn.
+    private var batches: [CallBatch] = []
+    /// False once the server has turned out not to know batches: etcd, or an earlier release.
+    private var takesBatches = true
+    /// Whether the term of a response was reported since the last bytes arrived.
+    private var hasReportedTerm = false
     /// Whether the server has responded in HTTP/2.
     private(set) var isReady = false
     var peer: SocketAddress { connection.peer }
@@ -63,6 +70,37 @@ final class Channel: ConnectionHandler {
 
     /// Sends a call. Returns false, and sends nothing, if the connection accepts no more calls.
     func start(_ call: PendingCall, within time: Duration) -> Bool {
+        guard takesBatches, CallBatch.mayContain(call) else { return startAlone(call, within: time) }
+        var place = batches.last?.add(call, within: time)
+        if place == nil {
+            batches.append(CallBatch(like: call, within: time))
+            place = batches.last?.add(call, within: time)
+        }
+        guard let place, let batch = batches.last else { return startAlone(call, within: time) }
+        call.place = (self, .inBatch(batch, place))
+        markDirty()
+        return true
+    }
+
+    private func start(_ batch: CallBatch) {
+        guard batch.openCount > 1 else { return startEachAlone(batch) }
+        var metadata = Metadata()
+        if let token = batch.token { metadata.append("token", token, isSensitive: true) }
+        batch.id = grpc.call(
+            method(.batchesSend), batch.encode(), metadata: metadata,
+            timeoutNanoseconds: batch.times.upperBound.nanoseconds, now: engine.now.nanoseconds)
+        if let id = batch.id { owners[id] = .batch(batch) } else { startEachAlone(batch) }
+    }
+
+    private func startEachAlone(_ batch: CallBatch) {
+        for place in batch.calls.indices {
+            guard let call = batch.remove(at: place) else { continue }
+            let time = min(batch.times.upperBound, call.deadline - min(engine.now, call.deadline))
+            if !startAlone(call, within: time) { engine.wasNotSent(call) }
+        }
+    }
+
+    private func startAlone(_ call: PendingCall, within time: Duration) -> Bool {
         let isOpenEnded = call.inbox != nil
         guard
             let id = grpc.call(
@@ -71,7 +109,7 @@ final class Channel: ConnectionHandler {
                 now: engine.now.nanoseconds)
         else { return false }
         owners[id] = .call(call)
-        call.place = (self, id)
+        call.place = (self, .alone(id))
         markDirty()
         return true
     }
@@ -88,7 +126,15 @@ final class Channel: ConnectionHandler {
         markDirty()
     }
 
-    func cancel(_ call: CallID) {
+    func cancel(_ attempt: PendingCall.Attempt) {
+        switch attempt {
+        case .alone(let id): cancel(id)
+        case .inBatch(let batch, let place):
+            if batch.remove(at: place) != nil, batch.openCount == 0, let id = batch.id { cancel(id) }
+        }
+    }
+
+    private func cancel(_ call: CallID) {
         owners[call] = nil
         grpc.cancel(call)
         markDirty()
@@ -123,6 +169,7 @@ final class Channel: ConnectionHandler {
     }
 
     func flush() {
+        while !batches.isEmpty { start(batches.removeFirst()) }
         isDirty = false
         let now = engine.now.nanoseconds
         connection.withOutput { grpc.takeOutput(into: &$0, now: now) }
@@ -153,7 +200,7 @@ final class Channel: ConnectionHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) {
-        lastContactAt = engine.now.nanoseconds
+        (lastContactAt, hasReportedTerm) = (engine.now.nanoseconds, false)
         poll(bytes)
         markDirty()
     }
@@ -204,6 +251,7 @@ final class Channel: ConnectionHandler {
         switch owners[id] {
         case nil: return
         case .infoRequest: engine.learn(from: message, endpoint)
+        case .batch(let batch): batch.take(message, end)
         case .call(let call):
             guard let inbox = call.inbox else {
                 call.result = [UInt8](message)
@@ -214,11 +262,49 @@ final class Channel: ConnectionHandler {
     }
 
     private func finished(_ id: CallID, _ status: Status, _ reach: ClientEvent.Reach) {
-        guard case .call(let call)? = owners.removeValue(forKey: id) else { return }
+        switch owners.removeValue(forKey: id) {
+        case nil, .infoRequest: return
+        case .call(let call): end(call, status, grpc.received, reach)
+        case .batch(let batch): finished(batch, status, reach)
+        }
+    }
+
+    private func finished(_ batch: CallBatch, _ status: Status, _ reach: ClientEvent.Reach) {
+        let isUnsupported = CallEnd.isDefinite(status.recognized)
+        if !batch.hasResults, reach == .unknown, isUnsupported || CallEnd.reportsNotApplied(grpc.received) == true {
+            if isUnsupported { takesBatches = false }
+            return startEachAlone(batch)
+        }
+        // The trailers of a batch say nothing about the other attempts of its calls.
+        let isPlausible = status.code != .ok && !isUnsupported
+        let status = isPlausible ? status : Status(.internal, "invalid response from the member: a call has no result")
+        for place in batch.calls.indices {
+            if let call = batch.remove(at: place) { end(call, status, Metadata(), reach) }
+        }
+    }
+
+    private func end(_ call: PendingCall, _ status: Status, _ trailers: Metadata) {
+        end(call, status, trailers, .unknown)
+    }
+
+    private func end(_ call: PendingCall, _ status: Status, _ trailers: Metadata, _ reach: ClientEvent.Reach) {
         call.place = nil
-        let trailers = grpc.received
         call.end = (status.recognized, trailers)
+        if !hasReportedTerm, call.request.isWrite, let term = call.result.flatMap(Self.term) {
+            hasReportedTerm = true
+            engine.feed(.received(term: term))
+        }
         engine.feed(.ended(call.ticket, CallEnd(status, reach, trailers: trailers, hasID: call.hasID)))
+    }
+
+    /// The term in the header, which is the first field of a response. A new one means that another member may lead.
+    private static func term(in response: [UInt8]) -> UInt64? {
+        response.withUnsafeBytes { bytes in
+            var reader = ProtobufReader(bytes, limits: .response)
+            var header: ResponseHeader?
+            guard (try? reader.nextField()) == 1, (try? reader.read(into: &header)) != nil else { return nil }
+            return header?.raftTerm
+        }
     }
 }
 

@@ -56,7 +56,7 @@ extension Engine {
     func withdraw(_ ticket: RoutedCallID) {
         guard let call = calls[ticket] else { return }
         let mayBeApplied = call.request.isWrite && call.attempts > 0
-        if let place = call.place { place.channel.cancel(place.call) }
+        if let (channel, attempt) = call.place.take() { channel.cancel(attempt) }
         numbering.remove(ticket)
         login.remove(ticket)
         feed(.withdrawn(ticket))
@@ -66,14 +66,14 @@ extension Engine {
     }
 
     func resume(_ ticket: RoutedCallID) {
-        guard let place = calls[ticket]?.place else { return }
-        place.channel.resume(place.call)
+        guard case (let channel, .alone(let id))? = calls[ticket]?.place else { return }
+        channel.resume(id)
     }
 
     /// Sends another message on a stream. The message is lost if the stream is moving to another member.
     func send(_ message: [UInt8], on ticket: RoutedCallID) {
-        guard let place = calls[ticket]?.place else { return }
-        place.channel.send(message, on: place.call)
+        guard case (let channel, .alone(let id))? = calls[ticket]?.place else { return }
+        channel.send(message, on: id)
     }
 
     func send(_ ticket: RoutedCallID, to endpoint: EndpointID, within time: Duration) {
@@ -89,11 +89,15 @@ extension Engine {
         }
         call.token = login.token(for: call.request.method)
         if call.attempts == 0 { call.sentAt = configuration.time.now }
-        guard let channel = channels[endpoint.index], channel.start(call, within: time) else {
-            call.end = (Status(.unavailable, "the connection accepts no further requests"), Metadata())
-            return feed(.ended(ticket, .failed(isPassing: true, .notApplied)))
-        }
         call.attempts += 1
+        if channels[endpoint.index]?.start(call, within: time) != true { wasNotSent(call) }
+    }
+
+    /// Ends an attempt that its connection did not take.
+    func wasNotSent(_ call: PendingCall) {
+        (call.place, call.attempts) = (nil, call.attempts - 1)
+        call.end = (Status(.unavailable, "the connection accepts no further requests"), Metadata())
+        feed(.ended(call.ticket, .failed(isPassing: true, .notApplied)))
     }
 
     func settle(_ ticket: RoutedCallID, mayBeApplied: Bool) {
@@ -112,7 +116,8 @@ extension Engine {
                 .success(
                     CallResponse(
                         message: response, request: call.id.map { RequestID(text: $0.text) }, sentAt: call.sentAt,
-                        isShortened: last.trailers.first("holdfast-replay")?.elementsEqual("shortened".utf8) == true))
+                        isShortened: !last.trailers.isEmpty
+                            && last.trailers.first("holdfast-replay")?.elementsEqual("shortened".utf8) == true))
             )
         }
         let isWrite = call.request.isWrite || !call.request.isRepeatable
@@ -194,7 +199,10 @@ extension Engine {
         let request = CallRequest(
             method: .authenticate, message: message, timeout: configuration.requestTimeout, grants: FencingContext())
         _ = beginOwn(request) { [unowned self] result in
-            for (call, error) in login.responded(result) {
+            let waiting = login.responded(result)
+            // A member with authentication names the leader only to a user.
+            if case .success = result { for case let channel? in channels where channel.isReady { channel.ask() } }
+            for (call, error) in waiting {
                 if let error { end(call, .failure(error)) } else { pass(call) }
             }
         }

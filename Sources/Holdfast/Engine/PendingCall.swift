@@ -4,6 +4,12 @@ internal import GRPC
 
 /// A call that has not ended. Used only on the client's thread.
 final class PendingCall {
+    enum Attempt {
+        case alone(CallID)
+        /// With its place in the batch.
+        case inBatch(CallBatch, Int)
+    }
+
     let ticket: RoutedCallID
     let request: CallRequest
     var id: RequestIDAllocator.ID?
@@ -11,8 +17,8 @@ final class PendingCall {
     /// When the first attempt was sent, on the clock of sessions.
     var sentAt: UInt64 = 0
     var deadline = Instant(nanoseconds: .max)
-    /// The connection of the current attempt, and the attempt's ID there.
-    var place: (channel: Channel, call: CallID)?
+    /// The connection of the current attempt, and where the attempt is there.
+    var place: (channel: Channel, attempt: Attempt)?
     var result: [UInt8]?
     /// How the last attempt ended.
     var end: (status: Status, trailers: Metadata)?
@@ -40,13 +46,15 @@ final class PendingCall {
 
     var hasID: Bool { id != nil || request.namedID != nil }
 
+    var idText: String? { id?.text ?? request.namedID }
+
+    var fences: [String] { request.isWrite && request.takesID ? request.grants.tokens.map { "\($0)" } : [] }
+
     var metadata: Metadata {
         var metadata = Metadata()
         if let token { metadata.append("token", token, isSensitive: true) }
-        if let text = id?.text ?? request.namedID { metadata.append("holdfast-request-id", text) }
-        if request.isWrite, request.takesID {
-            for token in request.grants.tokens { metadata.append("holdfast-fence", "\(token)") }
-        }
+        if let idText { metadata.append("holdfast-request-id", idText) }
+        for fence in fences { metadata.append("holdfast-fence", fence) }
         if let revision = request.minRevision { metadata.append("holdfast-min-revision", "\(revision)") }
         for field in request.fields { metadata.append(field.name, field.value) }
         return metadata

@@ -44,6 +44,8 @@ struct RequestIDAllocator {
         switch state {
         case .unsupported: return .unsupported
         case .open(var numbers):
+            // Without this, its numbers would be copied.
+            state = .opening
             let next = numbers.next()
             state = .open(numbers)
             guard let next else { break }
@@ -117,6 +119,7 @@ struct RequestIDAllocator {
     /// A write of an earlier client ID changes nothing: the present one uses the same numbers again.
     private mutating func change(of id: ID, _ body: (inout RequestSequence) -> Void) {
         guard case .open(var numbers) = state, numbers.client == id.client else { return }
+        state = .opening
         body(&numbers)
         state = .open(numbers)
     }

@@ -7,6 +7,8 @@ package final class RequestIDWorkload: Workload {
         /// Orders for which `outcome` has said "not applied".
         var abandoned: Set<Int> = []
         var oldToken: FencingToken?
+        /// A token of the lock from before a later one.
+        var staleToken: FencingToken?
         /// Additions to the counter that were acknowledged, and those that may have been applied.
         var (added, tried) = (0, 0)
     }
@@ -22,7 +24,7 @@ package final class RequestIDWorkload: Workload {
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {
             let order = Int(host.now / .seconds(1)) + worker.draw(below: 3)
-            switch worker.draw(below: 10) {
+            switch worker.draw(below: 12) {
             case 0..<3: try await pay(order, worker, isFenced: false)
             case 3..<5:
                 guard let token = state.value.oldToken else { return }
@@ -30,6 +32,7 @@ package final class RequestIDWorkload: Workload {
             case 5..<7: try await payWithLock(order, worker)
             case 7: try await ask(about: order - 2, worker.client)
             case 8 where worker.draw(below: 3) == 0: try await book(order, worker.client)
+            case 10, 11: try await callTogether(order, worker)
             default: try await count(worker.client)
             }
         }
@@ -41,8 +44,30 @@ package final class RequestIDWorkload: Workload {
                 try await pay(order, worker, isFenced: true)
                 return lock.token
             }
-            state.change { $0.oldToken = token ?? $0.oldToken }
+            state.change { state in
+                guard let token else { return }
+                if let old = state.oldToken, old.number < token.number { state.staleToken = old }
+                state.oldToken = token
+            }
         }
+    }
+
+    /// The client sends these calls as one batch.
+    private func callTogether(_ order: Int, _ worker: Worker) async throws {
+        try await together([
+            { [self] in try await pay(order, worker, isFenced: false) },
+            { [self] in try await pay(order + 1, worker, isFenced: false) },
+            { [self] in try await count(worker.client) },
+            { [self] in try await writeWithStaleToken(worker.client) },
+        ])
+    }
+
+    private func writeWithStaleToken(_ client: HoldfastClient) async throws {
+        guard let token = state.value.staleToken else { return }
+        do {
+            _ = try await withFencingTokens([token]) { try await client.put("stale", "") }
+            host.violate(.fencing, "a write with the stale token \(token) was applied")
+        } catch let error as HoldfastError where error.code == .staleToken {}
     }
 
     private func pay(_ order: Int, _ worker: Worker, isFenced: Bool) async throws {

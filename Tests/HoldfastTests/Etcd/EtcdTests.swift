@@ -19,6 +19,10 @@ struct EtcdTests {
         }
     }
 
+    @Test func `calls that are made together are sent alone`() async throws {
+        try await EtcdServer.run(BatchTests.checkOwnResults)
+    }
+
     @Test func `one at a time holds a lock, each with a higher token`() async throws {
         try await EtcdServer.run { client in
             let inside = Tally()
