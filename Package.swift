@@ -90,7 +90,7 @@ let cores: [Target] = [
     module("EtcdCoreAPI", ["Protobuf"]),
     // Its `Protos` is a link for scripts that know the former place of `holdfast.proto`.
     module("EtcdAPI", ["EtcdCoreAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
-    module("HoldfastAPI", ["EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
+    module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
     module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
     module("JSON", ["Bytes"]),
     module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
@@ -161,6 +161,7 @@ let shells: [Target] = [
         [
             "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
             "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "Supervision",
+            "Determinism",
         ]
     )
     .optimisedForSize,

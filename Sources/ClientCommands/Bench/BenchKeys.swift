@@ -1,3 +1,4 @@
+internal import Determinism
 internal import Holdfast
 
 /// The keys and the value that a benchmark writes. They have a unique prefix, so that they can be deleted afterwards.
@@ -18,7 +19,8 @@ struct BenchKeys: Sendable {
         (count, length) = (plan.keys, plan.keySize)
     }
 
-    func any() -> Key { self[.random(in: 0..<count)] }
+    /// The system's generator would cost a system call for each key.
+    func any(_ random: inout SplitMix64) -> Key { self[random.draw(below: count)] }
 
     /// A key that only this worker uses.
     func own(_ worker: Int) -> Key { self[worker] }
@@ -28,9 +30,13 @@ struct BenchKeys: Sendable {
 
     /// A key padded with zeros to the requested length. It is never truncated, so it is longer if the length is too small.
     subscript(number: Int) -> Key {
-        let digits = Array("\(number)".utf8)
-        let missing = length - prefix.bytes.count - digits.count
-        return Key(prefix.bytes + [UInt8](repeating: UInt8(ascii: "0"), count: max(0, missing)) + digits)
+        let digits = String(number).utf8
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(max(length, prefix.bytes.count + digits.count))
+        bytes += prefix.bytes
+        bytes += repeatElement(UInt8(ascii: "0"), count: max(0, length - bytes.count - digits.count))
+        bytes += digits
+        return Key(bytes)
     }
 
     /// Creates all keys, in batches.

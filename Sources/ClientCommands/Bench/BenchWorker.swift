@@ -1,3 +1,4 @@
+internal import Determinism
 internal import Holdfast
 
 /// Executes one operation after the other and measures the latencies.
@@ -20,12 +21,13 @@ struct BenchWorker: Sendable {
     }
 
     private func workInScope() async throws -> BenchCounts {
+        var random = SplitMix64(seed: .random(in: .min ... .max))
         switch plan.workload {
-        case .put: return await measure { try await client.put(keys.any(), keys.value) }
-        case .range: return await measure { _ = try await client.get(keys.any()) }
+        case .put: return await measure { try await client.put(keys.any(&random), keys.value) }
+        case .range: return await measure { _ = try await client.get(keys.any(&random)) }
         case .txn:
             return await measure {
-                let key = keys.any()
+                let key = keys.any(&random)
                 _ = try await client.transaction {
                     $0.when(.exists(key))
                     $0.then {
