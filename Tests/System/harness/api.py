@@ -80,6 +80,16 @@ class Endpoint:
         self.token = None
         self.token = self.call("auth/authenticate", name=user, password=password)["token"]
 
+    def enable_authentication(self, user: str, password: str) -> None:
+        """Adds root, and a user who may read and write all keys, and logs in as that user."""
+        self.call("auth/role/add", name=user)
+        self.call("auth/role/grant", name=user, perm={"permType": "READWRITE", **ALL_KEYS})
+        for name in ["root", user]:
+            self.call("auth/user/add", name=name, password=password)
+            self.call("auth/user/grant", user=name, role=name)
+        self.call("auth/enable")
+        self.log_in(user, password)
+
     def put(self, key: str | bytes, value: str | bytes = "value", lease: int | str = 0) -> int:
         """Returns the revision."""
         return int(self.call("kv/put", key=encode(key), value=encode(value), lease=lease)["header"]["revision"])

@@ -13,7 +13,7 @@ import shutil
 
 from callgrind import Profile, module
 from harness import ROOT, Lab, Server, run, skip
-from rounds import Rounds, field
+from rounds import BatchRounds, Rounds, field
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BUDGET = f"{HERE}/budget.json"
@@ -37,6 +37,7 @@ COUNTED = {
 VALUE = field(2, bytes(64))
 # Connections, requests on each, rounds.
 MANY, SINGLE = (64, 4, 16), (1, 1, 256)
+BATCHES = "/holdfast.v1.Batches/Send"
 LOADS = {
     "put": ("KV/Put", MANY, lambda key: field(1, key) + VALUE),
     # If the key's version is greater than 0, put it, else read it.
@@ -46,6 +47,9 @@ LOADS = {
     # A message of an unoptimised module, with a known and an unknown field that are repeated.
     "2,000 fields": ("Cluster/MemberList", (4, 4, 4), lambda key: b"\x08\x00\x70\x00" * 1000),
     "single put": ("KV/Put", SINGLE, lambda key: field(1, key) + VALUE),
+    # Those with a user come last, because authentication stays on.
+    "put with a user": ("KV/Put", MANY, lambda key: field(1, key) + VALUE),
+    "deployed put": (BATCHES, (2, 128, 16), lambda key: field(1, key) + VALUE),
 }
 
 
@@ -56,7 +60,8 @@ def stage(symbol):
 def count(cluster, members, name):
     """The number of requests, and a profile of each member while it serves them."""
     method, (connections, streams, measured), request = LOADS[name]
-    rounds = Rounds(members["leader"], f"/etcdserverpb.{method}", request, connections, streams)
+    kind, path = (BatchRounds, method) if method == BATCHES else (Rounds, f"/etcdserverpb.{method}")
+    rounds = kind(members["leader"], path, request, connections, streams)
     rounds.run(4)
     for member in members.values():
         run("callgrind_control", "--zero", str(member.process.pid))
@@ -94,7 +99,7 @@ def measure(lab):
     callgrind = ["env", f"LD_PRELOAD={os.getcwd()}/clock.so", "BUDGET_CLOCK=clock",
                  "valgrind", "--tool=callgrind", "--quiet", "--demangle=no", "--fair-sched=yes"]
     # No election while a member is slow.
-    timing = ["--heartbeat-interval", "300", "--election-timeout", "3000"]
+    timing = ["--heartbeat-interval", "300", "--election-timeout", "3000", "--bcrypt-cost", "4"]
     cluster = lab.cluster(name="budget", server=Server(str(PROFILES / "holdfast"), wrapper=tuple(callgrind)), flags=timing).start()
     for member in cluster.members:
         member.put("ready")
@@ -104,6 +109,8 @@ def measure(lab):
     members = {"leader": leader, "follower": cluster[cluster.members.index(leader) - 1]}
     found = {}
     for name in LOADS:
+        if name == "put with a user":
+            leader.enable_authentication("writer", "secret")
         requests, profiles = count(cluster, members, name)
         for role in ["leader"] if name in ("range", "2,000 fields") else members:
             sums = report(f"{name}, {role}", profiles[role], requests)

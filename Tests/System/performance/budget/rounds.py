@@ -13,10 +13,11 @@ def field(number, value):
 
 
 class Connection:
-    def __init__(self, endpoint, path):
+    def __init__(self, endpoint, path, token=None):
         self.wire, self.stream = Wire(endpoint, timeout=DEADLINE_SECONDS), -1
         # The fields of etcd's Go client. As there, the first request adds them to HPACK's table, and the others name its rows.
         fields = [(":path", path), (":authority", "localhost"), ("content-type", "application/grpc"), ("user-agent", "grpc-go/1.59.0"), ("te", "trailers")]
+        fields += [("token", token)] if token else []
         self.block = b"\x83\x86" + b"".join(b"\x40" + text(name) + text(value) for name, value in fields)
         self.later_block = b"\x83\x86" + bytes(0x80 | 61 + row for row in range(len(fields), 0, -1))
         self.wire.send(frame(WINDOW, 0, 0, (1 << 30).to_bytes(4, "big")))
@@ -40,7 +41,7 @@ class Connection:
                 break
         if ended < count:
             raise Failure("the member closed a connection, or does not respond")
-        if messages != count:
+        if messages < count:
             raise Failure("a call failed")
 
 
@@ -48,12 +49,16 @@ class Rounds:
     def __init__(self, member, path, request, connections, streams):
         """`request` makes a message from a key."""
         self.member = member
-        self.connections = [Connection(member.endpoint, path) for _ in range(connections)]
+        self.connections = [Connection(member.endpoint, path, member.token) for _ in range(connections)]
         self.messages = [[request(b"budget/%09d" % (number * streams + stream)) for stream in range(streams)] for number in range(connections)]
+
+    def prepare(self):
+        """Makes the messages of the next round, if they differ."""
 
     def run(self, count):
         """Returns the number of requests."""
         for _ in range(count):
+            self.prepare()
             self.member.process.send_signal(signal.SIGSTOP)
             for connection, messages in zip(self.connections, self.messages):
                 connection.send(messages)
@@ -61,3 +66,28 @@ class Rounds:
             for connection, messages in zip(self.connections, self.messages):
                 connection.receive(len(messages))
         return count * sum(map(len, self.messages))
+
+
+class BatchRounds(Rounds):
+    """As the Swift client sends puts: each connection has a client ID, and one batch with a request ID for each put."""
+
+    def __init__(self, member, path, request, connections, streams):
+        super().__init__(member, path, request, connections, streams)
+        self.puts, self.sent = self.messages, 0
+        self.clients = [member.call("/holdfast/v1/operations/open")["client"] for _ in range(connections)]
+
+    def prepare(self):
+        def call(client, number, put):
+            request_id = f"c/{client}/{number}" + (f"/{self.sent}" if self.sent else "")
+            return field(1, b"\x08\x02" + field(2, put) + field(3, request_id.encode()))
+
+        self.messages = [[b"".join(call(client, self.sent + place, put) for place, put in enumerate(puts, 1))]
+                         for client, puts in zip(self.clients, self.puts)]
+        self.sent += len(self.puts[0])
+
+    def run(self, count):
+        before = self.member.revision()
+        requests = super().run(count) * len(self.puts[0])
+        if self.member.revision() != before + requests:
+            raise Failure("a call of a batch failed")
+        return requests

@@ -3,10 +3,13 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"sync"
 	"sync/atomic"
 
@@ -66,6 +69,13 @@ func dial(address, token string) (*connection, error) {
 	socket, err := dialer.Dial("tcp", address)
 	if err != nil {
 		return nil, err
+	}
+	if *caFile != "" {
+		roots := x509.NewCertPool()
+		certificate, err := os.ReadFile(*caFile)
+		must(err)
+		roots.AppendCertsFromPEM(certificate)
+		socket = tls.Client(socket, &tls.Config{RootCAs: roots, ServerName: "localhost", NextProtos: []string{"h2"}})
 	}
 	c := &connection{socket: socket, output: bufio.NewWriterSize(socket, buffer), next: 1, calls: map[uint32]*call{}, authority: address, token: token}
 	c.framer = http2.NewFramer(c.output, bufio.NewReaderSize(c, buffer*4))

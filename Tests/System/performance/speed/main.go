@@ -41,6 +41,7 @@ var (
 	total       = flag.Int("total", 10000, "")
 	stalled     = flag.Bool("stalled", false, "one watcher more, of the key that is put, whose client does not read")
 	login       = flag.String("login", "", "NAME:PASSWORD, for --method login and for servers that ask who calls")
+	caFile      = flag.String("cacert", "", "connect with TLS, and trust this CA")
 	kept        = flag.Int("kept", 10000, "messages that the topic keeps, for --method publish")
 	members     = flag.Int("members", 100, "")
 	rounds      = flag.Int("rounds", 5, "members that join a group in balance")
@@ -271,10 +272,12 @@ func keepAlive() {
 	fmt.Printf("keep-alives/s %.0f\n", float64(atomic.LoadInt64(&answers))/time.Since(began).Seconds())
 }
 
-func calls() {
-	const authenticate = "/etcdserverpb.Auth/Authenticate"
+const authenticate = "/etcdserverpb.Auth/Authenticate"
+
+// logIn gets the token for later connections, if --login is given.
+func logIn() (credentials []byte) {
 	name, password, _ := strings.Cut(*login, ":")
-	credentials := join(text(1, []byte(name)), text(2, []byte(password)))
+	credentials = join(text(1, []byte(name)), text(2, []byte(password)))
 	if *login != "" && *method != "login" {
 		answer, _, _ := connect().unary(authenticate, credentials)
 		each(answer, func(field int, _ uint64, bytes []byte) {
@@ -283,6 +286,11 @@ func calls() {
 			}
 		})
 	}
+	return credentials
+}
+
+func calls() {
+	credentials := logIn()
 	path, request := "/etcdserverpb.KV/Put", put("other", make([]byte, valueBytes))
 	// A name that no call before has used.
 	start, made := time.Now(), int64(0)

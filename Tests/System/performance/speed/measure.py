@@ -11,18 +11,27 @@ import subprocess
 from harness import Server, run
 from harness.programs import etcd_3_5, holdfast
 
+LOGIN = "writer:secret"
+
 
 class Bench:
     def __init__(self, lab, load_program, options):
         self.lab, self.load_program, self.options, self.rounds = lab, load_program, options, options.rounds or 5
 
     @contextlib.contextmanager
-    def cluster(self, name="holdfast", size=3, flags=()):
-        """A new cluster, whose data is deleted afterwards."""
+    def cluster(self, name="holdfast", size=3, flags=(), authority=None):
+        """A new cluster, whose data is deleted afterwards. With a certificate authority it has TLS everywhere, and a user."""
         server = Server(self.options.peer) if name == "peer" else etcd_3_5() if name == "etcd" else holdfast()
         quiet = ["--log-level", "error"] if server.is_etcd else []
-        cluster = self.lab.cluster(size, name=name, server=server, flags=[*quiet, "--quota-backend-bytes", 8 << 30, *flags]).start()
+        security = {}
+        if authority:
+            own, security = authority.issue(name), {"tls": authority.client_context(), "peer_scheme": "https"}
+            flags = [*flags, "--cert-file", own.file, "--key-file", own.key, "--peer-cert-file", own.file, "--peer-key-file", own.key,
+                     "--peer-trusted-ca-file", authority.file, "--peer-client-cert-auth"]
+        cluster = self.lab.cluster(size, name=name, server=server, flags=[*quiet, "--quota-backend-bytes", 8 << 30, *flags], **security).start()
         try:
+            if authority:
+                cluster.leader().enable_authentication(*LOGIN.split(":"))
             yield cluster
         finally:
             cluster.kill()
@@ -37,10 +46,22 @@ class Bench:
         return json.loads(run(*self.command(*arguments, **options)))
 
     def load(self, cluster, method, *arguments, **options):
-        """Loads the leader. Adds the processor time for a call in µs: of all members, and by role and thread."""
+        """Loads the leader."""
+        return self.with_processor_time(cluster, lambda leader: self.run(leader, method, *arguments, **options))
+
+    def load_with_library(self, cluster, *flags):
+        """Loads the cluster with `holdfast bench put`."""
+        def load(_):
+            result = json.loads(run(self.lab.holdfast, "bench", "put", "--json", "--endpoints", cluster.endpoints, *flags))
+            return {"count": result["operations"], "rate": result["per_second"], "p50": result["latency_ms"]["p50"], "refused": result["failed"]}
+
+        return self.with_processor_time(cluster, load)
+
+    def with_processor_time(self, cluster, load):
+        """Adds the processor time for a call in µs to the result of a load: of all members, and by role and thread."""
         leader = cluster.leader()
         before = [thread_times(member) for member in cluster.members]
-        result = self.run(leader, method, *arguments, **options)
+        result = load(leader)
         if result["refused"]:
             raise SystemExit(f"calls were refused: {result['refused']}")
         used = {member: thread_times(member) - times for member, times in zip(cluster.members, before)}

@@ -17,12 +17,15 @@ from pathlib import Path
 
 import curves
 import kubernetes_calls
+import large
 import loads
 from harness import Lab, run
+from harness.certificates import Authority
 from harness.programs import go_program
-from measure import Bench, heading, resident_mebibytes, row
+from measure import LOGIN, Bench, heading, resident_mebibytes, row
 
 HERE = Path(__file__).resolve().parent
+SECONDS = 5
 
 # Name, method, connections, calls at a time on each.
 WORK = [("put", "put", 64, 4), ("put, one at a time", "put", 1, 1), ("linearizable range", "range", 64, 4),
@@ -33,24 +36,38 @@ def median(results, name):
     return statistics.median(result[name] for result in results)
 
 
-def table(bench):
-    """Throughput and processor time of both sides, in turn."""
+def compare(bench, loads, authority=None):
+    """Throughput and processor time of both sides, in turn. `loads` has a function of the cluster for each name."""
     with contextlib.ExitStack() as stack:
-        sides = {name: stack.enter_context(bench.cluster(name)) for name in ["holdfast", "etcd"]}
-        if bench.options.peer:
-            sides["peer"] = stack.enter_context(bench.cluster("peer"))
-        for cluster in sides.values():
-            bench.load(cluster, "fill", 1, 1, total=10)
-        heading("Work", "Side", "Calls/s", "p50, ms", "µs of processor time", "Holdfast's rate ÷ this", "This time ÷ Holdfast's")
-        for work, method, connections, streams in WORK:
+        sides = {name: stack.enter_context(bench.cluster(name, authority=authority)) for name in ["holdfast", "etcd"] + ["peer"] * bool(bench.options.peer)}
+        if not authority:
+            for cluster in sides.values():
+                bench.load(cluster, "fill", 1, 1, total=10)
+        heading("Work", "Side", "Calls/s", "p50, ms", "µs of processor time", "Of it the leader's main thread", "Holdfast's rate ÷ this", "This time ÷ Holdfast's")
+        for work, load in loads.items():
             results = {name: [] for name in sides}
             for _ in range(bench.rounds):
                 for name, cluster in sides.items():
-                    results[name].append(bench.load(cluster, method, connections, streams, seconds=1, keys=1000))
+                    results[name].append(load(cluster))
             ours = results["holdfast"]
             for name, own in results.items():
-                row(work, name, median(own, "rate"), median(own, "p50"), median(own, "cpu"),
+                row(work, name, median(own, "rate"), median(own, "p50"), median(own, "cpu"), median([result["leader"] for result in own], "loop"),
                     median(ours, "rate") / median(own, "rate"), median(own, "cpu") / median(ours, "cpu"))
+
+
+def table(bench):
+    """Without TLS and users."""
+    compare(bench, {work: lambda cluster, load=load: bench.load(cluster, *load, seconds=SECONDS, keys=1000) for work, *load in WORK})
+
+
+def deployed(bench):
+    """With TLS for clients and between members, and with a user."""
+    authority = Authority(bench.lab.folder, "ca")
+    library = ["--clients", 256, "--keys", 100_000, "--time", f"{SECONDS}s", "--cacert", authority.file, "--user", LOGIN]
+    compare(bench, {
+        "put by the Swift client": lambda cluster: bench.load_with_library(cluster, *library),
+        "put by an etcd client": lambda cluster: bench.load(cluster, "put", seconds=SECONDS, keys=100_000, cacert=authority.file, login=LOGIN),
+    }, authority)
 
 
 def threads(bench):
@@ -155,7 +172,8 @@ def nodes(bench):
 
 def main():
     shared = {part.__name__: part for part in loads.ALL}
-    parts = {part.__name__: [part] for part in [table, threads, client, single, restart, nodes]}
+    parts = {part.__name__: [part] for part in [deployed, table, threads, client, single, restart, nodes]}
+    parts["large"] = [large.measure]
     parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
     parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program)]
     parser = argparse.ArgumentParser(description=__doc__)
@@ -165,6 +183,7 @@ def main():
     parser.add_argument("--only", choices=["ours", "theirs"], help="in loads.py: measure one side alone")
     parser.add_argument("--peer", type=os.path.abspath, help="another `holdfast`: instead of etcd in loads.py, beside it in `table`")
     parser.add_argument("--nodes", action="append", default=[], metavar="SIDE:N", help="a size for `nodes`, such as holdfast:50000 or etcd:9000; can be repeated")
+    parser.add_argument("--shrink", type=int, default=1, metavar="N", help="in `large`: divide the sizes by N")
     options = parser.parse_intermixed_args()
     if unknown := [name for name in options.parts if name not in shared | parts]:
         parser.error(f"no part {unknown[0]}; use {', '.join(shared | parts)}")

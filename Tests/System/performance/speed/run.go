@@ -85,6 +85,7 @@ func run() {
 	var lags []time.Duration
 	refusals := map[string]int{}
 	var all sync.WaitGroup
+	logIn()
 	links := make([]*connection, *connections)
 	for i := range links {
 		links[i] = connect()
