@@ -51,7 +51,7 @@ def compare(bench, loads, authority=None):
                     results[name].append(load(cluster))
             ours = results["holdfast"]
             for name, own in results.items():
-                row(work, name, median(own, "rate"), median(own, "p50"), median(own, "cpu"), median([result["leader"] for result in own], "loop"),
+                row(work, name, median(own, "rate"), median(own, "p50"), median(own, "cpu"), median([collections.Counter(result["leader"]) for result in own], "loop"),
                     median(ours, "rate") / median(own, "rate"), median(own, "cpu") / median(ours, "cpu"))
 
 
