@@ -34,7 +34,8 @@ extension MemberServer {
             // For Kubernetes, whose services and drains need ready pods also while the cluster is a mirror.
             case .readable
             where host.node?.state.isMigrating == true && !request.queryValues("exclude").contains("migration"):
-                facts.linearizableRead = .failed(reason: "no clients are served until a migration has finished, or a mirror takes over")
+                facts.linearizableRead = .failed(
+                    reason: "no clients are served until a migration has finished, or a mirror takes over")
             case .readable: facts.linearizableRead = .succeeded
             case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)
             case .applied, .configuration, .leader:
