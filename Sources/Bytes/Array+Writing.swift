@@ -27,6 +27,14 @@ extension [UInt8] {
         append(contentsOf: bytes)
     }
 
+    /// Makes it a copy of the bytes. That needs no allocation if it has the capacity and is not shared.
+    public mutating func replace(with bytes: UnsafeRawBufferPointer) {
+        guard bytes.count <= capacity else { return self = [UInt8](bytes) }
+        if count == bytes.count { return withUnsafeMutableBytes { $0.copyMemory(from: bytes) } }
+        removeAll(keepingCapacity: true)
+        append(contentsOf: bytes)
+    }
+
     /// Overwrites the integer at `offset`, for lengths and checksums that are known only after the data is written.
     @inlinable
     public mutating func overwriteBigEndian<Integer: FixedWidthInteger>(_ integer: Integer, at offset: Int) {

@@ -32,17 +32,16 @@ public struct ByteCursor {
 
     @usableFromInline
     mutating func readLongVarint() -> UInt64? {
-        var value: UInt64 = 0
-        var position = 0
-        while position < unread.count, position < 10 {
-            let byte = unread[position]
-            if position == 9, byte > 1 { return nil }
-            value |= UInt64(byte & 0x7F) &<< UInt64(7 &* position)
-            position += 1
-            if byte < 0x80 {
-                unread = UnsafeRawBufferPointer(rebasing: unread[position...])
-                return value
-            }
+        let (bytes, end) = (unread, min(unread.count, 10))
+        var (value, position) = (UInt64(0), 0)
+        while position < end {
+            let byte = bytes[position]
+            value |= UInt64(byte & 0x7F) &<< UInt64(truncatingIfNeeded: 7 &* position)
+            position &+= 1
+            guard byte < 0x80 else { continue }
+            if position == 10, byte > 1 { return nil }
+            unread = UnsafeRawBufferPointer(rebasing: bytes[position...])
+            return value
         }
         return nil
     }
@@ -59,6 +58,13 @@ public struct ByteCursor {
     @inlinable
     public mutating func readBytes(_ count: Int) -> [UInt8]? {
         readSlice(count).map { [UInt8]($0) }
+    }
+
+    /// Reads a varint count, and that many bytes without copying them.
+    @inlinable @inline(__always)
+    public mutating func readLengthPrefixedSlice() -> UnsafeRawBufferPointer? {
+        guard let length = readVarint() else { return nil }
+        return readSlice(Int(clamping: length))
     }
 
     /// Reads a varint count, checks it against `bytesMax`, then reads that many bytes.

@@ -34,20 +34,32 @@ public struct ByteWriter {
 
     @inlinable @inline(__always)
     public mutating func writeVarint(_ integer: UInt64) {
-        var rest = integer
-        while rest >= 0x80 {
-            write(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
-        }
-        write(UInt8(truncatingIfNeeded: rest))
+        guard integer >= 0x80 else { return write(UInt8(truncatingIfNeeded: integer)) }
+        writeLongVarint(integer)
     }
+
+    @usableFromInline
+    mutating func writeLongVarint(_ integer: UInt64) {
+        let buffer = buffer
+        var (rest, position) = (integer, advance(by: Self.size(ofVarint: integer)))
+        while rest >= 0x80 {
+            buffer[position] = UInt8(truncatingIfNeeded: rest) | 0x80
+            (rest, position) = (rest &>> 7, position &+ 1)
+        }
+        buffer[position] = UInt8(truncatingIfNeeded: rest)
+    }
+
+    /// From one to ten bytes.
+    @inlinable @inline(__always)
+    public static func size(ofVarint value: UInt64) -> Int { (70 &- (value | 1).leadingZeroBitCount) / 7 }
 
     @inlinable @inline(__always)
     public mutating func write(_ bytes: [UInt8]) { bytes.withUnsafeBytes { write($0) } }
 
     @inlinable @inline(__always)
     public mutating func write(_ bytes: UnsafeRawBufferPointer) {
-        UnsafeMutableRawBufferPointer(rebasing: buffer[advance(by: bytes.count)...]).copyMemory(from: bytes)
+        guard let source = bytes.baseAddress, let start = buffer.baseAddress else { return }
+        (start + advance(by: bytes.count)).copyMemory(from: source, byteCount: bytes.count)
     }
 
     /// Writes the count as a varint, then the bytes.

@@ -35,8 +35,11 @@ public struct IntegerMap<Value> {
     @inlinable @inline(__always)
     public mutating func change(_ key: UInt64, default initial: @autoclosure () -> Value, _ body: (inout Value) -> Void)
     {
-        if isEmpty || places[place(of: key)] == nil { set(initial(), for: key) }
-        let place = place(of: key)
+        var place = isEmpty ? 0 : place(of: key)
+        if isEmpty || places[place] == nil {
+            set(initial(), for: key)
+            place = self.place(of: key)
+        }
         guard var value = places[place].take() else { unreachable("the key was added") }
         body(&value)
         places[place] = consume value

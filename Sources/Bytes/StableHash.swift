@@ -34,16 +34,21 @@ public struct StableHash: Hashable, Sendable {
             value = Self.fold(value ^ low, high ^ 0xE703_7ED1_A0B4_28DB)
             at += 16
         }
-        var tail: (UInt64, UInt64) = (0, 0)
-        var shift: UInt64 = 0
-        while at < bytes.count {
-            let byte = UInt64(bytes[at])
-            if shift < 64 { tail.0 |= byte << shift } else { tail.1 |= byte << (shift - 64) }
-            shift += 8
-            at += 1
-        }
-        value = Self.fold(value ^ tail.0, tail.1 ^ 0x8EBC_6AF0_9C88_C6E3)
+        let left = bytes.count &- at
+        let (low, high) = (Self.word(bytes, at, min(left, 8)), Self.word(bytes, at &+ 8, left &- 8))
+        value = Self.fold(value ^ low, high ^ 0x8EBC_6AF0_9C88_C6E3)
         add(UInt64(bytes.count))
+    }
+
+    /// Up to eight bytes as a little-endian number.
+    @inline(__always)
+    private static func word(_ bytes: UnsafeRawBufferPointer, _ start: Int, _ count: Int) -> UInt64 {
+        guard count > 0 else { return 0 }
+        let end = start &+ count
+        if end >= 8 {
+            return bytes.loadUnaligned(fromByteOffset: end &- 8, as: UInt64.self).littleEndian &>> (64 &- 8 &* count)
+        }
+        return bytes[start..<end].reversed().reduce(0) { $0 &<< 8 | UInt64($1) }
     }
 
     private static func fold(_ a: UInt64, _ b: UInt64) -> UInt64 {

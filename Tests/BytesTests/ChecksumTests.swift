@@ -59,6 +59,23 @@ import Testing
         #expect(hash.value == StableHashTests.golden)
     }
 
+    @Test("the stable hash pads the end of any length with zeros", arguments: 0...50)
+    func padding(length: Int) {
+        let bytes = (0..<length).map { UInt8(255 - $0) }
+        let padded = bytes + [UInt8](repeating: 0, count: 16 - length % 16)
+        var value = StableHash().value
+        for start in stride(from: 0, to: padded.count, by: 16) {
+            func word(_ at: Int) -> UInt64 { padded[at..<(at + 8)].reversed().reduce(0) { $0 << 8 | UInt64($1) } }
+            let constant: UInt64 = start + 16 < padded.count ? 0xE703_7ED1_A0B4_28DB : 0x8EBC_6AF0_9C88_C6E3
+            let (high, low) = (value ^ word(start)).multipliedFullWidth(by: word(start + 8) ^ constant)
+            value = high ^ low ^ value ^ word(start)
+        }
+        var (hash, expected) = (StableHash(), StableHash(continuing: value))
+        hash.add(bytes)
+        expected.add(UInt64(length))
+        #expect(hash == expected)
+    }
+
     @Test("the stable hash depends on where one string ends and the next begins")
     func boundaries() {
         func hash(_ parts: [[UInt8]]) -> UInt64 {

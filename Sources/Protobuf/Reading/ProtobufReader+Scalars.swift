@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Scalar fields. If a field occurs several times, the last one wins.
 extension ProtobufReader {
     /// The field as a varint, or nil when it has another wire type and was skipped.
@@ -70,6 +72,11 @@ extension ProtobufReader {
     @inlinable
     public mutating func read(into value: inout [UInt8]) throws(ProtobufError) {
         if let bytes = try readBytes() { value = bytes }
+    }
+
+    /// The same without an allocation, if the array has the capacity.
+    public mutating func read(reusing value: inout [UInt8]) throws(ProtobufError) {
+        if let bytes = try readSlice() { value.replace(with: bytes) }
     }
 
     @inlinable

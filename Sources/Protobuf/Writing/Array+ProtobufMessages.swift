@@ -54,7 +54,5 @@ extension [UInt8] {
 
     /// The encoded size of a varint, from one to ten bytes.
     @inlinable
-    public static func varintSize(_ value: UInt64) -> Int {
-        (70 - (value | 1).leadingZeroBitCount) / 7
-    }
+    public static func varintSize(_ value: UInt64) -> Int { ByteWriter.size(ofVarint: value) }
 }
