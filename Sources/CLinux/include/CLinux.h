@@ -14,6 +14,9 @@
 // instruction where the processor has it, a table otherwise; both give the same value.
 uint32_t clinux_crc32c(uint32_t seed, const void *bytes, size_t length);
 
+// Adds `count` blocks of 64 bytes to the eight words of a SHA-256 (FIPS 180-4, section 6.2.2).
+void clinux_sha256_blocks(uint32_t *state, const void *blocks, size_t count);
+
 // Writes the bytes to standard error with one write(2) and aborts the process.
 _Noreturn void clinux_abort(const char *message, size_t length);
 
