@@ -81,6 +81,9 @@ import Testing
             return member.events
         }
         #expect(send(100, 200) == [.snapshotChunkStored(incoming, nextOffset: 0)])
+        // Another leader began with other bytes. None of them stays.
+        member.input(.receiveSnapshotChunk(incoming, offset: 0, bytes: [UInt8](repeating: 9, count: 250), done: false))
+        member.settle()
         #expect(send(0, 120) == [.snapshotChunkStored(incoming, nextOffset: 120)])
         #expect(send(0, 120) == [.snapshotChunkStored(incoming, nextOffset: 120)])
         #expect(send(200, 300, done: true) == [.snapshotChunkStored(incoming, nextOffset: 120)])

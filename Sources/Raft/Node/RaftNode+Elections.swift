@@ -40,6 +40,8 @@ extension RaftNode {
         if newTerm > term {
             term = newTerm
             vote = nil
+            // Two members' snapshots of one index may have different bytes, so no leader continues another's transfer.
+            incomingSnapshot = nil
         }
         #if Mutations
             if newTerm == term, role != .follower, vote != nil, hasMutation(.forgetsVoteOnStepDown) { vote = nil }
@@ -98,6 +100,7 @@ extension RaftNode {
         if leader != nil { becomeFollower(in: term, leader: nil, &effects) }
         term = term.next
         vote = id
+        incomingSnapshot = nil
         state = .candidate(Tally())
         resetElectionTimer()
         let request = Message.Body.requestVote(

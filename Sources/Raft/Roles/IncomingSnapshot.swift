@@ -4,7 +4,7 @@ struct IncomingSnapshot: Hashable, Sendable {
     /// All bytes before this offset are stored.
     var offset: UInt64 = 0
 
-    /// Snapshot bytes are determined by the state at (index, term), so the transfer can continue with another leader's copy.
+    /// One leader's snapshots of an index have the same bytes.
     func isOf(_ other: SnapshotMetadata) -> Bool {
         metadata.index == other.index && metadata.term == other.term
     }

@@ -43,7 +43,8 @@ extension DurableLog {
             effects.events.append(.snapshotNotInstalled(metadata, stored: newest))
             return
         }
-        if incomingWriter?.metadata != metadata {
+        // A restarted transfer may come from another leader, with different bytes.
+        if incomingWriter?.metadata != metadata || (offset == 0 && incomingWriter?.isFinished == false) {
             guard offset == 0 else {
                 effects.events.append(.snapshotChunkStored(metadata, nextOffset: 0))
                 return

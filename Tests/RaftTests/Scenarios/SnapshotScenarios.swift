@@ -38,8 +38,8 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
-    @Test("figure 5.3: an interrupted transfer resumes at the follower's offset")
-    func resume() {
+    /// The follower has stored the first chunk, and the second is lost.
+    private func interrupted() -> Cluster {
         var cluster = behind()
         cluster.start(MemberID(3))
         for _ in 0..<40 where !cluster.network.contains(where: { Self.chunkOffset($0) == 16 }) {
@@ -52,8 +52,29 @@ import Testing
                 cluster.deliver(position)
             }
         }
-        // The second chunk is lost. It is sent again after an election timeout; the first one is not.
         cluster.network.removeAll { Self.chunkOffset($0) == 16 }
+        return cluster
+    }
+
+    @Test("a transfer does not continue in another term, whose leader may have other bytes")
+    func anotherLeader() {
+        var cluster = interrupted()
+        #expect(cluster.node(MemberID(3))?.incomingSnapshot?.offset == 16)
+        cluster.crash(MemberID(1))
+        for _ in 0..<(10 * cluster.options.electionTicks) where cluster.node(MemberID(3))?.term == Term(1) {
+            for id in cluster.members.dropFirst() { cluster.step(id, .tick) }
+            for id in cluster.members.dropFirst() { cluster.flush(id) }
+            while !cluster.network.isEmpty, cluster.node(MemberID(3))?.term == Term(1) { cluster.deliver(0) }
+        }
+        #expect(cluster.node(MemberID(3))?.term == Term(2) && cluster.node(MemberID(3))?.incomingSnapshot == nil)
+        cluster.run(ticks: 4 * cluster.options.electionTicks)
+        #expect(cluster.commands(3) == ["d"] && cluster.safetyHistory.violations == [])
+    }
+
+    @Test("figure 5.3: an interrupted transfer resumes at the follower's offset")
+    func resume() {
+        // The second chunk is sent again after an election timeout; the first one is not.
+        var cluster = interrupted()
         cluster.story = []
         cluster.run(ticks: 2 * cluster.options.electionTicks)
         #expect(cluster.machine(MemberID(3)).executed == LogIndex(5))
