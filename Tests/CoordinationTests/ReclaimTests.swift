@@ -41,7 +41,7 @@ import Testing
         for (time, user) in zip(UInt64(1)..., [bob, ann, ann, ann, ann]) {
             _ = try table.open(for: user, at: time * second, evicts: true).get()
         }
-        table.touch(2, of: ann, acknowledged: 0, at: 9 * second, isExact: true)
+        _ = table.touch(2, of: ann, with: 1, acknowledged: 0, at: 9 * second, isExact: true)
         #expect(throws: RegistryError.self) { try table.open(for: bob, at: 10 * second, evicts: false).get() }
         _ = try table.open(for: bob, at: 10 * second, evicts: true).get()
         #expect((1...6).filter { table.clients[$0] == nil } == [3])

@@ -20,14 +20,32 @@ import Testing
         for _ in 0..<30_000 { put("hot", bytes: 0, to: &store) }
         compact(&store, to: Revision(5_000))
         for _ in 0..<10_000 { put("hot", bytes: 0, to: &store) }
-        let newest = try #require(store.view.users.current(Array("hot".utf8)))
+        let newest = try #require(store.view.record(of: Array("hot".utf8))).layout
         for revision in stride(from: 5_000, through: store.revision.number, by: 31) {
             var steps = 0
             let (found, _) = store.view.users.versions.search(from: newest) { header in
                 steps += 1
                 return header.modified > revision
             }
-            try #require(found?.modified == revision && steps < 200, "revision \(revision): \(steps) steps")
+            try #require(found?.header.modified == revision && steps < 200, "revision \(revision): \(steps) steps")
+        }
+    }
+
+    @Test("the previous value is right when a write closes and packs its chunk", arguments: [4, 1_000], [false, true])
+    func previousValue(keyBytes: Int, deletes: Bool) throws {
+        let key = [UInt8](repeating: 7, count: keyBytes)
+        for earlier in 1...70 {
+            var store = VersionedStore()
+            for number in 1...earlier {
+                _ = store.apply(.put(PutOperation(key: key, value: [UInt8(number), 1, 2])), leaseExists: { _ in true })
+            }
+            compact(&store, to: store.revision)
+            let operation: Operation =
+                deletes
+                ? .deleteRange(DeleteRangeOperation(KeyRange(key: key))) : .put(PutOperation(key: key, value: []))
+            let progress = store.apply(.transaction(Transaction(success: [operation])), leaseExists: { _ in true })
+            guard case .done(let outcome) = progress else { throw StoreError.keyNotFound }
+            #expect(outcome.changes.map(\.previous?.value) == [[UInt8(earlier), 1, 2]])
         }
     }
 

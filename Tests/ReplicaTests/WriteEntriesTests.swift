@@ -36,7 +36,7 @@ import Testing
         let put = Command.put(PutOperation(key: [1], value: [UInt8](repeating: 2, count: 90))).encode()
         let commands = [put, put, put, put, Command.stamp.encode(), put, put]
         let first = ProposalHeader(origin: MemberID(1), incarnationID: 2, sequence: 10)
-        let entries = WriteEntries.make(commands, from: first, bytesMax: 360)
+        let entries = WriteEntries.make(commands.map { $0[...] }, from: first, bytesMax: 360)
         #expect(entries.map { ProposalHeader(frontOf: $0.payload)?.sequence } == [10, 13, 14, 15])
         #expect(entries.allSatisfy { $0.payload.count <= 360 })
         #expect(

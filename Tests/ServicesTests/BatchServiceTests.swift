@@ -108,7 +108,7 @@ import Testing
 
     @Test func `batches count with their conditions, and cancelled ones end over several turns`() throws {
         var waiting = try call(.kvRange, RangeRequest(key: [9], serializable: true))
-        (waiting.minRevision, waiting.requestID) = (1 << 40, String(repeating: "x", count: 1_000))
+        (waiting.minRevision, waiting.fences) = (1 << 40, [String(repeating: "x", count: 1_000)])
         let batches = try (0..<4).map { _ in try begin(Array(repeating: waiting, count: BatchRequest.callsMax)) }
         member.settle()
         #expect(member.host.revisionWaits.count == 1_024 && member.connection.watcherBytes > 1_024_000)

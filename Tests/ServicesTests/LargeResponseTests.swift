@@ -41,7 +41,9 @@ import Testing
                 }
             for result in results {
                 let (bytes, size) = encoded(try #require(ResponseParts(result, header)))
-                #expect(bytes == WriteResponse.encoded(result, header) && bytes.count <= size)
+                var whole: [UInt8] = []
+                #expect(WriteResponse.encode(result, header, to: &whole))
+                #expect(bytes == whole && bytes.count <= size)
                 compared += 1
             }
         }

@@ -56,9 +56,10 @@ final class RecordingConnection: CallConnection {
     func deadline(of call: CallID) -> Instant? { nil }
     func requiresLeader(_ call: CallID) -> Bool { false }
     func token(of call: CallID) -> [UInt8]? { calls[call]?.token }
-    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) {
-        (calls[call]?.requestID, calls[call]?.fences ?? [])
+    func requestID(of call: CallID) -> RequestIDField {
+        calls[call]?.requestID?.withUnsafeBytes { RequestIDField($0) } ?? .absent
     }
+    func fences(of call: CallID) -> [[UInt8]] { calls[call]?.fences ?? [] }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {

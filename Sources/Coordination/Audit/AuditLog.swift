@@ -15,7 +15,7 @@ public struct AuditLog: Sendable {
     private var index = PrefixIndex()
     private var enabled: [Int] = []
     /// Who sent the entry that is being applied. It is not part of the state.
-    var author = WriteRecord.Author()
+    private var author = WriteRecord.Author()
 
     /// The records that were deleted before their age since this value was created. It is not part of the state.
     public private(set) var droppedCount = 0
@@ -29,6 +29,13 @@ public struct AuditLog: Sendable {
 
     /// Whether writes to this key are recorded.
     public func covers(_ key: [UInt8]) -> Bool { index.longest(of: key) != nil }
+
+    /// Call this before a command is executed.
+    mutating func attribute(to envelope: borrowing CommandEnvelope) {
+        (author.user, author.origin) = (envelope.user.utf8, envelope.origin)
+        guard let id = envelope.conditions.operation else { return author.requestID = [] }
+        id.describe(in: &author.requestID)
+    }
 
     /// The change is itself recorded. Disabling a range keeps its limits.
     mutating func configure(_ settings: AuditSettings, at time: UInt64, revision: Revision, sparesRecords: Bool)
@@ -68,7 +75,7 @@ public struct AuditLog: Sendable {
         let record = WriteRecord(
             time: time, number: last, key: settings.prefix, action: settings.isEnabled ? .configure : .disable,
             revision: revision, author: author)
-        ranges[position].append(record.encoded, hasValues: false)
+        ranges[position].append(record)
     }
 
     private mutating func makeIndex() {
@@ -76,35 +83,37 @@ public struct AuditLog: Sendable {
         index = PrefixIndex(enabled.map { ranges[$0].settings.prefix })
     }
 
-    /// Records each change in the enabled range with the longest prefix of its key.
+    /// Records a change in the enabled range with the longest prefix of its key.
     ///
-    /// - Parameter deletion: the action of deleted keys.
-    mutating func note(_ changes: [Change], deletion: WriteRecord.Action, at time: UInt64, sparesRecords: Bool) {
-        for change in changes {
-            guard let found = index.longest(of: change.current.key) else { continue }
-            let (position, key, isPut) = (enabled[found], change.current.key, change.kind == .put)
-            last += 1
-            var record = WriteRecord(
-                time: time, number: last,
-                key: key.count > WriteRecord.keyBytesMax ? Array(key[..<WriteRecord.keyBytesMax]) : key,
-                action: isPut ? (change.previous == nil ? .create : .update) : deletion,
-                revision: change.current.modified,
-                lease: isPut ? change.current.lease : change.previous?.lease ?? .none,
-                valueBytes: UInt64(change.current.value.count), author: author)
-            if ranges[position].settings.keepsValues {
-                if isPut, change.current.value.count <= WriteRecord.valueBytesMax {
-                    record.value = change.current.value
-                }
-                if let old = change.previous?.value, old.count <= WriteRecord.valueBytesMax { record.previous = old }
+    /// - Parameters:
+    ///   - deletion: the action if the key was deleted.
+    ///   - whole: returns the change with its values, for a range that keeps them.
+    mutating func note(
+        _ change: ChangeSummary, of key: [UInt8], deletion: WriteRecord.Action, at time: UInt64, sparesRecords: Bool,
+        whole: () -> Change?
+    ) {
+        guard let found = index.longest(of: key) else { return }
+        let position = enabled[found]
+        last += 1
+        var record = WriteRecord(
+            time: time, number: last,
+            key: key.count > WriteRecord.keyBytesMax ? Array(key[..<WriteRecord.keyBytesMax]) : key,
+            action: change.current == nil ? deletion : change.previous == nil ? .create : .update,
+            revision: change.revision, lease: (change.current ?? change.previous)?.lease ?? .none,
+            valueBytes: UInt64(change.current?.valueCount ?? 0), author: author)
+        if ranges[position].settings.keepsValues, let whole = whole() {
+            if whole.kind == .put, whole.current.value.count <= WriteRecord.valueBytesMax {
+                record.value = whole.current.value
             }
-            ranges[position].append(record.encoded, hasValues: record.value != nil || record.previous != nil)
-            droppedCount += ranges[position].trim(at: time, sparesRecords: sparesRecords)
+            if let old = whole.previous?.value, old.count <= WriteRecord.valueBytesMax { record.previous = old }
         }
+        ranges[position].append(record)
+        droppedCount += ranges[position].trim(at: time, sparesRecords: sparesRecords)
     }
 
     /// Deletes the records that are too old, and the disabled ranges that have none left. Call this for every entry.
     mutating func expire(at time: UInt64) {
-        guard ranges.contains(where: { $0.isExpired(at: time) }) else { return }
+        guard ranges.indices.contains(where: { ranges[$0].isExpired(at: time) }) else { return }
         for position in ranges.indices { ranges[position].expire(at: time) }
         guard ranges.contains(where: { $0.count == 0 && !$0.settings.isEnabled }) else { return }
         ranges.removeAll { $0.count == 0 && !$0.settings.isEnabled }
@@ -134,7 +143,7 @@ public struct AuditLog: Sendable {
         let related = ranges(of: name, isExact: isExact)
         var left = related.map { $0.count(before: before) }
         func head(_ range: Int) -> (time: UInt64, number: UInt64) {
-            left[range] > 0 ? WriteRecord.head(of: related[range][left[range] - 1]) : (0, 0)
+            left[range] > 0 ? related[range].records.head(at: left[range] - 1) : (0, 0)
         }
         var (heads, found, examined, bytes) = (related.indices.map(head), [WriteRecord](), 0, 0)
         while let range = heads.indices.max(by: { heads[$0].number < heads[$1].number }), left[range] > 0,
@@ -144,7 +153,7 @@ public struct AuditLog: Sendable {
                 return (found, heads[range].number + 1)
             }
             left[range] -= 1
-            let encoded = related[range][left[range]]
+            let encoded = related[range].records[left[range]]
             let key = WriteRecord.key(of: encoded)
             if isExact ? key == name : key.starts(with: name), let record = WriteRecord(decoding: encoded) {
                 found.append(record)
@@ -173,7 +182,7 @@ public struct AuditLog: Sendable {
         guard cursor.range < ranges.count else { return nil }
         var bytes = [UInt8(cursor.range)]
         while cursor.record < ranges[cursor.range].count, bytes.count < 1 << 20 {
-            bytes.appendLengthPrefixed(ranges[cursor.range][cursor.record])
+            bytes.appendLengthPrefixed(ranges[cursor.range].records[cursor.record])
             cursor.record += 1
         }
         return bytes
@@ -211,11 +220,11 @@ public struct AuditLog: Sendable {
         guard position < ranges.count else { throw CommandReader.Malformed() }
         repeat {
             let (encoded, count) = (try reader.bytes(), ranges[position].count)
-            let before = count > 0 ? WriteRecord.head(of: ranges[position][count - 1]).number : 0
+            let before = count > 0 ? ranges[position].records.head(at: count - 1).number : 0
             guard let record = WriteRecord(decoding: encoded), record.number > before, record.number <= last else {
                 throw CommandReader.Malformed()
             }
-            ranges[position].append(encoded)
+            ranges[position].append(record)
         } while !reader.cursor.isAtEnd
     }
 }

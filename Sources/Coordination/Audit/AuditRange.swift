@@ -2,15 +2,10 @@
 public struct AuditRange: Sendable {
     /// The memory that a record needs beside its bytes.
     static let recordOverheadBytes = 48
-    /// A copy of the state shares the chunks, and a change copies only one of them.
-    private static let chunkCount = 1_024
 
     public internal(set) var settings: AuditSettings
-    public private(set) var count = 0
     public private(set) var bytes = 0
-    /// Encoded ``WriteRecord``s, oldest first. All chunks but the last are full, and the first `dropped` records are deleted.
-    private var chunks: [[[UInt8]]] = []
-    private var dropped = 0
+    private(set) var records = AuditRecords()
     /// The time of the oldest record.
     private var oldest = UInt64.max
     /// So many of the oldest records are known to have no values.
@@ -22,18 +17,12 @@ public struct AuditRange: Sendable {
 
     init(_ settings: AuditSettings) { self.settings = settings }
 
-    subscript(position: Int) -> [UInt8] {
-        chunks[(position + dropped) / Self.chunkCount][(position + dropped) % Self.chunkCount]
-    }
+    public var count: Int { records.count }
 
-    /// - Parameter hasValues: false if it is known to have none.
-    mutating func append(_ record: [UInt8], hasValues: Bool = true) {
-        if !hasValues, withoutValues == count { withoutValues += 1 }
-        if (count + dropped).isMultiple(of: Self.chunkCount) { chunks.append([]) }
-        chunks[chunks.count - 1].append(record)
-        if count == 0 { oldest = WriteRecord.head(of: record).time }
-        count += 1
-        bytes += record.count + Self.recordOverheadBytes
+    mutating func append(_ record: WriteRecord) {
+        if record.value == nil, record.previous == nil, withoutValues == count { withoutValues += 1 }
+        if count == 0 { oldest = record.time }
+        bytes += records.append(record) + Self.recordOverheadBytes
     }
 
     /// Deletes the records that are too old, and the oldest ones while all are too large. The newest may exceed the size alone.
@@ -58,7 +47,7 @@ public struct AuditRange: Sendable {
 
     mutating func removeAll() {
         guard count > 0 else { return }
-        let newest = WriteRecord.head(of: self[count - 1]).time
+        let newest = records.head(at: count - 1).time
         self = AuditRange(settings)
         noteLoss(through: newest, isStored: true)
     }
@@ -74,24 +63,14 @@ public struct AuditRange: Sendable {
     }
 
     private mutating func removeNextValues() {
-        let (position, encoded) = (withoutValues + dropped, self[withoutValues])
+        bytes -= records.removeValues(at: withoutValues)
         withoutValues += 1
-        guard var record = WriteRecord(decoding: encoded), record.value != nil || record.previous != nil else { return }
-        (record.value, record.previous) = (nil, nil)
-        let shorter = record.encoded
-        bytes -= encoded.count - shorter.count
-        chunks[position / Self.chunkCount][position % Self.chunkCount] = shorter
     }
 
     private mutating func removeOldest() {
-        bytes -= self[0].count + Self.recordOverheadBytes
-        chunks[0][dropped] = []
-        (count, dropped, withoutValues) = (count - 1, dropped + 1, max(withoutValues - 1, 0))
-        if dropped == Self.chunkCount {
-            chunks.removeFirst()
-            dropped = 0
-        }
-        oldest = count > 0 ? WriteRecord.head(of: self[0]).time : .max
+        bytes -= records.removeFirst() + Self.recordOverheadBytes
+        withoutValues = max(withoutValues - 1, 0)
+        oldest = count > 0 ? records.head(at: 0).time : .max
     }
 
     func isExpired(at time: UInt64) -> Bool { time > oldest && time - oldest > settings.milliseconds * 1_000_000 }
@@ -101,7 +80,7 @@ public struct AuditRange: Sendable {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2
-            if WriteRecord.head(of: self[middle]).number < number { low = middle + 1 } else { high = middle }
+            if records.head(at: middle).number < number { low = middle + 1 } else { high = middle }
         }
         return low
     }

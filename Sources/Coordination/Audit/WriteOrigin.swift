@@ -17,16 +17,26 @@ public struct WriteOrigin: Hashable, Sendable {
         self.certificate = Array(certificate.utf8.prefix(Self.textBytesMax))
     }
 
-    func encode(to bytes: inout [UInt8]) {
-        bytes.appendBigEndian(member)
-        bytes.appendVarint(unixMilliseconds)
-        bytes.appendLengthPrefixed(address)
-        bytes.appendLengthPrefixed(certificate)
+    var encodedBytesMax: Int { 22 + address.count + certificate.count }
+
+    func encode(to bytes: inout [UInt8]) { bytes.append(atMost: encodedBytesMax) { write(to: &$0) } }
+
+    func write(to writer: inout ByteWriter) {
+        writer.writeBigEndian(member)
+        writer.writeVarint(unixMilliseconds)
+        writer.writeLengthPrefixed(address)
+        writer.writeLengthPrefixed(certificate)
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        var fields = ReusedFields()
+        try self.init(&reader, reusing: &fields)
+    }
+
+    init(_ reader: inout CommandReader, reusing fields: inout ReusedFields) throws(CommandReader.Malformed) {
         (member, unixMilliseconds) = (try reader.bigEndian(UInt64.self), try reader.varint())
-        (address, certificate) = (try reader.bytes(), try reader.bytes())
+        address = try reader.bytes(cachedIn: &fields.address)
+        certificate = try reader.bytes(cachedIn: &fields.certificate)
         guard max(address.count, certificate.count) <= Self.textBytesMax else { throw CommandReader.Malformed() }
     }
 }

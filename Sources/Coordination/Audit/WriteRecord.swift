@@ -39,33 +39,38 @@ public struct WriteRecord: Hashable, Sendable {
     public var value: [UInt8]?
     public var previous: [UInt8]?
 
-    var encoded: [UInt8] {
-        var bytes: [UInt8] = []
-        let variable =
-            key.count + author.user.count + author.requestID.count + (value?.count ?? 0) + (previous?.count ?? 0)
-        bytes.reserveCapacity(64 + variable + (author.origin.map { $0.address.count + $0.certificate.count } ?? 0))
-        bytes.appendBigEndian(time)
-        bytes.appendBigEndian(number)
-        bytes.appendLengthPrefixed(key)
-        bytes.append(action.rawValue)
-        bytes.append((author.origin == nil ? 0 : 1) | (value == nil ? 0 : 2) | (previous == nil ? 0 : 4))
-        bytes.append(signed: revision.number)
-        bytes.appendBigEndian(lease.rawValue)
-        bytes.appendVarint(valueBytes)
-        bytes.appendLengthPrefixed(author.user)
-        bytes.appendLengthPrefixed(author.requestID)
-        author.origin?.encode(to: &bytes)
-        if let value { bytes.appendLengthPrefixed(value) }
-        if let previous { bytes.appendLengthPrefixed(previous) }
-        return bytes
+    /// Appends the encoding without its end, the values.
+    func encodeWithoutValues(to bytes: inout [UInt8]) {
+        let origin = author.origin?.encodedBytesMax ?? 0
+        bytes.append(atMost: 76 + key.count + author.user.count + author.requestID.count + origin) { writer in
+            writer.writeBigEndian(time)
+            writer.writeBigEndian(number)
+            writer.writeLengthPrefixed(key)
+            writer.write(action.rawValue)
+            writer.write((author.origin == nil ? 0 : 1) | (value == nil ? 0 : 2) | (previous == nil ? 0 : 4))
+            writer.writeVarint(UInt64(bitPattern: revision.number))
+            writer.writeBigEndian(lease.rawValue)
+            writer.writeVarint(valueBytes)
+            writer.writeLengthPrefixed(author.user)
+            writer.writeLengthPrefixed(author.requestID)
+            author.origin?.write(to: &writer)
+        }
     }
 
-    /// The time and the number of an encoded record.
-    static func head(of encoded: [UInt8]) -> (time: UInt64, number: UInt64) {
-        encoded.withUnsafeBytes { bytes in
-            var cursor = ByteCursor(bytes)
-            return (cursor.readBigEndian() ?? 0, cursor.readBigEndian() ?? 0)
+    /// The end of the encoding. Empty without values.
+    var encodedValues: [UInt8] {
+        guard value != nil || previous != nil else { return [] }
+        return [UInt8](atMost: 10 + (value?.count ?? 0) + (previous?.count ?? 0)) { writer in
+            if let value { writer.writeLengthPrefixed(value) }
+            if let previous { writer.writeLengthPrefixed(previous) }
         }
+    }
+
+    /// Changes the flags of an encoded record, so that it has no values.
+    static func removeValueFlags(_ encoded: UnsafeMutableRawBufferPointer) {
+        var cursor = ByteCursor(UnsafeRawBufferPointer(encoded))
+        guard cursor.readSlice(16) != nil, cursor.readLengthPrefixedSlice() != nil else { return }
+        encoded[encoded.count - cursor.count + 1] &= 1
     }
 
     static func key(of encoded: [UInt8]) -> [UInt8] {

@@ -5,18 +5,22 @@ extension Command {
     /// The payload of the log entry for this command.
     public func encode() -> [UInt8] {
         var bytes: [UInt8] = []
+        encode(to: &bytes)
+        return bytes
+    }
+
+    public func encode(to bytes: inout [UInt8]) {
         switch self {
         case .put(let put):
-            return [UInt8](atMost: 2 + put.encodedBytesMax) {
-                $0.write(CommandFormat.Kind.put.rawValue)
-                $0.write(CommandFormat.version(of: .put))
-                put.encode(to: &$0)
+            if put.value.count > PutOperation.copiedValueBytesMax {
+                bytes.reserveCapacity(bytes.count + put.encodedBytesMax)
             }
+            bytes.append(put, isCommand: true)
         case .deleteRange(let delete):
             bytes.begin(.deleteRange)
             bytes.append(delete)
         case .transaction(let transaction):
-            bytes.reserveCapacity(transaction.encodedBytesEstimate)
+            bytes.reserveCapacity(bytes.count + transaction.encodedBytesEstimate)
             bytes.begin(.transaction)
             bytes.append(transaction)
         case .compact(let compaction):
@@ -40,7 +44,7 @@ extension Command {
             bytes.begin(.revokeLease)
             bytes.appendBigEndian(lease.rawValue)
         case .renewLeases(let leases):
-            bytes.reserveCapacity(8 * leases.count + 12)
+            bytes.reserveCapacity(bytes.count + 8 * leases.count + 12)
             bytes.begin(.renewLeases)
             bytes.appendVarint(UInt64(leases.count))
             for lease in leases { bytes.appendBigEndian(lease.rawValue) }
@@ -94,36 +98,40 @@ extension Command {
         case .attributed(let origin, let command):
             bytes.begin(.attributed)
             origin.encode(to: &bytes)
-            bytes += command.encode()
+            command.encode(to: &bytes)
         case .operation(.open): bytes.begin(.openOperations)
         case .operation(.close(let client)):
             bytes.begin(.closeOperations)
             bytes.appendVarint(client)
         case .operation(.settle(let id)):
-            bytes.begin(.settleOperation)
-            Conditions(operation: id).encode(to: &bytes)
+            Conditions(operation: id).encode(to: &bytes, after: .settleOperation)
         case .registry(let command, let transaction):
             bytes.begin(command.kind)
             bytes.append(transaction == nil ? 0 : 1)
             command.encode(to: &bytes)
             if let transaction { bytes.append(transaction) }
         case .conditional(let conditions, let command):
-            bytes.begin(.conditional)
-            conditions.encode(to: &bytes)
-            bytes += command.encode()
+            conditions.encode(to: &bytes, after: .conditional)
+            command.encode(to: &bytes)
         case .auth(let command):
             bytes.begin(command.kind)
             command.encodeBody(to: &bytes)
         case .authorised(let principal, let command):
-            bytes.begin(.authorised)
-            bytes.append(principal)
-            bytes += command.encode()
+            bytes.append(authorising: principal)
+            command.encode(to: &bytes)
         }
-        return bytes
     }
 }
 
 extension [UInt8] {
+    mutating func append(authorising principal: Principal) {
+        append(atMost: 22 + principal.user.utf8.count) {
+            $0.begin(.authorised)
+            $0.writeLengthPrefixed(principal.user.utf8)
+            $0.writeVarint(principal.revision.number)
+        }
+    }
+
     mutating func begin(_ kind: CommandFormat.Kind) {
         append(kind.rawValue)
         append(CommandFormat.version(of: kind))
@@ -134,8 +142,24 @@ extension [UInt8] {
         appendLengthPrefixed(range.end)
     }
 
-    fileprivate mutating func append(_ put: PutOperation) {
-        append(atMost: put.encodedBytesMax) { put.encode(to: &$0) }
+    /// A short value is written in one step with the rest.
+    fileprivate mutating func append(_ put: PutOperation, isCommand: Bool = false) {
+        typealias Flags = CommandFormat.PutFlags
+        let isShort = put.value.count <= PutOperation.copiedValueBytesMax
+        append(atMost: put.encodedBytesMax - (isShort ? 0 : put.value.count)) { writer in
+            var flags: UInt8 = 0
+            if put.returnsPrevious { flags |= Flags.returnsPrevious }
+            if put.ignoresValue { flags |= Flags.ignoresValue }
+            if put.ignoresLease { flags |= Flags.ignoresLease }
+            if put.lease != .none { flags |= Flags.hasLease }
+            if isCommand { writer.begin(.put) }
+            writer.write(flags)
+            if put.lease != .none { writer.writeBigEndian(put.lease.rawValue) }
+            writer.writeLengthPrefixed(put.key)
+            writer.writeVarint(UInt64(put.value.count))
+            if isShort { writer.write(put.value) }
+        }
+        if !isShort { self += put.value }
     }
 
     fileprivate mutating func append(_ delete: DeleteRangeOperation) {
@@ -256,21 +280,7 @@ extension [UInt8] {
 }
 
 extension PutOperation {
-    fileprivate var encodedBytesMax: Int { 1 + 8 + 2 * 5 + key.count + value.count }
-
-    @inline(__always)
-    fileprivate func encode(to writer: inout ByteWriter) {
-        typealias Flags = CommandFormat.PutFlags
-        var flags: UInt8 = 0
-        if returnsPrevious { flags |= Flags.returnsPrevious }
-        if ignoresValue { flags |= Flags.ignoresValue }
-        if ignoresLease { flags |= Flags.ignoresLease }
-        if lease != .none { flags |= Flags.hasLease }
-        writer.write(flags)
-        if lease != .none { writer.writeBigEndian(lease.rawValue) }
-        writer.writeLengthPrefixed(key)
-        writer.writeLengthPrefixed(value)
-    }
+    fileprivate var encodedBytesMax: Int { 2 + 1 + 8 + 2 * 5 + key.count + value.count }
 }
 
 extension Transaction {

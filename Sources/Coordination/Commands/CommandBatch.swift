@@ -31,9 +31,12 @@ public enum CommandBatch {
 
 extension ByteWriter {
     /// Begins a ``CommandBatch``. Its commands follow, each with its length.
-    public mutating func beginBatch() {
-        write(CommandFormat.Kind.batch.rawValue)
-        write(CommandFormat.version(of: .batch))
+    public mutating func beginBatch() { begin(.batch) }
+
+    @inline(__always)
+    mutating func begin(_ kind: CommandFormat.Kind) {
+        write(kind.rawValue)
+        write(CommandFormat.version(of: kind))
     }
 }
 
@@ -78,5 +81,5 @@ public struct EntryCommands: Sequence, IteratorProtocol, Sendable {
 
 extension ByteCursor {
     /// Returns the length.
-    mutating func skipLengthPrefixed() -> Int? { readVarint().flatMap { readSlice(Int(clamping: $0))?.count } }
+    mutating func skipLengthPrefixed() -> Int? { readLengthPrefixedSlice()?.count }
 }

@@ -6,7 +6,8 @@ internal import Bytes
 public struct CommandEnvelope: Sendable {
     public var origin: WriteOrigin?
     public var principal: Principal?
-    public var conditions: Conditions?
+    /// Empty if there are none.
+    public var conditions = Conditions()
     public var command: Command
 
     public init(_ command: Command) { self.command = command }
@@ -16,92 +17,87 @@ public struct CommandEnvelope: Sendable {
 
     public var nested: Command {
         var whole = command
-        if let conditions { whole = .conditional(conditions, whole) }
+        if !conditions.isEmpty { whole = .conditional(conditions, whole) }
         if let principal { whole = .authorised(principal, whole) }
         if let origin { whole = .attributed(origin, whole) }
         return whole
     }
 
-    /// - Parameter encoded: the encoding of ``command``.
-    public func encode(around encoded: [UInt8]) -> [UInt8] {
-        guard origin != nil || principal != nil || conditions != nil else { return encoded }
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(encoded.count + (origin == nil ? 64 : 160))
+    /// Appends what precedes the encoding of ``command``.
+    public func encodeHead(to bytes: inout [UInt8]) {
         if let origin {
             bytes.begin(.attributed)
             origin.encode(to: &bytes)
         }
-        if let principal {
-            bytes.begin(.authorised)
-            bytes.append(principal)
-        }
-        if let conditions {
-            bytes.begin(.conditional)
-            conditions.encode(to: &bytes)
-        }
-        bytes += encoded
-        return bytes
+        if let principal { bytes.append(authorising: principal) }
+        if !conditions.isEmpty { conditions.encode(to: &bytes, after: .conditional) }
     }
 
-    /// - Parameter likelyUser: shared instead of copied if it is the user of the command.
-    init(decoding bytes: UnsafeRawBufferPointer, likelyUser: UserName? = nil) throws(CommandDecodingError) {
-        var reader = CommandReader(cursor: ByteCursor(bytes))
-        var kind = try reader.kind(after: nil)
-        if kind == .attributed {
-            guard let given = try? WriteOrigin(&reader) else { throw .malformed(kind: kind.rawValue) }
-            (origin, kind) = (given, try reader.kind(after: kind))
-        }
-        if kind == .authorised {
-            guard let given = reader.principal(likely: likelyUser), !reader.isAt(.authorised) else {
-                throw .malformed(kind: kind.rawValue)
-            }
-            (principal, kind) = (given, try reader.kind(after: kind))
-        }
-        if kind == .conditional {
-            guard let given = try? Conditions(&reader), !reader.isAt(.conditional), !reader.isAt(.authorised) else {
-                throw .malformed(kind: kind.rawValue)
-            }
-            (conditions, kind) = (given, try reader.kind(after: kind))
-        }
+    init(decoding bytes: UnsafeRawBufferPointer) throws(CommandDecodingError) {
+        self.init(.stamp)
+        var fields = ReusedFields()
+        if let error = decode(bytes, reusing: &fields) { throw error }
+    }
+
+    /// Fills a new envelope. It is not returned, because each move of it would copy all its fields.
+    mutating func decode(_ bytes: UnsafeRawBufferPointer, reusing fields: inout ReusedFields) -> CommandDecodingError? {
+        var (reader, kind) = (CommandReader(cursor: ByteCursor(bytes)), CommandFormat.Kind?.none)
         do throws(CommandReader.Malformed) {
-            command = try Command.body(of: kind, &reader)
+            if let error = reader.read(&kind) { return error }
+            if kind == .attributed {
+                origin = try WriteOrigin(&reader, reusing: &fields)
+                if let error = reader.read(&kind) { return error }
+            }
+            if kind == .authorised {
+                let user = UserName(utf8: try reader.bytes(cachedIn: &fields.user))
+                principal = Principal(user, at: AuthRevision(try reader.varint()))
+                guard !reader.isAt(.authorised) else { throw CommandReader.Malformed() }
+                if let error = reader.read(&kind) { return error }
+            }
+            if kind == .conditional {
+                try conditions.read(&reader)
+                guard !reader.isAt(.conditional), !reader.isAt(.authorised) else { throw CommandReader.Malformed() }
+                if let error = reader.read(&kind) { return error }
+            }
+            guard let kind else { return .empty }
+            if kind == .put {
+                command = .put(try reader.put(reusing: &fields))
+            } else {
+                command = try Command.body(of: kind, &reader)
+            }
+            guard reader.cursor.isAtEnd else { throw CommandReader.Malformed() }
+            return kind == .put ? nil : misplacedPart
         } catch {
-            throw .malformed(kind: kind.rawValue)
+            return .malformed(kind: kind?.rawValue ?? 0)
         }
-        guard reader.cursor.isAtEnd else { throw .malformed(kind: kind.rawValue) }
-        if conditions != nil, !command.mayHaveConditions {
-            throw .malformed(kind: CommandFormat.Kind.conditional.rawValue)
+    }
+
+    /// Only a client's command has conditions, a principal or an origin.
+    private var misplacedPart: CommandDecodingError? {
+        if !conditions.isEmpty, !command.mayHaveConditions {
+            return .malformed(kind: CommandFormat.Kind.conditional.rawValue)
         }
-        // Only a client's command has a principal or an origin.
-        if principal != nil || origin != nil, command.requirement == .membership {
-            throw .malformed(kind: (principal == nil ? CommandFormat.Kind.attributed : .authorised).rawValue)
-        }
+        guard principal != nil || origin != nil, command.requirement == .membership else { return nil }
+        return .malformed(kind: (principal == nil ? CommandFormat.Kind.attributed : .authorised).rawValue)
     }
 }
 
 extension CommandReader {
     /// Reads the kind and the version of a command.
     ///
-    /// - Parameter outer: the kind of the part before it.
-    fileprivate mutating func kind(after outer: CommandFormat.Kind?) throws(CommandDecodingError) -> CommandFormat.Kind
-    {
-        guard let number = try? byte() else { throw outer.map { .malformed(kind: $0.rawValue) } ?? .empty }
-        guard let version = try? byte() else { throw .malformed(kind: number) }
-        guard let kind = CommandFormat.Kind(rawValue: number), version == CommandFormat.version(of: kind) else {
-            throw .unknown(kind: number, version: version)
+    /// - Parameter kind: that of the part before it, which is replaced.
+    @inline(__always)
+    fileprivate mutating func read(_ kind: inout CommandFormat.Kind?) -> CommandDecodingError? {
+        guard let number: UInt8 = cursor.readBigEndian() else {
+            return kind.map { .malformed(kind: $0.rawValue) } ?? .empty
         }
-        return kind
+        guard let version: UInt8 = cursor.readBigEndian() else { return .malformed(kind: number) }
+        guard let next = CommandFormat.Kind(rawValue: number), version == CommandFormat.version(of: next) else {
+            return .unknown(kind: number, version: version)
+        }
+        kind = next
+        return nil
     }
 
     fileprivate func isAt(_ kind: CommandFormat.Kind) -> Bool { cursor.rest.first == kind.rawValue }
-
-    fileprivate mutating func principal(likely: UserName?) -> Principal? {
-        guard let length = cursor.readVarint(), let name = cursor.readSlice(Int(clamping: length)),
-            let revision = cursor.readVarint()
-        else { return nil }
-        if let likely, likely.utf8.withUnsafeBytes(name.isEqual) {
-            return Principal(likely, at: AuthRevision(revision))
-        }
-        return Principal(UserName(utf8: [UInt8](name)), at: AuthRevision(revision))
-    }
 }

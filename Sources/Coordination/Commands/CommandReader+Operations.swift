@@ -3,12 +3,19 @@ internal import MVCC
 
 extension CommandReader {
     mutating func put() throws(Malformed) -> PutOperation {
+        var fields = ReusedFields()
+        return try put(reusing: &fields)
+    }
+
+    @inline(__always)
+    mutating func put(reusing fields: inout ReusedFields) throws(Malformed) -> PutOperation {
         typealias Flags = CommandFormat.PutFlags
         let flags = try flags(Flags.all)
         let lease = flags & Flags.hasLease == 0 ? 0 : try bigEndian(Int64.self)
         return PutOperation(
-            key: try bytes(),
-            value: try bytes(),
+            // A lease keeps its keys.
+            key: lease == 0 ? try bytes(reusing: &fields.key) : try bytes(),
+            value: try bytes(reusing: &fields.value),
             lease: LeaseID(lease),
             returnsPrevious: flags & Flags.returnsPrevious != 0,
             ignoresValue: flags & Flags.ignoresValue != 0,

@@ -7,6 +7,7 @@ struct CommandReader {
 
     var cursor: ByteCursor
 
+    @inline(__always)
     mutating func byte() throws(Malformed) -> UInt8 {
         guard let byte = cursor.readBigEndian(UInt8.self) else { throw Malformed() }
         return byte

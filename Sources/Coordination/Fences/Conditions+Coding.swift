@@ -17,22 +17,27 @@ extension Conditions {
         case item = 6
     }
 
-    func encode(to bytes: inout [UInt8]) {
-        switch operation {
-        case nil: bytes.append(0)
-        case .issued(let client, let sequence):
-            bytes.append(1)
-            bytes.appendVarint(client)
-            bytes.appendVarint(sequence)
-            bytes.appendVarint(acknowledged)
-            bytes.appendBigEndian(digest)
-        case .named(let text, let expires):
-            bytes.append(2)
-            bytes.appendLengthPrefixed(text)
-            bytes.appendVarint(expires)
-            bytes.appendBigEndian(digest)
+    /// - Parameter kind: the command that they are a part of.
+    func encode(to bytes: inout [UInt8], after kind: CommandFormat.Kind) {
+        let textBytes = if case .named(let text, _) = operation { text.count } else { 0 }
+        bytes.append(atMost: 42 + textBytes) { writer in
+            writer.begin(kind)
+            switch operation {
+            case nil: writer.write(0)
+            case .issued(let client, let sequence):
+                writer.write(1)
+                writer.writeVarint(client)
+                writer.writeVarint(sequence)
+                writer.writeVarint(acknowledged)
+                writer.writeBigEndian(digest)
+            case .named(let text, let expires):
+                writer.write(2)
+                writer.writeLengthPrefixed(text)
+                writer.writeVarint(expires)
+                writer.writeBigEndian(digest)
+            }
+            writer.write(UInt8(fences.count))
         }
-        bytes.append(UInt8(fences.count))
         for fence in fences {
             switch fence.resource {
             case .queue(let name):
@@ -62,6 +67,11 @@ extension Conditions {
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         self.init()
+        try read(&reader)
+    }
+
+    /// Fills empty conditions.
+    mutating func read(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         switch try reader.byte() {
         case 0: break
         case 1:

@@ -127,11 +127,7 @@ public struct LeaseTable: Sendable {
     var scheduledCount: Int { wheel.count }
 
     /// Updates the keys of leases after a write.
-    mutating func note(_ changes: [Change]) {
-        // Without leases, no key is attached to one.
-        guard count > 0 else { return }
-        for index in changes.indices { attached.note(changes[index]) }
-    }
+    mutating func note(_ change: ChangeSummary, of key: [UInt8]) { attached.note(change, of: key) }
 
     mutating func attach(_ keys: LeasedKeys) { attached = keys }
 

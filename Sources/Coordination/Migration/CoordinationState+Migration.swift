@@ -6,9 +6,6 @@ internal import MVCC
 ///       ▲                │   ▲ │
 ///       └──── abort ─────┘   └─┘ claim, other steps
 extension CoordinationState {
-    /// Whether the cluster is the target of an unfinished migration, and serves no clients.
-    public var isMigrating: Bool { if case .copying = migration { true } else { false } }
-
     /// The error for commands of clients meanwhile.
     static let closedForMigration = RegistryError(.busy, "a migration into this cluster is not finished")
 

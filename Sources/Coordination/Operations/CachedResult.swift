@@ -95,7 +95,7 @@ extension ClientRequestRecord {
     /// - Parameter keyBytesKept: a result with deferred keys has more bytes of keys than this.
     init(_ outcome: Outcome, digest: UInt64, keyBytesKept: Int = FoundKeys.keyBytesKept) {
         if case .success(.put(let put)) = outcome.result, put.previous == nil {
-            self.init(digest: digest, revision: outcome.revision, result: .whole(CachedResult.plainPut))
+            self.init(digest: digest, ofPlainPutAt: outcome.revision)
             return
         }
         let read = (try? outcome.result.get())?.readSize ?? ReadSize()
@@ -108,6 +108,11 @@ extension ClientRequestRecord {
             let shortened = CachedResult.encode(outcome.result.map(\.withoutKeyValues))
             self.init(digest: digest, revision: outcome.revision, result: .shortened(shortened))
         }
+    }
+
+    /// The record of a put without a previous version in its result.
+    init(digest: UInt64, ofPlainPutAt revision: Revision) {
+        self.init(digest: digest, revision: revision, result: .whole(CachedResult.plainPut))
     }
 
     /// The stored outcome, without changes.

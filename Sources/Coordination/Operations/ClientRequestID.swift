@@ -28,4 +28,21 @@ extension ClientRequestID: CustomStringConvertible {
             "u/\(String(decoding: text, as: UTF8.self));expires=\(expires / 1_000_000)"
         }
     }
+
+    /// Replaces the bytes with those of ``description``.
+    func describe(in bytes: inout [UInt8]) {
+        guard case .issued(let client, let sequence) = self else { return bytes = Array(description.utf8) }
+        func write(_ number: UInt64, to writer: inout ByteWriter) {
+            if number >= 10 { write(number / 10, to: &writer) }
+            writer.write(UInt8(ascii: "0") + UInt8(number % 10))
+        }
+        let text = { (writer: inout ByteWriter) in
+            writer.write(UInt8(ascii: "c"))
+            writer.write(UInt8(ascii: "/"))
+            write(client, to: &writer)
+            writer.write(UInt8(ascii: "/"))
+            write(sequence, to: &writer)
+        }
+        ByteWriter.withBytes(atMost: 43, text) { bytes.replace(with: $0) }
+    }
 }

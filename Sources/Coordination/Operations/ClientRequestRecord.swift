@@ -27,10 +27,10 @@ struct ClientRequestRecord: Hashable, Sendable {
     }
 
     func add(to hash: inout StableHash) {
-        ByteWriter.withBytes(atMost: bytes, write) { hash.add($0) }
+        ByteWriter.withBytes(atMost: bytes, { write(to: &$0) }, { hash.add($0) })
     }
 
-    func encode(to bytes: inout [UInt8]) { bytes.append(atMost: self.bytes, write) }
+    func encode(to bytes: inout [UInt8]) { bytes.append(atMost: self.bytes) { write(to: &$0) } }
 
     private func write(to writer: inout ByteWriter) {
         writer.writeBigEndian(digest)

@@ -167,17 +167,22 @@ public struct ClientRequestTable: Sendable {
         return true
     }
 
-    /// Records that a client is active, and removes the results that it has acknowledged.
+    /// Records that a client is active, and removes the results that it has acknowledged. Returns whether it is certain that the request is new.
     ///
     /// - Parameter isExact: whether the time counts to the second, as evictions need it, or in steps of three hours.
-    mutating func touch(_ number: UInt64, of user: UserName, acknowledged: UInt64, at time: UInt64, isExact: Bool) {
+    mutating func touch(
+        _ number: UInt64, of user: UserName, with sequence: UInt64, acknowledged: UInt64, at time: UInt64, isExact: Bool
+    ) -> Bool {
         let (until, step) = (Self.idleUntil(time), isExact ? 1_000_000_000 : ClientRequestLimits.idleNanoseconds / 8)
-        let change = clients.change(number) { client -> (owner: UserName, freed: Int) in
-            guard client.user.mayBe(user) else { return (user, 0) }
+        var (freed, owner) = (0, user)
+        let isNew = clients.change(number) { client in
+            guard client.user.mayBe(user) else { return false }
             if until - min(client.idleUntil, until) >= step { client.idleUntil = until }
-            return (client.user, client.forget(through: acknowledged))
+            (freed, owner) = (client.forget(through: acknowledged), client.user)
+            return sequence > client.floor && client[sequence] == nil
         }
-        if let change, change.freed > 0 { count(clients: 0, bytes: -change.freed, of: change.owner) }
+        if freed > 0 { count(clients: 0, bytes: -freed, of: owner) }
+        return isNew ?? false
     }
 
     /// Removes some of the expired records.

@@ -15,50 +15,51 @@ struct PendingClientRequest: Sendable {
 
 /// Checks the conditions of clients' commands, and stores the results of those with a request ID.
 extension CoordinationState {
-    enum Settling {
-        /// The command is not executed, and this is its outcome.
-        case decided(Outcome)
-        /// The command is executed, and its result is stored if it has a request ID.
-        case open(PendingClientRequest?)
+    /// Checks the conditions of a command when its entry is applied. Returns its outcome if it is not executed.
+    /// Otherwise its request ID is ``underWay``.
+    mutating func settle(_ conditions: borrowing Conditions, by user: UserName, at time: UInt64) -> Outcome? {
+        operations.forget(dueBy: time)
+        guard let id = conditions.operation else { return rejection(of: conditions.fences, at: time).map(rejected) }
+        var isNew = false
+        if case .issued(let client, let sequence) = id {
+            isNew = operations.touch(
+                client, of: user, with: sequence, acknowledged: conditions.acknowledged, at: time, isExact: mayReclaim)
+        }
+        if !isNew, let outcome = earlierOutcome(of: id, by: user, digest: conditions.digest, at: time) {
+            return outcome
+        }
+        if let rejection = operations.storedTokenError(id) { return rejected(rejection).provisional }
+        if !conditions.fences.isEmpty, let rejection = rejection(of: conditions.fences, at: time) {
+            let outcome = rejected(rejection)
+            guard stores(outcome, under: id) else { return outcome.provisional }
+            operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
+            return outcome
+        }
+        underWay = PendingClientRequest(id: id, user: user, digest: conditions.digest)
+        return nil
     }
 
-    /// Checks the conditions of a command when its entry is applied.
-    mutating func settle(_ conditions: Conditions, by user: UserName, at place: Place) -> Settling {
-        let time = time(at: place)
-        operations.forget(dueBy: time)
-        guard let id = conditions.operation else {
-            return rejection(of: conditions.fences, at: time).map { .decided(rejected($0)) } ?? .open(nil)
-        }
-        if case .issued(let client, _) = id {
-            operations.touch(client, of: user, acknowledged: conditions.acknowledged, at: time, isExact: mayReclaim)
-        }
+    /// Nil if the request is new.
+    @inline(never)
+    private func earlierOutcome(of id: ClientRequestID, by user: UserName, digest: UInt64, at time: UInt64) -> Outcome?
+    {
         switch operations.recall(id, of: user, at: time) {
-        case .rejected(let rejection): return .decided(rejected(rejection).provisional)
+        case .rejected(let rejection): return rejected(rejection).provisional
         case .executed(let record) where record.result == .abandoned:
-            return .decided(
-                rejected(
-                    RegistryError(
-                        .operationAbandoned,
-                        "the operation was given up before it was executed, and will not be executed")))
-        case .executed(let record) where record.digest != conditions.digest:
-            return .decided(
-                rejected(
-                    RegistryError(
-                        .operationMismatch, "the operation's id was used before, with a request of other contents")))
+            return rejected(
+                RegistryError(
+                    .operationAbandoned, "the operation was given up before it was executed, and will not be executed"))
+        case .executed(let record) where record.digest != digest:
+            return rejected(
+                RegistryError(
+                    .operationMismatch, "the operation's id was used before, with a request of other contents"))
         case .executed(let record):
             #if Mutations
-                if hasMutation(.executesRetriesAgain) { break }
+                if hasMutation(.executesRetriesAgain) { return nil }
             #endif
-            return .decided(record.outcome)
-        case .unknown: break
+            return record.outcome
+        case .unknown: return nil
         }
-        if let rejection = operations.storedTokenError(id) { return .decided(rejected(rejection).provisional) }
-        let operation = PendingClientRequest(id: id, user: user, digest: conditions.digest)
-        guard let rejection = rejection(of: conditions.fences, at: time) else { return .open(operation) }
-        let outcome = rejected(rejection)
-        guard stores(outcome, under: id) else { return .decided(outcome.provisional) }
-        operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
-        return .decided(outcome)
     }
 
     /// Whether every later request with the ID gets this outcome. An ID of the application is sent again on purpose, also by another process.
@@ -76,13 +77,6 @@ extension CoordinationState {
             if hasMutation(.storesRejectionOfNamedRequest) { return true }
         #endif
         return false
-    }
-
-    mutating func remember(_ operation: PendingClientRequest, _ outcome: Outcome, _ hash: inout StableHash) {
-        let record = ClientRequestRecord(outcome, digest: operation.digest, keyBytesKept: keyBytesKept)
-        operation.id.add(to: &hash)
-        record.add(to: &hash)
-        operations.remember(operation.id, of: operation.user, record)
     }
 
     private func rejected(_ rejection: RegistryError) -> Outcome {

@@ -3,7 +3,7 @@
 #endif
 
 /// A client with an issued ID, and its latest requests.
-struct RequestingClient: Hashable, Sendable {
+struct RequestingClient: Sendable {
     struct Numbered: Hashable, Sendable {
         var sequence: UInt64
         var record: ClientRequestRecord
@@ -15,8 +15,14 @@ struct RequestingClient: Hashable, Sendable {
     var idleUntil: UInt64
     /// Results up to this sequence number are no longer stored.
     private(set) var floor: UInt64 = 0
-    /// In ascending order. A slice, so that removing the first ones moves nothing.
-    private(set) var operations: ArraySlice<Numbered> = []
+    /// In ascending order. The first `forgotten` ones are removed when they are half of all.
+    private var stored: [Numbered] = []
+    private var forgotten = 0
+
+    /// A client without results keeps the memory for so many.
+    private static let capacityKept = 4
+
+    var operations: ArraySlice<Numbered> { stored[forgotten...] }
 
     init(user: UserName, idleUntil: UInt64) {
         self.user = user
@@ -32,39 +38,44 @@ struct RequestingClient: Hashable, Sendable {
         self.user = user
         self.idleUntil = idleUntil
         self.floor = floor
-        self.operations = operations[...]
+        stored = operations
     }
 
     subscript(sequence: UInt64) -> ClientRequestRecord? {
         let place = place(of: sequence)
-        return place < operations.endIndex && operations[place].sequence == sequence ? operations[place].record : nil
+        return place < stored.count && stored[place].sequence == sequence ? stored[place].record : nil
     }
 
     /// Stores the result of a new request, and keeps at most `kept` results in total. Returns the bytes of the results that it removed.
     mutating func remember(_ sequence: UInt64, _ record: ClientRequestRecord, kept: Int) -> Int {
         let (new, place) = (Numbered(sequence: sequence, record: record), place(of: sequence))
-        if place == operations.endIndex { operations.append(new) } else { operations.insert(new, at: place) }
+        if place == stored.count { stored.append(new) } else { stored.insert(new, at: place) }
         #if Mutations
-            if operations.count == kept, hasMutation(.keepsOneResultTooFew) {
-                return forget(through: operations[operations.startIndex].sequence)
+            if stored.count - forgotten == kept, hasMutation(.keepsOneResultTooFew) {
+                return forget(through: stored[forgotten].sequence)
             }
         #endif
-        guard operations.count > kept else { return 0 }
-        return forget(through: operations[operations.startIndex].sequence)
+        return stored.count - forgotten > kept ? forget(through: stored[forgotten].sequence) : 0
     }
 
     /// Removes the results up to this sequence number. Returns the bytes that are free now.
     mutating func forget(through sequence: UInt64) -> Int {
         guard sequence > floor else { return 0 }
         floor = sequence
-        var (bytes, end) = (0, operations.startIndex)
-        while end < operations.endIndex, operations[end].sequence <= sequence {
-            bytes += operations[end].record.bytes
-            // The slice's buffer would keep the result.
-            operations[end].record.result = .abandoned
-            end += 1
+        var bytes = 0
+        while forgotten < stored.count, stored[forgotten].sequence <= sequence {
+            bytes += stored[forgotten].record.bytes
+            stored[forgotten].record.result = .abandoned
+            forgotten += 1
         }
-        if end == operations.endIndex { operations = [] } else { operations.removeFirst(end - operations.startIndex) }
+        guard 2 * forgotten >= stored.count, forgotten > 0 else { return bytes }
+        // Only what is stored counts as the client's memory.
+        if stored.capacity > max(Self.capacityKept, 8 * (stored.count - forgotten)) {
+            stored = Array(operations)
+        } else {
+            stored.removeFirst(forgotten)
+        }
+        forgotten = 0
         return bytes
     }
 
@@ -72,11 +83,11 @@ struct RequestingClient: Hashable, Sendable {
 
     /// The index of the sequence number, or the index at which it would be inserted. New ones are mostly the highest.
     private func place(of sequence: UInt64) -> Int {
-        if let last = operations.last, last.sequence < sequence { return operations.endIndex }
-        var (low, high) = (operations.startIndex, operations.endIndex)
+        if stored.isEmpty || stored[stored.count - 1].sequence < sequence { return stored.count }
+        var (low, high) = (forgotten, stored.count)
         while low < high {
             let middle = (low + high) / 2
-            if operations[middle].sequence < sequence { low = middle + 1 } else { high = middle }
+            if stored[middle].sequence < sequence { low = middle + 1 } else { high = middle }
         }
         return low
     }

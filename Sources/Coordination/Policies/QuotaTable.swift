@@ -9,6 +9,8 @@ public struct QuotaTable: Hashable, Sendable {
     public private(set) var quotas: [Quota] = []
     /// For each quota of a prefix, the bytes of its current keys and values. They follow from the store, so no snapshot has them.
     public private(set) var usedBytes: [Int] = []
+    /// The same for the number of its keys.
+    private var usedKeys: [Int] = []
     private var index = PrefixIndex()
     private var users: [[UInt8]: Int] = [:]
 
@@ -34,14 +36,18 @@ public struct QuotaTable: Hashable, Sendable {
         case (false, false): return RegistryError(.notFound, "\(quota) does not exist")
         case (true, false):
             quotas.remove(at: position)
-            if !quota.isOfUser { usedBytes.remove(at: position) }
+            guard !quota.isOfUser else { break }
+            usedBytes.remove(at: position)
+            usedKeys.remove(at: position)
         case (false, true):
             guard quotas.count < Self.countMax else {
                 return RegistryError(
                     .limit, "the cluster has its maximum number of quotas", current: Int64(Self.countMax))
             }
             quotas.insert(quota, at: position)
-            if !quota.isOfUser { usedBytes.insert(Self.bytes(below: quota.name, in: view), at: position) }
+            guard !quota.isOfUser else { break }
+            usedBytes.insert(Self.bytes(below: quota.name, in: view), at: position)
+            usedKeys.insert(view.count(.prefix(quota.name)), at: position)
         }
         makeIndexes()
         return nil
@@ -65,16 +71,23 @@ public struct QuotaTable: Hashable, Sendable {
     /// Call this after the store was replaced.
     mutating func recount(in view: StoreView) {
         usedBytes = quotas.filter { !$0.isOfUser }.map { Self.bytes(below: $0.name, in: view) }
+        usedKeys = quotas.filter { !$0.isOfUser }.map { view.count(.prefix($0.name)) }
     }
 
-    mutating func note(_ changes: [Change]) {
-        let index = index
-        for change in changes {
-            let key = change.current.key
-            let added = change.kind == .put ? key.count + change.current.value.count : 0
-            let growth = added - (change.previous.map { key.count + $0.value.count } ?? 0)
-            index.forEach(of: key) { usedBytes[$0] += growth }
+    mutating func note(_ change: ChangeSummary, of key: [UInt8]) {
+        let keys = (change.current == nil ? 0 : 1) - (change.previous == nil ? 0 : 1)
+        let bytes = keys * key.count + (change.current?.valueCount ?? 0) - (change.previous?.valueCount ?? 0)
+        index.forEach(of: key) { position in
+            usedKeys[position] += keys
+            usedBytes[position] += bytes
         }
+    }
+
+    /// Whether any quota limits the rate of this put.
+    public func limitsRate(of key: [UInt8], _ user: UserName?) -> Bool {
+        var isLimited = user.flatMap(position).map { quotas[$0].writesPerSecond > 0 } ?? false
+        index.forEach(of: key) { if quotas[$0].writesPerSecond > 0 { isLimited = true } }
+        return isLimited
     }
 
     // MARK: Enforcing
@@ -88,6 +101,7 @@ public struct QuotaTable: Hashable, Sendable {
     ///
     /// - Parameter letsQueuesDrain: whether the marks of a ``QueueKey`` pass, and deletions of single keys free room for their own branch.
     func rejection(of command: Command, in view: StoreView, letsQueuesDrain: Bool) -> RegistryError? {
+        if case .put(let put) = command, hasRoom(forNew: put) { return nil }
         let operations: [MVCC.Operation] =
             switch command {
             case .put(let put): [.put(put)]
@@ -97,7 +111,7 @@ public struct QuotaTable: Hashable, Sendable {
         var freed: Set<[UInt8]>? = letsQueuesDrain ? [] : nil
         for (position, growth) in growth(of: operations, in: view, &freed).sorted(by: { $0.key < $1.key }) {
             let quota = quotas[position]
-            if quota.keys > 0, growth.keys > 0, view.count(.prefix(quota.name)) + growth.keys > quota.keys {
+            if quota.keys > 0, growth.keys > 0, usedKeys[position] + growth.keys > quota.keys {
                 return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))
             }
             if quota.bytes > 0, growth.bytes > 0, usedBytes[position] + growth.bytes > quota.bytes {
@@ -106,6 +120,17 @@ public struct QuotaTable: Hashable, Sendable {
             }
         }
         return nil
+    }
+
+    /// Whether the put fits even if its key is new. That needs no look at the store.
+    private func hasRoom(forNew put: PutOperation) -> Bool {
+        var fits = true
+        index.forEach(of: put.key) { position in
+            let (keys, bytes) = (quotas[position].keys, quotas[position].bytes)
+            if keys > 0, usedKeys[position] >= keys { fits = false }
+            if bytes > 0, usedBytes[position] + put.key.count + put.value.count > bytes { fits = false }
+        }
+        return fits
     }
 
     /// - Parameter freed: the keys whose deletion has been counted; nil if none counts.

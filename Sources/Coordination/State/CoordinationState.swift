@@ -7,7 +7,7 @@ public import MVCC
 
 /// The replicated state machine: a function of the entries that were applied, in their order, and of nothing else.
 ///
-/// Two states with the same entries have equal results, an equal ``hash`` and equal snapshots, whatever their budgets and sweeps were.
+/// Two states with the same entries have equal results, an equal ``hash`` and equal snapshots by key, whatever their budgets and sweeps were.
 public struct CoordinationState: Sendable {
     /// The index of the last entry that was applied; 0 if there is none.
     public private(set) var appliedIndex: UInt64
@@ -20,27 +20,34 @@ public struct CoordinationState: Sendable {
     private var runningHash: UInt64
     /// The state after the last complete entry, while some commands of a batch are applied and others are not.
     private var beforeBatch: (hash: UInt64, revision: Revision)?
-    /// The user of the last command that had one. It is not part of the state.
-    private var lastUser: UserName?
+    // Both only save time, and are not part of the state.
+    private var reusedFields = ReusedFields()
+    var checkedPermissions = CheckedPermissions()
+    /// Whether the outcome of a put has its change. Members need none: watchers read the store.
+    public var reportsChangeOfPut = true
     /// Determines which kinds of entries may be logged: those that all members understood when this level was raised.
     public private(set) var featureLevel: UInt32
     public private(set) var members: MemberTable
     public private(set) var store: VersionedStore
     public internal(set) var leases: LeaseTable
     public internal(set) var alarms: AlarmTable
-    public internal(set) var auth = AuthStore()
+    public internal(set) var auth = AuthStore() { didSet { forgetPermissions() } }
     public internal(set) var operations = ClientRequestTable()
     /// The size of the history of the registries' keys.
     var registryHistory = RegistryHistory()
     /// The migration from etcd into this cluster; nil if there was none.
-    public internal(set) var migration: Migration?
+    public internal(set) var migration: Migration? {
+        didSet { isMigrating = if case .copying = migration { true } else { false } }
+    }
+    /// Whether the cluster is the target of an unfinished migration, and serves no clients.
+    public private(set) var isMigrating = false
     public internal(set) var history = ClusterHistory()
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
     /// The entry that is being applied in slices.
     private var unfinished: Place?
     /// The client's request that the current entry executes. Its result is stored when the entry is complete.
-    private(set) var underWay: PendingClientRequest?
+    var underWay: PendingClientRequest?
 
     struct Place: Sendable {
         var index: UInt64
@@ -128,58 +135,84 @@ public struct CoordinationState: Sendable {
         index: UInt64, term: UInt64, stamp: UInt64, payload: ArraySlice<UInt8>, isLast: Bool = true, budget: inout Int
     ) -> ApplyProgress {
         checkFollows(index: index, term: term)
-        let envelope: CommandEnvelope
-        do throws(CommandDecodingError) {
-            envelope = try payload.withUnsafeBytes { [lastUser] bytes in
-                Result { () throws(CommandDecodingError) in try CommandEnvelope(decoding: bytes, likelyUser: lastUser) }
-            }.get()
-        } catch {
+        var envelope = CommandEnvelope(.stamp)
+        if let error = payload.withUnsafeBytes({ envelope.decode($0, reusing: &reusedFields) }) {
             return .unknownCommand(error)
         }
-        if let principal = envelope.principal { lastUser = principal.user }
         if !isLast, beforeBatch == nil { beforeBatch = (runningHash, revision) }
         return admit(
-            envelope, at: Place(index: index, term: term, stamp: stamp, isLast: isLast), about: payload, &budget)
+            &envelope, at: Place(index: index, term: term, stamp: stamp, isLast: isLast), about: payload, &budget)
     }
 
-    /// Checks permissions, conditions, alarms and quotas, then executes the command.
+    /// Checks permissions, conditions, alarms and quotas, then executes the command. The envelope is `inout` only to prevent copies.
     @inline(__always)
     private mutating func admit(
-        _ envelope: borrowing CommandEnvelope, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
+        _ envelope: inout CommandEnvelope, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
-        let (command, user) = (envelope.command, envelope.user)
-        if auth.isEnabled, let rejection = auth.rejection(of: envelope, leases.attached) {
+        let user = envelope.user
+        if auth.isEnabled, let rejection = denial(of: &envelope) {
             return provisional(finish(.denied(rejection), at: place, about: payload))
         }
-        let isPolicy = if case .policy = command { true } else { false }
-        if audit.isRecording || isPolicy { audit.author = WriteRecord.Author(user: user.utf8, origin: envelope.origin) }
-        if isMigrating, command.isForbiddenDuringMigration {
+        if isMigrating, envelope.command.isForbiddenDuringMigration {
             return provisional(finish(.rejected(Self.closedForMigration), at: place, about: payload))
         }
-        if let conditions = envelope.conditions {
-            switch settle(conditions, by: user, at: place) {
-            case .decided(let outcome): return conclude(outcome, at: place, about: payload)
-            case .open(let operation): underWay = operation
-            }
-            if audit.isRecording, let id = conditions.operation { audit.author.requestID = Array(id.description.utf8) }
+        if !envelope.conditions.isEmpty, let outcome = settle(envelope.conditions, by: user, at: time(at: place)) {
+            return conclude(outcome, at: place, about: payload)
         }
-        if !alarms.raised.isEmpty, let rejection = alarms.prohibition(of: command),
+        if audit.isRecording { audit.attribute(to: envelope) }
+        if !alarms.raised.isEmpty || !quotas.isEmpty, let rejection = rejectionByLimits(of: envelope.command) {
+            return forget(finish(rejection, at: place, about: payload))
+        }
+        if case .put(let put) = envelope.command { return execute(put, at: place) }
+        if case .policy = envelope.command { audit.attribute(to: envelope) }
+        let progress = execute(envelope.command, by: user, at: place, about: payload, &budget)
+        return underWay == nil ? progress : remember(progress)
+    }
+
+    /// A mutating function that changes nothing, so that it gets no copy of the state.
+    private mutating func rejectionByLimits(of command: Command) -> Result<CommandResult, StoreError>? {
+        if let rejection = alarms.prohibition(of: command),
             rejection != .noSpace || !passesNoSpace(command, hasID: underWay != nil)
         {
-            return forget(finish(.failure(rejection), at: place, about: payload))
+            return .failure(rejection)
         }
-        if !quotas.isEmpty, let rejection = quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain) {
-            return forget(finish(.rejected(rejection), at: place, about: payload))
+        guard !quotas.isEmpty else { return nil }
+        return quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain).map { .success(.rejected($0)) }
+    }
+
+    /// Like ``write(_:by:at:_:)`` and ``remember(_:)``, but without a list of changes.
+    private mutating func execute(_ put: PutOperation, at place: Place) -> ApplyProgress {
+        let (change, hash): (ChangeSummary, UInt64)
+        do throws(StoreError) {
+            (change, hash) = try store.put(put) { [shards = leases.shards] in LeaseTable.exists($0, in: shards) }
+        } catch {
+            let outcome = WriteOutcome(result: .failure(error), revision: revision, changesHash: StableHash().value)
+            return remember(conclude(.done(outcome), at: place))
         }
-        let progress = execute(command, by: user, at: place, about: payload, &budget)
-        return underWay == nil ? progress : remember(progress)
+        leases.note(change, of: put.key)
+        if !quotas.isEmpty { quotas.note(change, of: put.key) }
+        if audit.isRecording {
+            audit.note(change, of: put.key, deletion: .delete, at: time(at: place), sparesRecords: mayReclaim) {
+                [view] in view.lastChange(of: put.key)
+            }
+        }
+        var changes = StableHash()
+        changes.add(hash)
+        extendHash(at: place, changes: changes)
+        if put.returnsPrevious || reportsChangeOfPut, let whole = view.lastChange(of: put.key) {
+            let result = PutResult(previous: put.returnsPrevious ? whole.previous : nil)
+            let reported = reportsChangeOfPut ? [whole] : []
+            return remember(.done(Outcome(result: .success(.put(result)), revision: revision, changes: reported)))
+        }
+        if let digest = underWay?.digest { remember(ClientRequestRecord(digest: digest, ofPlainPutAt: revision)) }
+        return .done(Outcome(result: .success(.put(PutResult())), revision: revision))
     }
 
     private mutating func execute(
         _ command: Command, by user: UserName, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
         switch command {
-        case .put(let put): return write(.put(put), at: place, &budget)
+        case .put(let put): return execute(put, at: place)
         case .deleteRange(let delete): return write(.deleteRange(delete), at: place, &budget)
         case .transaction(let transaction): return write(.transaction(transaction), at: place, &budget)
         case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
@@ -241,11 +274,17 @@ public struct CoordinationState: Sendable {
     private mutating func remember(_ progress: ApplyProgress) -> ApplyProgress {
         guard case .done(let outcome) = progress, let operation = underWay else { return progress }
         guard stores(outcome, under: operation.id) else { return forget(progress) }
-        underWay = nil
-        var extended = StableHash(continuing: runningHash)
-        remember(operation, outcome, &extended)
-        runningHash = extended.value
+        remember(ClientRequestRecord(outcome, digest: operation.digest, keyBytesKept: keyBytesKept))
         return progress
+    }
+
+    private mutating func remember(_ record: ClientRequestRecord) {
+        guard let operation = underWay.take() else { return }
+        var extended = StableHash(continuing: runningHash)
+        operation.id.add(to: &extended)
+        record.add(to: &extended)
+        runningHash = extended.value
+        operations.remember(operation.id, of: operation.user, record)
     }
 
     /// Stores no result, so that the request can be sent again with the same ID.
@@ -326,22 +365,30 @@ public struct CoordinationState: Sendable {
         changes.add(outcome.changesHash)
         var result = outcome.result.map(CommandResult.init)
         var deletion = WriteRecord.Action.delete
+        var movesKeys = leases.count > 0
         switch place.purpose {
-        case nil: leases.note(outcome.changes)
+        case nil: break
         case .ending(let ended, let endResult):
+            movesKeys = false
             for lease in ended {
                 leases.remove(lease)
                 changes.add(UInt64(bitPattern: lease.rawValue))
             }
             result = .success(endResult)
             deletion = endResult == .revokeLease ? .revoke : .expire
-        case .registry(let registry):
-            leases.note(outcome.changes)
-            result = outcome.result.map(registry.commandResult)
+        case .registry(let registry): result = outcome.result.map(registry.commandResult)
         }
-        if !quotas.isEmpty { quotas.note(outcome.changes) }
-        if audit.isRecording, isAudited(place) {
-            audit.note(outcome.changes, deletion: deletion, at: time(at: place), sparesRecords: mayReclaim)
+        let isRecorded = audit.isRecording && isAudited(place)
+        if movesKeys || isRecorded || !quotas.isEmpty {
+            for change in outcome.changes {
+                let (key, summary) = (change.current.key, change.summary)
+                if movesKeys { leases.note(summary, of: key) }
+                if !quotas.isEmpty { quotas.note(summary, of: key) }
+                guard isRecorded else { continue }
+                audit.note(summary, of: key, deletion: deletion, at: time(at: place), sparesRecords: mayReclaim) {
+                    change
+                }
+            }
         }
         if place.purpose != nil { forgetRegistryHistory(outcome, &changes) }
         extendHash(at: place, changes: changes)

@@ -69,24 +69,24 @@ public struct BatchCall: DescribedMessage {
         }
     }
 
-    /// A call whose message is a part of the request.
+    /// A call whose message and request ID are parts of the request.
     public struct Borrowed {
         public var method: Method
         public var message: UnsafeRawBufferPointer
-        public var requestID: [UInt8]?
+        public var requestID: UnsafeRawBufferPointer
         public var fences: [[UInt8]]
         public var minRevision: UInt64
 
         @inlinable @inline(__always)
         public init(_ bytes: UnsafeRawBufferPointer) throws(ProtobufError) {
             (method, message) = (Method(rawValue: 0), UnsafeRawBufferPointer(start: nil, count: 0))
-            (requestID, fences, minRevision) = (nil, [], 0)
+            (requestID, fences, minRevision) = (UnsafeRawBufferPointer(start: nil, count: 0), [], 0)
             var reader = ProtobufReader(bytes, limits: ProtobufLimits(elementsMax: 64))
             while let number = try reader.nextField() {
                 switch number {
                 case 1: try reader.read(into: &method)
                 case 2: message = try reader.readSlice() ?? message
-                case 3: requestID = try reader.readSlice().flatMap { $0.isEmpty ? nil : [UInt8]($0) }
+                case 3: requestID = try reader.readSlice() ?? requestID
                 case 4: try reader.append(to: &fences)
                 case 5: try reader.read(into: &minRevision)
                 default: try reader.skipField()

@@ -2,7 +2,7 @@ internal import Bytes
 
 /// The versions that each revision has made, from the compaction floor on. Watchers, the sweep and backups read it.
 ///
-/// Changes may be added in any order, because a snapshot contains them in order of keys. Copies of the log share a page until one side changes it.
+/// Changes may be added in any order, because a snapshot may contain them in order of keys. Copies of the log share a page until one side changes it.
 /// Pages are found by number, so gaps between revisions may have any size: the revisions in a snapshot depend only on its bytes.
 struct ChangeLog: Sendable {
     private static let revisionsPerPage: Int64 = 256
@@ -107,9 +107,11 @@ struct ChangeLog: Sendable {
             while changes.isEmpty, let page = pages.last {
                 revision = max(revision, Int64(page) * ChangeLog.revisionsPerPage)
                 guard revision <= last else { return nil }
-                changes = log.changes(at: revision)[...]
+                let only = log.pages[page]?.heads[Int(revision % ChangeLog.revisionsPerPage)] ?? 0
+                if only < 0 { changes = log.changes(at: revision)[...] }
                 revision += 1
                 if revision % ChangeLog.revisionsPerPage == 0 { pages.removeLast() }
+                if only > 0 { return VersionID(number: UInt64(only)) }
             }
             return changes.popFirst()
         }

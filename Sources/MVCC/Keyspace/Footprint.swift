@@ -16,14 +16,15 @@ struct Footprint: Hashable, Sendable {
     mutating func add(key: Int, value: Int, size: Int, isLeased: Bool, sign: Int = 1) {
         keyBytes &+= sign &* key
         valueBytes &+= sign &* value
-        if value <= VersionRecord.inlineValueBytesMax { inlineValueBytes &+= sign &* value }
+        if value <= VersionLayout.inlineValueBytesMax { inlineValueBytes &+= sign &* value }
         storedBytes &+= sign &* (size &+ VersionLog.memoryBytes(ofValue: value))
         if isLeased { leasedBytes &+= sign &* (key &+ Self.leasedKeyBytes) }
     }
 
     @inline(__always)
-    mutating func add(_ record: borrowing VersionRecord, sign: Int = 1) {
-        add(key: record.keyCount, value: record.valueCount, size: record.size, isLeased: record.lease != 0, sign: sign)
+    mutating func add(_ layout: VersionLayout, sign: Int = 1) {
+        let isLeased = layout.header.lease != 0
+        add(key: layout.keyCount, value: layout.valueCount, size: layout.size, isLeased: isLeased, sign: sign)
     }
 
     private static let leasedKeyBytes = 80

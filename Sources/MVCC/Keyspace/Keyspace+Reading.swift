@@ -1,15 +1,6 @@
 extension Keyspace {
-    /// The current version of `key`.
-    @inline(__always)
-    func current(_ key: [UInt8]) -> VersionRecord? {
-        guard let id = key.withUnsafeBytes(live.find) else { return nil }
-        return versions.newest(id)
-    }
-
     /// The current version of `key`, or else its last tombstone.
-    func newest(_ key: [UInt8]) -> VersionRecord? {
-        key.withUnsafeBytes { live.find($0) ?? deleted.find($0) }.map(versions.newest)
-    }
+    func newest(_ key: [UInt8]) -> VersionID? { key.withUnsafeBytes { live.find($0) ?? deleted.find($0) } }
 
     /// The first keys of `range`, at most `keysMax`.
     func first(_ keysMax: Int, of range: KeyRange) -> [(key: [UInt8], id: VersionID)] {

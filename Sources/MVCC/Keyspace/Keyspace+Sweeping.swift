@@ -39,14 +39,14 @@ extension Keyspace {
     ///
     /// What the floor's own revision has made stays, because a watcher may start there.
     mutating func removeUnreachable(through id: VersionID, at floor: Int64) {
-        guard let last = versions[id] else { return }
+        guard let last = versions.layout(of: id) else { return }
         var next = last.header.link.previous
-        while let record = versions[next] {
-            next = record.header.link.previous
-            if min(record.modified, last.modified) < floor { removeFromHistory(record) }
+        while let layout = versions.layout(of: next) {
+            next = layout.header.link.previous
+            if min(layout.header.modified, last.header.modified) < floor { removeFromHistory(layout) }
         }
-        guard last.isTombstone, last.modified < floor else { return }
-        last.withKey { key in
+        guard last.header.isTombstone, last.header.modified < floor else { return }
+        versions[id]?.withKey { key in
             guard deleted.find(key) == id else { return }
             deleted.remove(1, from: key)
             deletedKeyBytes -= key.count
@@ -54,8 +54,8 @@ extension Keyspace {
         removeFromHistory(last)
     }
 
-    private mutating func removeFromHistory(_ record: VersionRecord) {
-        historySize.add(record, sign: -1)
-        versions.remove(record)
+    private mutating func removeFromHistory(_ layout: VersionLayout) {
+        historySize.add(layout, sign: -1)
+        versions.remove(layout)
     }
 }

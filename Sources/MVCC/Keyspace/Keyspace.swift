@@ -25,43 +25,44 @@ struct Keyspace: Sendable {
     /// An empty keyspace without a history before the floor.
     init(floor: Revision) { (self.floor, intactFrom) = (floor, floor) }
 
-    /// One search, and one append.
-    @inline(__always)
-    mutating func put(_ operation: PutOperation, modified: Int64, order: UInt32) -> Change {
+    /// One search, and one append. Returns the new version, and the replaced one if the key existed.
+    ///
+    /// - Parameter value: that of the operation, or the current one if the operation ignores its own.
+    mutating func put(
+        _ operation: borrowing PutOperation, value: [UInt8], modified: Int64, order: UInt32
+    ) -> (header: VersionHeader, previous: VersionLayout?) {
         var header = VersionHeader(
             created: modified, modified: modified, version: 1, lease: operation.lease.rawValue, order: order)
-        var previous: KeyValue?
-        var value = operation.value
+        var previous: VersionLayout?
+        let ignoresLease = operation.ignoresLease
         operation.key.withUnsafeBytes { key in
             if let last = makeNextVersionLive(key) {
                 header.link = versions.link(after: last.header, last.id)
-                if !last.isTombstone { previous = last.keyValue(operation.key) }
-            }
-            if let previous {
-                (header.created, header.version) = (previous.created.number, previous.version + 1)
-                if operation.ignoresLease { header.lease = previous.lease.rawValue }
-                if operation.ignoresValue { value = previous.value }
+                if !last.header.isTombstone {
+                    (previous, header.created, header.version) = (last, last.header.created, last.header.version + 1)
+                    if ignoresLease { header.lease = last.header.lease }
+                }
             }
             value.withUnsafeBytes { append(header, key: key, value: $0, shared: value, isLive: true) }
         }
-        return Change(kind: .put, current: header.keyValue(operation.key, value), previous: previous)
+        return (header, previous)
     }
 
     /// Lets the key refer to the version that is appended next. Returns the version or tombstone that was its newest.
     @inline(__always)
-    mutating func makeNextVersionLive(_ key: UnsafeRawBufferPointer) -> VersionRecord? {
+    mutating func makeNextVersionLive(_ key: UnsafeRawBufferPointer) -> VersionLayout? {
         if let id = live.set(versions.nextID, for: key) { return moveToHistory(id) }
         guard deleted.count > 0, let id = deleted.remove(key) else { return nil }
         deletedKeyBytes -= key.count
-        return versions.newest(id)
+        return versions.layout(ofNewest: id)
     }
 
     @inline(__always)
-    mutating func moveToHistory(_ id: VersionID) -> VersionRecord {
-        let record = versions.newest(id)
-        liveSize.add(record, sign: -1)
-        historySize.add(record)
-        return record
+    mutating func moveToHistory(_ id: VersionID) -> VersionLayout {
+        let layout = versions.layout(ofNewest: id)
+        liveSize.add(layout, sign: -1)
+        historySize.add(layout)
+        return layout
     }
 
     /// Stores and counts a version. The caller updates the trees.
@@ -106,15 +107,12 @@ struct Keyspace: Sendable {
     private mutating func appendTombstone(of key: [UInt8], after id: VersionID, _ tombstone: VersionHeader) -> KeyValue
     {
         var header = tombstone
-        let previous: KeyValue
-        do {
-            let last = moveToHistory(id)
-            (header.link, previous) = (versions.link(after: last.header, id), last.keyValue(key))
-        }
+        let last = moveToHistory(id)
+        header.link = versions.link(after: last.header, id)
         deletedKeyBytes += key.count
         key.withUnsafeBytes {
             append(header, key: $0, value: UnsafeRawBufferPointer(start: nil, count: 0), isLive: false)
         }
-        return previous
+        return last.header.keyValue(key, versions.value(of: id))
     }
 }

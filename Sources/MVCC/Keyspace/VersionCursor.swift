@@ -21,12 +21,12 @@ struct VersionCursor: Sendable {
 
     /// Visits the next key and returns its version. Nil means that this key did not exist at the revision, not that it was the last one.
     mutating func next() -> VersionRecord? {
-        let newest = versions.newest(nextID())
-        guard let revision else { return newest }
-        let (found, _) = versions.search(from: newest) {
+        let newest = nextID()
+        guard let revision else { return versions.newest(newest) }
+        let (found, _) = versions.search(from: versions.layout(ofNewest: newest)) {
             $0.modified == revision ? orderEnd != .max && $0.order >= orderEnd : $0.modified > revision
         }
-        return found?.isTombstone == false ? found : nil
+        return found.flatMap { $0.header.isTombstone ? nil : versions[$0.id] }
     }
 
     private mutating func nextID() -> VersionID {

@@ -22,15 +22,13 @@ public struct LeasedKeys: Sendable {
 
     /// Updates the index after a change of the store.
     @inlinable
-    public mutating func note(_ change: Change) {
-        let before = change.previous?.lease ?? .none
-        guard before != .none || change.current.lease != .none else { return }
-        move(change.current.key, from: before, to: change.current.lease)
+    public mutating func note(_ change: ChangeSummary, of key: [UInt8]) {
+        let (before, after) = (change.previous?.lease ?? .none, change.current?.lease ?? .none)
+        if before != after { move(key, from: before, to: after) }
     }
 
     @usableFromInline
     mutating func move(_ key: [UInt8], from before: LeaseID, to after: LeaseID) {
-        guard before != after else { return }
         if before != .none, let place = keys.index(forKey: before), !keys.values[place].remove(key) {
             keys.remove(at: place)
         }

@@ -1,5 +1,8 @@
 /// Sets the value and the lease of one key.
 public struct PutOperation: Hashable, Sendable {
+    /// The store copies a value up to this length. It keeps the array of a longer one.
+    public static var copiedValueBytesMax: Int { VersionLayout.inlineValueBytesMax }
+
     public var key: [UInt8]
     public var value: [UInt8]
     /// The lease to attach the key to. `none` detaches the key, unless `ignoresLease` is set.

@@ -8,6 +8,8 @@ public struct OperationCounts: Hashable, Sendable {
 
     public init() {}
 
+    mutating func countPut() { puts &+= 1 }
+
     mutating func count(_ response: WriteResult) {
         switch response {
         case .put: puts &+= 1

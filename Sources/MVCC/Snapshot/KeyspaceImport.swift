@@ -64,9 +64,9 @@ public struct KeyspaceImport: Sendable {
         var detached: [VersionID] = []
         keyspace.forEachLeasedKey { if !leaseExists(LeaseID($0.lease)) { detached.append($0.id) } }
         for id in detached {
-            keyspace.liveSize.add(keyspace.versions.newest(id), sign: -1)
+            keyspace.liveSize.add(keyspace.versions.layout(ofNewest: id), sign: -1)
             keyspace.versions.clearLease(of: id)
-            keyspace.liveSize.add(keyspace.versions.newest(id))
+            keyspace.liveSize.add(keyspace.versions.layout(ofNewest: id))
         }
         return detached.count
     }
@@ -116,8 +116,8 @@ extension Keyspace {
         _ = versions.pack(&budget)
     }
 
-    private mutating func makeNextVersionTombstone(_ key: UnsafeRawBufferPointer) -> VersionRecord? {
-        if let id = deleted.set(versions.nextID, for: key) { return versions.newest(id) }
+    private mutating func makeNextVersionTombstone(_ key: UnsafeRawBufferPointer) -> VersionLayout? {
+        if let id = deleted.set(versions.nextID, for: key) { return versions.layout(ofNewest: id) }
         deletedKeyBytes += key.count
         return live.remove(key).map { moveToHistory($0) }
     }

@@ -62,7 +62,7 @@ public struct SnapshotEncoder: Sendable {
         var ahead = self
         ahead.buffer = []
         while ahead.stage != .ended {
-            if let record = ahead.writeNext() { return record.key }
+            if let id = ahead.writeNext() { return ahead.keyspace.versions[id]?.key }
             if !ahead.buffer.isEmpty { return ahead.stage == .ended ? [] : SystemKeyspace.prefix }
         }
         return []
@@ -89,19 +89,20 @@ public struct SnapshotEncoder: Sendable {
 
     /// Passes one version, and returns it if it was encoded. After the last one, ends the keyspace.
     @discardableResult
-    private mutating func writeNext() -> VersionRecord? {
+    private mutating func writeNext() -> VersionID? {
         if chain.isAtEnd {
             guard let newest = nextKeysVersion() else {
                 endKeyspace()
                 return nil
             }
-            chain.begin(at: keyspace.versions.newest(newest), floor: keyspace.floor.number, in: keyspace.versions)
+            chain.begin(at: newest, floor: keyspace.floor.number, in: keyspace.versions)
             hasWrittenKey = false
         }
-        guard let record = chain.next(floor: keyspace.floor.number, in: keyspace.versions), record.modified <= last
+        guard let id = chain.next(floor: keyspace.floor.number, in: keyspace.versions),
+            let record = keyspace.versions[id], record.modified <= last
         else { return nil }
         write(record)
-        return record
+        return id
     }
 
     private mutating func nextKeysVersion() -> VersionID? {
@@ -129,10 +130,10 @@ public struct SnapshotEncoder: Sendable {
     private mutating func write(_ record: VersionRecord) {
         let (header, writesKey) = (record.header, !hasWrittenKey)
         hasWrittenKey = true
-        buffer.append(atMost: 2 + 7 * ByteWriter.varintBytesMax + (writesKey ? record.keyCount : 0)) { writer in
+        buffer.append(atMost: 2 + 7 * ByteWriter.varintBytesMax + (writesKey ? record.layout.keyCount : 0)) { writer in
             if writesKey {
                 writer.write(SnapshotFormat.Item.key.rawValue)
-                writer.writeVarint(UInt64(record.keyCount))
+                writer.writeVarint(UInt64(record.layout.keyCount))
                 record.withKey { writer.write($0) }
             }
             writer.write((header.isTombstone ? SnapshotFormat.Item.tombstone : .version).rawValue)
@@ -142,7 +143,7 @@ public struct SnapshotEncoder: Sendable {
             guard !header.isTombstone else { return }
             writer.writeVarint(UInt64(bitPattern: header.version))
             writer.writeVarint(UInt64(bitPattern: header.lease))
-            writer.writeVarint(UInt64(record.valueCount))
+            writer.writeVarint(UInt64(record.layout.valueCount))
         }
         record.withValue { buffer.append(contentsOf: $0) }
     }

@@ -69,20 +69,32 @@ public struct VersionsByRevision: Sendable {
     }
 
     public mutating func next() -> StoredVersion? {
-        while true {
-            guard let id = returned < older.count ? older[returned] : changes.next(in: keyspace.changes) else {
-                return nil
-            }
+        nextRecord().map { StoredVersion($0.keyValue, order: $0.header.order) }
+    }
+
+    /// The same without a copy. The version that `body` gets has neither key nor value. Returns false at the end.
+    public mutating func withNext(
+        _ body: (StoredVersion, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Void
+    ) -> Bool {
+        guard let record = nextRecord() else { return false }
+        let version = StoredVersion(record.header.keyValue([], []), order: record.header.order)
+        record.withKey { key in record.withValue { body(version, key, $0) } }
+        return true
+    }
+
+    private mutating func nextRecord() -> VersionRecord? {
+        while let id = returned < older.count ? older[returned] : changes.next(in: keyspace.changes) {
             returned += 1
-            if let record = keyspace.versions[id] { return StoredVersion(record.keyValue, order: record.header.order) }
+            if let record = keyspace.versions[id] { return record }
         }
+        return nil
     }
 
     private mutating func collect(from tree: Int) {
-        let (newest, floor) = (keyspace.versions.newest(trees[tree].id), keyspace.floor.number)
+        let (newest, floor) = (keyspace.versions.layout(ofNewest: trees[tree].id), keyspace.floor.number)
         trees[tree].advance()
         let (found, later) = keyspace.versions.search(from: newest) { $0.modified >= floor }
-        guard let found, !found.isTombstone, later?.modified != floor else { return }
-        sorted.add(Reference(modified: found.modified, order: found.header.order, id: found.id))
+        guard let found, !found.header.isTombstone, later?.header.modified != floor else { return }
+        sorted.add(Reference(modified: found.header.modified, order: found.header.order, id: found.id))
     }
 }

@@ -92,7 +92,7 @@ public struct DeferredRead: Sendable {
             guard !query.isInKeyOrder else { return 0 }
             let held = SortedRuns<RangeQuery>.elementsHeld(of: matched, limit: query.keysMax)
             return held * Self.sortedKeyBytes + min(keyBytes, held * longestKey)
-                + min(copiedBytes, held * (VersionRecord.inlineValueBytesMax + VersionChunk.allocationBytes))
+                + min(copiedBytes, held * (VersionLayout.inlineValueBytesMax + VersionChunk.allocationBytes))
         }
 
         /// Visits up to `keysMax` more keys. Returns whether the figures are complete.
@@ -103,9 +103,11 @@ public struct DeferredRead: Sendable {
                 if walk.isAtEnd || (endsAtLimit && matched > query.keysMax) { return true }
                 visited += 1
                 guard let record = walk.next(), !hasFilters || query.admits(record) else { continue }
-                let size = (key: record.keyCount, value: query.keysOnly ? 0 : record.valueCount)
-                if record.valueCount <= VersionRecord.inlineValueBytesMax, !query.keysOnly || query.target == .value {
-                    copiedBytes += record.valueCount + VersionChunk.allocationBytes
+                let size = (key: record.layout.keyCount, value: query.keysOnly ? 0 : record.layout.valueCount)
+                if record.layout.valueCount <= VersionLayout.inlineValueBytesMax,
+                    !query.keysOnly || query.target == .value
+                {
+                    copiedBytes += record.layout.valueCount + VersionChunk.allocationBytes
                 }
                 matched += 1
                 (keyBytes, valueBytes) = (keyBytes + size.key, valueBytes + size.value)

@@ -19,10 +19,14 @@ struct PendingRevision: Sendable {
 
     mutating func put(_ operation: PutOperation, in view: inout StoreView) -> PutResult {
         let (modified, order) = (revision.number, order)
-        let change = view.withKeyspace(of: operation.key) { $0.put(operation, modified: modified, order: order) }
-        let result = PutResult(previous: operation.returnsPrevious ? change.previous : nil)
-        add(change)
-        return result
+        let value = view.value(after: operation)
+        let (header, previous) = view.withKeyspace(of: operation.key) { keyspace in
+            let (header, last) = keyspace.put(operation, value: value, modified: modified, order: order)
+            guard let last else { return (header, KeyValue?.none) }
+            return (header, last.header.keyValue(operation.key, keyspace.versions.value(of: last.id)))
+        }
+        add(Change(kind: .put, current: header.keyValue(operation.key, value), previous: previous))
+        return PutResult(previous: operation.returnsPrevious ? previous : nil)
     }
 
     /// Deletes the first keys of the range, at most `keysMax`, and returns their number. If it is less than `keysMax`, the range is empty.

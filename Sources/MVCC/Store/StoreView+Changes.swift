@@ -19,6 +19,15 @@ extension StoreView {
         }
     }
 
+    /// The change that made the current version of a key, which must not be compacted; nil if the key does not exist.
+    public func lastChange(of key: [UInt8]) -> Change? {
+        guard let record = record(of: key) else { return nil }
+        let previous = self[keyspaceOf: key].versions[record.header.link.previous]
+        return Change(
+            kind: .put, current: record.keyValue(key),
+            previous: previous?.isTombstone == false ? previous?.keyValue(key) : nil)
+    }
+
     /// The changes of one revision to keys of the range, in order. The revision must not be swept.
     ///
     /// Reduces `budget` by one for each change that is checked, and by at least one. Previous versions are looked up only if requested,

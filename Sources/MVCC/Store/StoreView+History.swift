@@ -4,14 +4,16 @@ extension StoreView {
     public func versions(of key: [UInt8], through revision: Revision, atMost countMax: Int) -> [KeyValue] {
         let keyspace = self[keyspaceOf: key]
         guard let newest = keyspace.newest(key) else { return [] }
-        var (next, later) = keyspace.versions.search(from: newest) { $0.modified > revision.number }
+        var (next, later) = keyspace.versions.search(from: keyspace.versions.layout(ofNewest: newest)) {
+            $0.modified > revision.number
+        }
         var found: [KeyValue] = []
-        while found.count < countMax, let record = next {
+        while found.count < countMax, let layout = next {
             // Compacted versions stay until they are swept.
-            let endedAt = record.isTombstone ? record.modified : later?.modified ?? .max
+            let endedAt = layout.header.isTombstone ? layout.header.modified : later?.header.modified ?? .max
             guard endedAt > keyspace.floor.number else { break }
-            found.append(record.keyValue(key))
-            (next, later) = (keyspace.versions[record.header.link.previous], record)
+            found.append(layout.header.keyValue(key, keyspace.versions.value(of: layout.id)))
+            (next, later) = (keyspace.versions.layout(of: layout.header.link.previous), layout)
         }
         return found
     }
@@ -27,9 +29,9 @@ extension StoreView {
         var (last, visited) = (Int64(0), 0)
         func visit(_ key: UnsafeRawBufferPointer, _ newest: VersionID) -> Bool {
             guard range.key.withUnsafeBytes({ compareBytes(key, $0) >= 0 }) else { return false }
-            var later = keyspace.versions.newest(newest).header
+            var later = keyspace.versions.layout(ofNewest: newest).header
             if later.isTombstone { visited += 1 }
-            while visited <= recordsMax, let record = keyspace.versions[later.link.previous]?.header {
+            while visited <= recordsMax, let record = keyspace.versions.layout(of: later.link.previous)?.header {
                 visited += 1
                 if later.isTombstone, !record.isTombstone, record.created < created.number {
                     last = max(last, later.modified)

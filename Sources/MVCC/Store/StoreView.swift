@@ -63,9 +63,24 @@ public struct StoreView: Sendable {
     /// The current version of `key`.
     public func get(_ key: [UInt8]) -> KeyValue? { record(of: key)?.keyValue(key) }
 
-    @inline(__always)
+    /// Accesses the fields directly, to avoid a copy of the keyspace.
     func record(of key: [UInt8]) -> VersionRecord? {
-        SystemKeyspace.contains(key) ? system.current(key) : users.current(key)
+        let isSystem = SystemKeyspace.contains(key)
+        guard let id = key.withUnsafeBytes((isSystem ? system.live : users.live).find) else { return nil }
+        return isSystem ? system.versions[id] : users.versions[id]
+    }
+
+    /// The same without key and value.
+    func header(of key: [UInt8]) -> VersionHeader? {
+        let isSystem = SystemKeyspace.contains(key)
+        guard let id = key.withUnsafeBytes((isSystem ? system.live : users.live).find) else { return nil }
+        return (isSystem ? system.versions.layout(of: id) : users.versions.layout(of: id))?.header
+    }
+
+    /// The value that a put stores. Its key must exist if it ignores its own.
+    @inline(__always)
+    func value(after put: borrowing PutOperation) -> [UInt8] {
+        put.ignoresValue ? record(of: put.key)?.value ?? [] : put.value
     }
 
     /// The current number of keys in a range, in logarithmic time.

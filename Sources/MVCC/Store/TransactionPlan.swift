@@ -73,12 +73,12 @@ struct TransactionPlan: Sendable {
             return
         }
         let comparison = frame.transaction.comparisons[frame.comparison]
-        let keyspace = view[keyspaceOf: comparison.range.key]
         if comparison.range.isSingleKey {
-            let holds = comparison.holds(for: keyspace.current(comparison.range.key))
+            let holds = comparison.holds(forKeyIn: view)
             if holds { frame.comparison += 1 } else { decide(&frame, succeeded: false) }
             return
         }
+        let keyspace = view[keyspaceOf: comparison.range.key]
         var cursor = frame.cursor ?? VersionCursor(comparison.range, at: nil, in: keyspace.contents)
         frame.cursor = nil
         if cursor.isAtEnd {
@@ -106,30 +106,37 @@ struct TransactionPlan: Sendable {
 }
 
 extension Comparison {
+    /// Whether a comparison of a single key holds.
+    func holds(forKeyIn view: StoreView) -> Bool {
+        if case .value = target { return holds(for: view.record(of: range.key)) }
+        return holds(forHeader: view.header(of: range.key))
+    }
+
     /// Whether the comparison holds for a version, or for a missing key if `record` is nil.
     func holds(for record: VersionRecord?) -> Bool {
+        guard let record else { return holds(forHeader: nil) }
+        guard case .value(let value) = target else { return holds(forHeader: record.header) }
+        return holds(record.withValue { a in value.withUnsafeBytes { compareBytes(a, $0) } }, 0)
+    }
+
+    private func holds(forHeader header: VersionHeader?) -> Bool {
         switch target {
-        case .version(let version): holds(record?.version ?? 0, version)
-        case .created(let revision): holds(record?.created ?? 0, revision.number)
-        case .modified(let revision): holds(Self.modified(record), revision.number)
-        case .lease(let lease): holds(record?.lease ?? 0, lease.rawValue)
-        case .value(let value):
-            // A comparison with the value of a missing key never holds, not even `notEqual`.
-            if let record {
-                holds(record.withValue { a in value.withUnsafeBytes { compareBytes(a, $0) } }, 0)
-            } else {
-                false
-            }
+        case .version(let version): holds(header?.version ?? 0, version)
+        case .created(let revision): holds(header?.created ?? 0, revision.number)
+        case .modified(let revision): holds(Self.modified(header), revision.number)
+        case .lease(let lease): holds(header?.lease ?? 0, lease.rawValue)
+        // A comparison with the value of a missing key never holds, not even `notEqual`.
+        case .value: false
         }
     }
 
-    private static func modified(_ record: VersionRecord?) -> Int64 {
+    private static func modified(_ header: VersionHeader?) -> Int64 {
         #if Mutations
-            if let record, record.created != record.modified, hasMutation(.comparesCreationRevision) {
-                return record.created
+            if let header, header.created != header.modified, hasMutation(.comparesCreationRevision) {
+                return header.created
             }
         #endif
-        return record?.modified ?? 0
+        return header?.modified ?? 0
     }
 
     private func holds<Value: Comparable>(_ actual: Value, _ expected: Value) -> Bool {

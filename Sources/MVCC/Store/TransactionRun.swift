@@ -191,6 +191,6 @@ extension PutOperation {
     @inline(__always)
     func check(on view: StoreView, _ leaseExists: (LeaseID) -> Bool) throws(StoreError) {
         if lease != .none, !leaseExists(lease) { throw .leaseNotFound }
-        if ignoresValue || ignoresLease, view.record(of: key) == nil { throw .keyNotFound }
+        if ignoresValue || ignoresLease, view.header(of: key) == nil { throw .keyNotFound }
     }
 }

@@ -12,8 +12,9 @@ public struct VersionedStore: Sendable {
     /// The bytes of keys that the result of a write keeps; see ``FoundKeys``. No result depends on it.
     public var keyBytesKept = FoundKeys.keyBytesKept
 
-    private var unfinished: Unfinished?
-    private var deletion: KeyDeletion?
+    // Behind pointers, because both are large and every write checks whether they are set.
+    private var unfinished: Indirect<Unfinished>?
+    private var deletion: Indirect<KeyDeletion>?
 
     private struct Unfinished: Sendable {
         var run: TransactionRun
@@ -56,18 +57,26 @@ public struct VersionedStore: Sendable {
     ) -> WriteProgress {
         invariant(!isApplying, "one write is applied at a time")
         do throws(StoreError) {
-            try request.validate(.replicated, by: author)
             switch request {
             case .put(let operation):
-                return .done(try put(operation, leaseExists))
+                let hash = try put(operation, by: author, leaseExists: leaseExists).hash
+                let change = view.lastChange(of: operation.key)
+                let result = PutResult(previous: operation.returnsPrevious ? change?.previous : nil)
+                return .done(
+                    WriteOutcome(
+                        result: .success(.put(result)), revision: revision, changes: change.map { [$0] } ?? [],
+                        changesHash: hash))
             case .compact(let compaction):
                 return .done(try compact(compaction, by: author))
             case .deleteRange(let operation):
+                try operation.validate(by: author)
                 let run = TransactionRun(Transaction(success: [.deleteRange(operation)]), after: revision, keyBytesKept)
                 var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
-                if budget >= transaction.comparisons.count + Self.stepsOfSimpleMax, transaction.isSimple {
+                let isSimple = transaction.isSimple
+                try transaction.validate(.replicated, by: author, isSimple: isSimple)
+                if isSimple, budget >= transaction.comparisons.count + Self.stepsOfSimpleMax {
                     return .done(try execute(simple: transaction, leaseExists, &budget))
                 }
                 let run = TransactionRun(transaction, after: revision, keyBytesKept)
@@ -77,6 +86,29 @@ public struct VersionedStore: Sendable {
         } catch {
             return .done(rejection(error))
         }
+    }
+
+    /// Executes a put without an allocation, unless its value is long. ``StoreView/lastChange(of:)`` then has the whole change.
+    ///
+    /// - Returns: `hash` is that of ``WriteOutcome/changesHash``.
+    public mutating func put(
+        _ operation: borrowing PutOperation, by author: WriteRequest.Author = .client, leaseExists: (LeaseID) -> Bool
+    ) throws(StoreError) -> (change: ChangeSummary, hash: UInt64) {
+        invariant(!isApplying, "one write is applied at a time")
+        try operation.validate(.replicated, by: author)
+        try operation.check(on: view, leaseExists)
+        let (next, value) = (revision.next, view.value(after: operation))
+        let (header, last) =
+            SystemKeyspace.contains(operation.key)
+            ? view.system.put(operation, value: value, modified: next.number, order: 0)
+            : view.users.put(operation, value: value, modified: next.number, order: 0)
+        view.revision = next
+        counts.countPut()
+        var hash = StableHash()
+        Change.add(.put, header, key: operation.key, value: value, to: &hash)
+        let current = ChangeSummary.Version(lease: LeaseID(header.lease), valueCount: value.count)
+        let previous = last.map { ChangeSummary.Version(lease: LeaseID($0.header.lease), valueCount: $0.valueCount) }
+        return (ChangeSummary(revision: next, current: current, previous: previous), hash.value)
     }
 
     /// Deletes the existing ones of the keys at one revision, or as many of them as `budget` allows. The result is that of a delete without previous
@@ -134,18 +166,14 @@ public struct VersionedStore: Sendable {
 
     /// Continues the write that is in progress.
     public mutating func continueApply(leaseExists: (LeaseID) -> Bool, budget: inout Int) -> WriteProgress {
-        if var work = deletion {
-            deletion = nil
-            return advance(&work, &budget)
-        }
-        guard var work = unfinished else { unreachable("only a write that is under way is continued") }
-        unfinished = nil
+        if var work = deletion.take()?.value { return advance(&work, &budget) }
+        guard var work = unfinished.take()?.value else { unreachable("only a write that is under way is continued") }
         return advance(&work, leaseExists, &budget)
     }
 
     /// Removes compacted versions after up to `budget` changes. Returns whether nothing is left to remove.
     ///
-    /// Members may call this at any time: it affects neither reads nor snapshots. It does nothing while a write is in progress.
+    /// Members may call this at any time: it affects no result and no hash. It does nothing while a write is in progress.
     @discardableResult
     public mutating func sweep(budget: Int) -> Bool {
         if view.isSwept { return true }
@@ -155,15 +183,6 @@ public struct VersionedStore: Sendable {
         return view.isSwept
     }
 
-    private mutating func put(
-        _ operation: PutOperation, _ leaseExists: (LeaseID) -> Bool
-    ) throws(StoreError) -> WriteOutcome {
-        try operation.check(on: view, leaseExists)
-        var writing = PendingRevision(after: revision)
-        let result = writing.put(operation, in: &view)
-        return publish(writing, .put(result))
-    }
-
     /// The most that a simple transaction takes from a budget, besides its comparisons.
     private static let stepsOfSimpleMax = 8
 
@@ -171,7 +190,7 @@ public struct VersionedStore: Sendable {
     private mutating func execute(
         simple transaction: Transaction, _ leaseExists: (LeaseID) -> Bool, _ budget: inout Int
     ) throws(StoreError) -> WriteOutcome {
-        let failed = transaction.comparisons.firstIndex { !$0.holds(for: view.record(of: $0.range.key)) }
+        let failed = transaction.comparisons.firstIndex { !$0.holds(forKeyIn: view) }
         let operation = (failed == nil ? transaction.success : transaction.failure).first
         budget -= (failed ?? transaction.comparisons.count) + (operation == nil ? 4 : 5)
         var writing = PendingRevision(after: revision)
@@ -227,7 +246,7 @@ public struct VersionedStore: Sendable {
             case .ready:
                 work.building = view
             case .paused, .finished:
-                unfinished = work
+                unfinished = Indirect(work)
                 return .unfinished
             }
         }
@@ -236,7 +255,7 @@ public struct VersionedStore: Sendable {
         let step = work.run.execute(on: &building, &budget)
         guard case .finished = step else {
             work.building = building
-            unfinished = work
+            unfinished = Indirect(work)
             return .unfinished
         }
         view = building
@@ -249,7 +268,7 @@ public struct VersionedStore: Sendable {
             work.building = nil
             guard work.advance(in: &building, &budget) else {
                 work.building = building
-                deletion = work
+                deletion = Indirect(work)
                 return .unfinished
             }
             view = building

@@ -21,12 +21,27 @@ public struct Change: Hashable, Sendable {
 
     /// Adds the change to `hash`. The previous version is not included, because the hash of an earlier change covers it.
     public func add(to hash: inout StableHash) {
+        let header = VersionHeader(
+            created: current.created.number, modified: current.modified.number, version: current.version,
+            lease: current.lease.rawValue, order: 0)
+        Self.add(kind, header, key: current.key, value: current.value, to: &hash)
+    }
+
+    @inline(__always)
+    static func add(_ kind: Kind, _ header: VersionHeader, key: [UInt8], value: [UInt8], to hash: inout StableHash) {
         hash.add(UInt64(kind.rawValue))
-        hash.add(current.key)
-        hash.add(current.value)
-        hash.add(UInt64(bitPattern: current.created.number))
-        hash.add(UInt64(bitPattern: current.modified.number))
-        hash.add(UInt64(bitPattern: current.version))
-        hash.add(UInt64(bitPattern: current.lease.rawValue))
+        hash.add(key)
+        hash.add(value)
+        hash.add(UInt64(bitPattern: header.created))
+        hash.add(UInt64(bitPattern: header.modified))
+        hash.add(UInt64(bitPattern: header.version))
+        hash.add(UInt64(bitPattern: header.lease))
+    }
+
+    public var summary: ChangeSummary {
+        ChangeSummary(
+            revision: current.modified,
+            current: kind == .put ? ChangeSummary.Version(lease: current.lease, valueCount: current.value.count) : nil,
+            previous: previous.map { ChangeSummary.Version(lease: $0.lease, valueCount: $0.value.count) })
     }
 }

@@ -2,6 +2,10 @@ extension Transaction {
     public func validate(
         _ limits: StoreLimits = .standard, by author: WriteRequest.Author = .client
     ) throws(StoreError) {
+        try validate(limits, by: author, isSimple: isSimple)
+    }
+
+    func validate(_ limits: StoreLimits, by author: WriteRequest.Author, isSimple: Bool) throws(StoreError) {
         try validateOperations(limits, by: author, depth: 1)
         if !isSimple { try checkForDuplicateKeys() }
     }

@@ -1,20 +1,20 @@
 internal import Bytes
 
-/// Up to 64 versions in one allocation: the start of each (2 bytes), and then their ``VersionRecord``s.
+/// Up to 64 versions in one allocation: the start of each (2 bytes), and then the versions, as ``VersionLayout`` describes them.
 ///
 /// A version keeps its slot when the chunk is packed, so nothing that refers to it has to change.
 struct VersionChunk: Sendable {
     private static let tableBytes = 64 * 2
-    /// A chunk is full from this size on, so that every start fits into two bytes.
+    /// A chunk is full from this size on, so that every start fits into two bytes. Stored snapshots have such chunks.
     private static let bytesMax = 32 << 10
     /// The header of an array, and what the allocator adds to it.
     static let allocationBytes = 48
 
     private var bytes: [UInt8] = []
-    private var longValues: [[UInt8]] = []
+    private(set) var longValues: [[UInt8]] = []
     /// The versions in `bytes`, those of them that were not removed, and those of these that have a long value.
     private var stored = SlotSet()
-    private var alive = SlotSet()
+    private(set) var alive = SlotSet()
     private var withLongValue = SlotSet()
     private var removedBytes = 0
 
@@ -24,13 +24,22 @@ struct VersionChunk: Sendable {
     /// Without its long values.
     var memoryBytes: Int { bytes.count + Self.allocationBytes + MemoryLayout<Self>.stride }
 
+    /// Nil if the version was removed.
     @inline(__always)
-    subscript(id: VersionID) -> VersionRecord? {
+    func layout(of id: VersionID) -> VersionLayout? {
         guard alive[id.slot] else { return nil }
-        let longValue = withLongValue[id.slot] ? longValues[withLongValue.rank(of: id.slot)] : nil
-        return VersionRecord(id, in: bytes, at: start(stored.rank(of: id.slot)), longValue: longValue)
+        let start = start(stored.rank(of: id.slot))
+        return bytes.withUnsafeBytes { VersionLayout(id, in: $0, at: start) }
     }
 
+    @inline(__always)
+    func record(of id: VersionID) -> VersionRecord? {
+        guard let layout = layout(of: id) else { return nil }
+        let longValue = layout.hasLongValue ? longValues[withLongValue.rank(of: id.slot)] : []
+        return VersionRecord(layout: layout, chunk: bytes, longValue: longValue)
+    }
+
+    @inline(__always)
     private func start(_ rank: Int) -> Int { Int(bytes[2 &* rank]) | Int(bytes[2 &* rank &+ 1]) << 8 }
 
     /// Adds a version in the next slot of a chunk that was not packed. Returns its bytes in the chunk.
@@ -40,9 +49,9 @@ struct VersionChunk: Sendable {
         longValue: () -> [UInt8]
     ) -> Int {
         if bytes.isEmpty { bytes.append(contentsOf: repeatElement(0, count: Self.tableBytes)) }
-        let (start, isLong) = (bytes.count, value.count > VersionRecord.inlineValueBytesMax)
-        bytes.append(atMost: VersionRecord.headerBytesMax + key.count + (isLong ? 0 : value.count)) {
-            VersionRecord.write(id, header, key: key, value: value, to: &$0)
+        let (start, isLong) = (bytes.count, value.count > VersionLayout.inlineValueBytesMax)
+        bytes.append(atMost: VersionLayout.headerBytesMax + key.count + (isLong ? 0 : value.count)) {
+            VersionLayout.write(id, header, key: key, value: value, to: &$0)
         }
         bytes.withUnsafeMutableBytes {
             $0.storeBytes(of: UInt16(start).littleEndian, toByteOffset: 2 * Int(id.slot), as: UInt16.self)
@@ -62,7 +71,7 @@ struct VersionChunk: Sendable {
     /// The version must have a lease.
     mutating func clearLease(of id: VersionID) {
         let start = start(stored.rank(of: id.slot))
-        for offset in VersionRecord.leaseBytes { bytes[start + offset] = 0 }
+        for offset in VersionLayout.leaseBytes { bytes[start + offset] = 0 }
     }
 
     /// A copy without removed versions and spare capacity.

@@ -13,7 +13,7 @@ struct VersionID: Hashable, Sendable {
 
 /// A set of the numbers below 64. The elements of a sparse array are found by their rank in such a set.
 struct SlotSet: Hashable, Sendable {
-    private var bits: UInt64 = 0
+    var bits: UInt64 = 0
 
     var count: Int { bits.nonzeroBitCount }
     var isEmpty: Bool { bits == 0 }

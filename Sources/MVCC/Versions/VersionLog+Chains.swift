@@ -19,27 +19,26 @@ extension VersionLog {
 
     private func skip(from first: VersionID, to depth: UInt64) -> VersionID {
         var id = first
-        while depth > 0, let link = self[id]?.header.link {
+        while depth > 0, let link = layout(of: id)?.header.link {
             if link.depth <= depth { return id }
             id = link.skip
         }
         return .none
     }
 
-    /// The newest version of a chain that is not too new, and the header of the one after it.
-    /// If a version is too new, all later ones must be.
+    /// The newest version of a chain that is not too new, and the one after it. If a version is too new, all later ones must be.
     @inline(__always)
     func search(
-        from newest: VersionRecord, isTooNew: (VersionHeader) -> Bool
-    ) -> (found: VersionRecord?, later: VersionRecord?) {
+        from newest: VersionLayout, isTooNew: (VersionHeader) -> Bool
+    ) -> (found: VersionLayout?, later: VersionLayout?) {
         guard isTooNew(newest.header) else { return (newest, nil) }
         var later = newest
         while true {
-            if let far = self[later.header.link.skip], isTooNew(far.header) {
+            if let far = layout(of: later.header.link.skip), isTooNew(far.header) {
                 later = far
                 continue
             }
-            guard let previous = self[later.header.link.previous] else { return (nil, later) }
+            guard let previous = layout(of: later.header.link.previous) else { return (nil, later) }
             guard isTooNew(previous.header) else { return (previous, later) }
             later = previous
         }
@@ -57,36 +56,49 @@ struct ChainCursor: Sendable {
     private var newest = VersionID.none
     private var newestDepth: UInt64 = 0
     /// The next versions, the oldest last, and the depth of the one that follows them.
-    private var block: [VersionID] = []
+    private var block: [VersionLayout] = []
     private var nextDepth: UInt64 = 1
-    private var upcoming: VersionRecord?
 
-    var isAtEnd: Bool { upcoming == nil }
+    var isAtEnd: Bool { block.isEmpty }
 
     /// Begins another chain.
-    mutating func begin(at record: VersionRecord, floor: Int64, in log: VersionLog) {
-        let (found, later) = log.search(from: record) { $0.modified >= floor }
-        upcoming = found ?? later
-        (newest, newestDepth) = (record.id, record.header.link.depth)
-        nextDepth = (upcoming?.header.link.depth ?? 0) + 1
+    mutating func begin(at id: VersionID, floor: Int64, in log: VersionLog) {
+        let last = log.layout(ofNewest: id)
+        (newest, newestDepth) = (id, last.header.link.depth)
+        nextDepth = newestDepth + 1
+        // Each version may be a cache miss, so a short chain is read only once.
+        guard newestDepth >= Self.blockCount else { return collect(from: last, in: log) { $0.modified >= floor } }
+        let (found, later) = log.search(from: last) { $0.modified >= floor }
+        let first = found ?? later ?? last
+        block.append(first)
+        nextDepth = first.header.link.depth + 1
     }
 
     /// Passes one version, and returns it if it can be seen.
-    mutating func next(floor: Int64, in log: VersionLog) -> VersionRecord? {
-        guard let record = upcoming.take() else { return nil }
+    mutating func next(floor: Int64, in log: VersionLog) -> VersionID? {
+        guard let layout = block.popLast() else { return nil }
         if block.isEmpty, nextDepth <= newestDepth { findBlock(in: log) }
-        upcoming = block.popLast().flatMap { log[$0] }
-        if record.modified > floor || record.isTombstone { return record.modified >= floor ? record : nil }
-        return upcoming?.modified ?? .max > floor ? record : nil
+        let header = layout.header
+        if header.modified > floor || header.isTombstone { return header.modified >= floor ? layout.id : nil }
+        return block.last?.header.modified ?? .max > floor ? layout.id : nil
     }
 
     private mutating func findBlock(in log: VersionLog) {
-        let end = nextDepth + Self.blockCount
-        var record = log.search(from: log.newest(newest)) { $0.link.depth >= end }.found
-        while let found = record {
-            block.append(found.id)
-            record = found.header.link.depth > nextDepth ? log[found.header.link.previous] : nil
-        }
+        let (first, end) = (nextDepth, nextDepth + Self.blockCount)
         nextDepth = end
+        let (last, _) = log.search(from: log.layout(ofNewest: newest)) { $0.link.depth >= end }
+        collect(from: last, in: log) { $0.link.depth > first }
+    }
+
+    /// Goes back in the chain, up to and including the first version for which `shouldContinue` is false.
+    @inline(__always)
+    private mutating func collect(
+        from last: VersionLayout?, in log: VersionLog, shouldContinue: (VersionHeader) -> Bool
+    ) {
+        var next = last
+        while let layout = next {
+            block.append(layout)
+            next = shouldContinue(layout.header) ? log.layout(of: layout.header.link.previous) : nil
+        }
     }
 }

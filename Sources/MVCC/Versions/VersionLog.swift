@@ -24,10 +24,19 @@ struct VersionLog: Sendable {
     var memoryBytes: Int { bytes + open.memoryBytes + pages.count * Page.overheadBytes }
 
     /// Nil if the version was removed.
-    subscript(id: VersionID) -> VersionRecord? {
-        if id.chunk == nextID.chunk { return open[id] }
+    subscript(id: VersionID) -> VersionRecord? { withChunk(of: id) { $0.record(of: id) } }
+
+    /// The same without key and value. Its position in the chunk is valid only until the log changes.
+    func layout(of id: VersionID) -> VersionLayout? { withChunk(of: id) { $0.layout(of: id) } }
+
+    /// Empty if the version was removed.
+    func value(of id: VersionID) -> [UInt8] { self[id]?.value ?? [] }
+
+    @inline(__always)
+    private func withChunk<Found>(of id: VersionID, _ body: (borrowing VersionChunk) -> Found?) -> Found? {
+        if id.chunk == nextID.chunk { return body(open) }
         guard let page = pages[id.chunk >> 6], page.present[id.chunk & 63] else { return nil }
-        return page.chunks[page.present.rank(of: id.chunk & 63)][id]
+        return body(page.chunks[page.present.rank(of: id.chunk & 63)])
     }
 
     /// The version to which a tree refers.
@@ -35,6 +44,12 @@ struct VersionLog: Sendable {
     func newest(_ id: VersionID) -> VersionRecord {
         guard let record = self[id] else { unreachable("the newest version of a key is stored") }
         return record
+    }
+
+    @inline(__always)
+    func layout(ofNewest id: VersionID) -> VersionLayout {
+        guard let layout = layout(of: id) else { unreachable("the newest version of a key is stored") }
+        return layout
     }
 
     /// Stores a version as ``nextID``, and returns its bytes in the chunk.
@@ -51,24 +66,33 @@ struct VersionLog: Sendable {
 
     /// What a value takes beside its chunk.
     static func memoryBytes(ofValue count: Int) -> Int {
-        count > VersionRecord.inlineValueBytesMax ? count + VersionChunk.allocationBytes + 8 : 0
+        count > VersionLayout.inlineValueBytesMax ? count + VersionChunk.allocationBytes + 8 : 0
     }
 
     @inline(never)
     private mutating func closeChunk() {
-        let (number, chunk) = (nextID.chunk, open.packed())
+        add(open.packed(), number: nextID.chunk)
+        open.reset()
+    }
+
+    /// Adds a chunk of a snapshot. Its number must not be below that of ``nextID``, and no version may have been appended.
+    mutating func adopt(_ chunk: VersionChunk, number: UInt64) {
+        add(chunk, number: number)
+        for value in chunk.longValues { bytes += Self.memoryBytes(ofValue: value.count) }
+    }
+
+    private mutating func add(_ chunk: VersionChunk, number: UInt64) {
         pages.change(number >> 6, default: Page()) { page in
             page.present[number & 63] = true
             page.chunks.append(chunk)
         }
         bytes += chunk.memoryBytes
-        open.reset()
         nextID.number = (number + 1) << 6
     }
 
-    mutating func remove(_ record: consuming VersionRecord) {
-        let (id, size) = (record.id, record.size)
-        bytes -= Self.memoryBytes(ofValue: record.valueCount)
+    mutating func remove(_ layout: VersionLayout) {
+        let (id, size) = (layout.id, layout.size)
+        bytes -= Self.memoryBytes(ofValue: layout.valueCount)
         guard id.chunk != nextID.chunk else { return open.remove(id, size: size) }
         var becameSparse = false
         change(id.chunk) { chunk in

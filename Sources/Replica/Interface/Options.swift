@@ -68,6 +68,12 @@ public struct Options: Sendable {
 
     public init() {}
 
+    /// Sets what is not a part of the replicated state.
+    func configure(_ state: inout CoordinationState) {
+        (state.resultsKept, state.clientIDsMax, state.keyBytesKept) = (resultsKept, clientIDsMax, keyBytesKept)
+        state.reportsChangeOfPut = false
+    }
+
     /// The options of the consensus core.
     var raft: Raft.Options {
         var raft = core

@@ -16,7 +16,8 @@ public struct RequestID: Hashable, Comparable, Sendable {
 public struct Request: Sendable {
     public enum Operation: Sendable {
         /// An encoded command for the state machine. Checks that need no state were already done.
-        case write(command: [UInt8])
+        /// The commands of one turn share their array.
+        case write(command: ArraySlice<UInt8>)
         /// A linearizable read. The result is ``Reply/readable`` once the local state includes every write that any member acknowledged before the
         /// request arrived. Serializable reads need no request.
         case read
@@ -26,7 +27,12 @@ public struct Request: Sendable {
         /// Transfers leadership to another voter; nil leaves the choice to the leader.
         /// The result is ``Reply/leader(_:)`` once this member follows the new leader.
         case transferLeadership(to: MemberID?)
+
+        public static func write(command: [UInt8]) -> Operation { .write(command: command[...]) }
     }
+
+    /// A command of at least this length has an array of its own.
+    public static let sharedCommandBytesMax = 4 << 10
 
     public var id: RequestID
     public var operation: Operation

@@ -75,10 +75,10 @@ extension ReplicaNode {
         var allowed: [Request] = []
         for request in writes {
             guard case .write(let command) = request.operation else { continue }
-            if let level = Command.featureLevelRaised(by: command[...]), level > state.featureLevel {
+            if let level = Command.featureLevelRaised(by: command), level > state.featureLevel {
                 withhold(request, level, raises: true, &effects)
-            } else if !mayLog(command[...]) {
-                withhold(request, options.commandSet.levelNeeded(by: command[...]), raises: false, &effects)
+            } else if !mayLog(command) {
+                withhold(request, options.commandSet.levelNeeded(by: command), raises: false, &effects)
             } else {
                 allowed.append(request)
             }

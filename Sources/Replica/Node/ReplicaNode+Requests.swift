@@ -64,7 +64,7 @@ extension ReplicaNode {
             hold(writes, &effects)
             return
         }
-        let commands: [[UInt8]] = writes.map { request in
+        let commands: [ArraySlice<UInt8>] = writes.map { request in
             guard case .write(let command) = request.operation else { unreachable("writes are sorted out before") }
             #if Mutations
                 return decidedNow(command)
@@ -186,6 +186,7 @@ extension ReplicaNode {
         }
         for waiter in waiters.removeAll(where: { $1.deadline <= now }) { effects.reject(waiter.id, .timedOut) }
         for request in transfers.removeAll(where: { $0.deadline <= now }) { effects.reject(request, .timedOut) }
+        if ticks % Self.housekeepingTicks == 0 { waiters.unshare(before: nextSequence) }
     }
 
     /// Ends all requests that were not handed over. If no more results can arrive, ends the others too.
@@ -227,7 +228,7 @@ extension ReplicaNode {
             guard MutationChoice.mutation == .acknowledgesRenewalBeforeCommit else { return }
             for (offset, request) in writes.enumerated() {
                 guard case .write(let command) = request.operation,
-                    case .success(.renewLeases(let ids)) = Command.decode(command[...]),
+                    case .success(.renewLeases(let ids)) = Command.decode(command),
                     hasMutation(.acknowledgesRenewalBeforeCommit),
                     waiters.remove(first + UInt64(offset)) != nil
                 else { continue }
@@ -238,8 +239,8 @@ extension ReplicaNode {
         }
 
         /// Mutation: returns the transaction with its conditions already evaluated against this member's current state.
-        private func decidedNow(_ command: [UInt8]) -> [UInt8] {
-            guard !isApplyUnfinished, case .success(.transaction(var transaction)) = Command.decode(command[...]),
+        private func decidedNow(_ command: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+            guard !isApplyUnfinished, case .success(.transaction(var transaction)) = Command.decode(command),
                 let first = transaction.comparisons.first, hasMutation(.evaluatesConditionsOnProposal)
             else { return command }
             var store = state.store
@@ -248,7 +249,7 @@ extension ReplicaNode {
             else { return command }
             // A condition that is always false: a missing key has version 0, and no version is lower.
             transaction.comparisons = result.succeeded ? [] : [Comparison(first.range, .less, .version(0))]
-            return Command.transaction(transaction).encode()
+            return Command.transaction(transaction).encode()[...]
         }
     }
 #endif

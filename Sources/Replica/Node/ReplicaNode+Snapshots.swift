@@ -181,8 +181,7 @@ extension ReplicaNode {
             return
         }
         self.state = state
-        (self.state.resultsKept, self.state.clientIDsMax) = (options.resultsKept, options.clientIDsMax)
-        self.state.keyBytesKept = options.keyBytesKept
+        options.configure(&self.state)
         snapshots.restored(metadata, bytes: offset + bytes.count)
         pledgesApplied(through: metadata.index)
         effects.events.append(.restoredFromLeader(metadata))

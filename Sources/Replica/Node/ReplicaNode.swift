@@ -150,8 +150,7 @@ public struct ReplicaNode: Sendable {
         nextReadNumber = random.next()
         self.storage = storage
         self.state = state
-        (self.state.resultsKept, self.state.clientIDsMax) = (options.resultsKept, options.clientIDsMax)
-        self.state.keyBytesKept = options.keyBytesKept
+        options.configure(&self.state)
         self.now = now
         raft = RaftNode(id: member, options: options.raft, recovered: base, seed: seed)
         configurationReported = raft.configuration

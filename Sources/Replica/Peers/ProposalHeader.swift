@@ -23,10 +23,12 @@ public struct ProposalHeader: Hashable, Sendable {
     public static let byteCount = 24
 
     /// The header followed by the command, as an entry's payload.
-    public func payload(with command: [UInt8]) -> [UInt8] {
-        [UInt8](atMost: Self.byteCount + command.count) {
-            write(to: &$0)
-            $0.write(command)
+    public func payload(with command: [UInt8]) -> [UInt8] { payload(with: command[...]) }
+
+    func payload(with command: ArraySlice<UInt8>) -> [UInt8] {
+        [UInt8](atMost: Self.byteCount + command.count) { writer in
+            write(to: &writer)
+            command.withUnsafeBytes { writer.write($0) }
         }
     }
 
@@ -37,7 +39,7 @@ public struct ProposalHeader: Hashable, Sendable {
     }
 
     /// The header alone: the tag of a configuration entry.
-    var encoded: [UInt8] { payload(with: []) }
+    var encoded: [UInt8] { payload(with: [UInt8]()) }
 
     /// Reads the header at the front of a payload. Returns nil if the payload is too short.
     public init?(frontOf payload: [UInt8]) {

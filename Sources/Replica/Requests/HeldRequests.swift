@@ -11,7 +11,7 @@ struct HeldRequests: Sendable {
     var writesSince: UInt64? { hasWrites ? requests.lazy.filter(\.isWrite).map(\.cameAfter).min() : nil }
 
     mutating func append(_ request: Request) {
-        requests.append(request)
+        requests.append(request.unshared)
         commandBytes += request.commandBytes
         if request.isWrite { writes += 1 }
     }
@@ -47,6 +47,14 @@ extension Request {
         case .changeMembership(let change): change.byteCount
         case .read, .transferLeadership: 0
         }
+    }
+
+    /// A copy whose command has its own array. A shared one keeps the commands of requests that have ended, which no limit counts.
+    var unshared: Request {
+        guard case .write(let command) = operation, command.count < Self.sharedCommandBytesMax else { return self }
+        var copy = self
+        copy.operation = .write(command: command.withUnsafeBytes { [UInt8]($0) })
+        return copy
     }
 
     var isWrite: Bool {

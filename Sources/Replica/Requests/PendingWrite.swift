@@ -9,7 +9,7 @@ struct PendingWrite: Sendable {
     let term: Term
     let leader: MemberID
     /// The request, as long as the leader may still reject it; nil once this member has appended it itself.
-    let retry: Request?
+    var retry: Request?
     /// The sequence number in the header of its entry.
     let entry: UInt64
 }

@@ -6,6 +6,8 @@ struct PendingWrites: Sendable {
     private var waiters = IntegerMap<PendingWrite>()
     /// The bytes of the commands that are kept for another handover.
     private(set) var commandBytes = 0
+    /// The sequence numbers that were new at the last call of ``unshare(before:)``.
+    private var recent: Range<UInt64> = 0..<0
 
     var count: Int { waiters.count }
     var isEmpty: Bool { waiters.isEmpty }
@@ -21,6 +23,17 @@ struct PendingWrites: Sendable {
         guard let waiter = waiters.remove(sequence) else { return nil }
         commandBytes -= waiter.retry?.commandBytes ?? 0
         return waiter
+    }
+
+    /// Gives the commands that have waited since the last call arrays of their own.
+    mutating func unshare(before next: UInt64) {
+        defer { recent = recent.upperBound..<next }
+        guard commandBytes > 0 else { return }
+        for sequence in waiters.keys(where: { [recent] sequence, _ in recent.contains(sequence) }) {
+            guard var waiter = waiters[sequence] else { continue }
+            waiter.retry = waiter.retry?.unshared
+            waiters.set(waiter, for: sequence)
+        }
     }
 
     /// Removes and returns the matching writes, in the order of their handover.

@@ -10,13 +10,13 @@ enum WriteEntries {
     static let batchBytesMax = 128 << 10
 
     /// - Parameter bytesMax: the longest payload with several commands; 0 if the cluster's feature level has no batches.
-    static func make(_ commands: [[UInt8]], from first: ProposalHeader, bytesMax: Int) -> [Proposal] {
+    static func make(_ commands: [ArraySlice<UInt8>], from first: ProposalHeader, bytesMax: Int) -> [Proposal] {
         var (entries, header, start) = ([Proposal](), first, 0)
         while start < commands.count {
             var (end, bytes) = (start, ProposalHeader.byteCount + CommandBatch.headerBytes)
             while end < commands.count, end - start < CommandBatch.commandsMax,
                 bytes + CommandBatch.overheadBytes + commands[end].count <= bytesMax,
-                commands.count > 1, CommandBatch.mayContain(commands[end][...])
+                commands.count > 1, CommandBatch.mayContain(commands[end])
             {
                 bytes += CommandBatch.overheadBytes + commands[end].count
                 end += 1
@@ -28,7 +28,10 @@ enum WriteEntries {
                 : [UInt8](atMost: bytes) { writer in
                     header.write(to: &writer)
                     writer.beginBatch()
-                    for place in start..<end { writer.writeLengthPrefixed(commands[place]) }
+                    for place in start..<end {
+                        writer.writeVarint(UInt64(commands[place].count))
+                        commands[place].withUnsafeBytes { writer.write($0) }
+                    }
                 }
             entries.append(Proposal(id: ProposalID(header.sequence), payload: payload))
             header.sequence += UInt64(end - start)

@@ -5,42 +5,81 @@ internal import Services
 
 /// The metadata of a call that the member reads.
 extension HeaderList {
-    /// With this metadata etcd's clients request an error while there is no leader.
-    private static let hasLeaderField = Array("hasleader".utf8)
-    private static let tokenField = Array("token".utf8)
-    private static let authorizationField = Array("authorization".utf8)
-    /// All metadata of Holdfast's own begins with this.
-    private static let ownPrefix = Array("holdfast-".utf8)
-    private static let bearer = Array("Bearer ".utf8)
-
-    /// Whether any field is one of those above. Connection threads pass on the fields only then.
+    /// Whether the member reads any field. Connection threads pass on the fields only then.
     var hasMetadataForMember: Bool {
-        if firstIndex(of: Self.hasLeaderField) != nil || tokenIndex != nil { return true }
-        return (0..<count).contains { withName(at: $0) { $0.starts(with: Self.ownPrefix) } }
+        let indexes = MetadataIndexes(self)
+        return indexes.hasLeader != nil || indexes.token != nil || indexes.hasOwnFields
     }
 
-    /// Compares the field in place, because this runs for every call.
-    var requiresLeader: Bool { firstIndex(of: Self.hasLeaderField).map { value(at: $0, equals: "true") } ?? false }
-
-    /// The auth token, from gRPC metadata or from a gateway's header field.
-    var token: [UInt8]? {
-        guard let index = tokenIndex else { return nil }
-        let value = value(at: index)
-        return value.starts(with: Self.bearer) ? Array(value.dropFirst(Self.bearer.count)) : value
+    /// The auth token, from gRPC metadata or from a gateway's header field. It is `likely` if that has the same bytes.
+    fileprivate func token(at index: Int, likely: [UInt8]?) -> [UInt8] {
+        withValue(at: index) { value in
+            let token = value.hasPrefix("Bearer ") ? UnsafeRawBufferPointer(rebasing: value[7...]) : value
+            return likely.flatMap { $0.withUnsafeBytes(token.isEqual) ? $0 : nil } ?? [UInt8](token)
+        }
     }
-
-    private var tokenIndex: Int? { firstIndex(of: Self.tokenField) ?? firstIndex(of: Self.authorizationField) }
 
     /// The value of a numeric field.
     func number(of field: [UInt8]) -> UInt64? {
         firstIndex(of: field).flatMap { UInt64(String(decoding: value(at: $0), as: UTF8.self)) }
     }
 
-    /// The conditions of a write.
-    var conditions: (operation: [UInt8]?, fences: [[UInt8]]) {
-        let operation = firstIndex(of: ConditionsText.operationField).map(value(at:))
-        guard firstIndex(of: ConditionsText.fenceField) != nil else { return (operation, []) }
-        return (operation, (0..<count).filter { name(at: $0) == ConditionsText.fenceField }.map(value(at:)))
+    var requestID: RequestIDField {
+        firstIndex(of: ConditionsText.operationField).map { withValue(at: $0) { RequestIDField($0) } } ?? .absent
+    }
+
+    var fences: [[UInt8]] {
+        guard firstIndex(of: ConditionsText.fenceField) != nil else { return [] }
+        return (0..<count).filter { name(at: $0) == ConditionsText.fenceField }.map(value(at:))
+    }
+}
+
+/// Where the fields are that the member reads. They are found in one pass.
+private struct MetadataIndexes {
+    /// With this metadata etcd's clients request an error while there is no leader.
+    var hasLeader: Int?
+    var token: Int?
+    /// Whether the name of any field begins with `holdfast-`.
+    var hasOwnFields = false
+
+    init(_ fields: HeaderList) {
+        var authorization: Int?
+        for index in (0..<fields.count).reversed() {
+            fields.withName(at: index) { name in
+                switch name.first {
+                case UInt8(ascii: "t"): if name.count == 5, name.hasPrefix("token") { token = index }
+                case UInt8(ascii: "a"): if name.count == 13, name.hasPrefix("authorization") { authorization = index }
+                case UInt8(ascii: "h"):
+                    if name.count == 9, name.hasPrefix("hasleader") { hasLeader = index }
+                    if name.hasPrefix("holdfast-") { hasOwnFields = true }
+                default: break
+                }
+            }
+        }
+        token = token ?? authorization
+    }
+}
+
+/// What services ask several times about the call that they serve. A connection keeps it for its last call.
+struct CallMetadata {
+    private(set) var call: CallID?
+    private(set) var requiresLeader = false
+    private(set) var token: [UInt8]?
+    private(set) var hasOwnFields = false
+
+    /// A longer token is not kept for the next call, because no limit would count its memory.
+    private static let tokenBytesKept = 2 << 10
+
+    mutating func read(_ fields: HeaderList, of call: CallID) {
+        let indexes = MetadataIndexes(fields)
+        (self.call, hasOwnFields) = (call, indexes.hasOwnFields)
+        requiresLeader = indexes.hasLeader.map { fields.value(at: $0, equals: "true") } ?? false
+        token = indexes.token.map { fields.token(at: $0, likely: token) }
+    }
+
+    /// Call this when the connection's turn has ended.
+    mutating func forgetLongToken() {
+        if token?.count ?? 0 > Self.tokenBytesKept { self = CallMetadata() }
     }
 }
 

@@ -28,7 +28,7 @@ final class DirectTransport: CallTransport {
 
     /// Trailers for errors of requests that never arrived completely. Another attempt with the same request ID may have.
     private static func outcome(of request: HeaderList) -> Metadata {
-        Metadata(outcome: request.conditions.operation == nil ? .notApplied : .unknown)
+        Metadata(outcome: request.requestID == .absent ? .notApplied : .unknown)
     }
 
     var peer: SocketAddress { carrier.peer }

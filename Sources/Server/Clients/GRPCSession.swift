@@ -20,6 +20,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// The member has removed this session.
     private var hasLeft = false
     private var hasRequested = false
+    private var metadata = CallMetadata()
     var streams: [CallID: any ResponseStream] = [:]
     /// Requests that are not gRPC, and those whose responses were completed in this turn.
     var exchanges: [CallID: HTTPSession] = [:]
@@ -107,15 +108,33 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// The client's deadline for a call; nil if there is none.
     func deadline(of call: CallID) -> Instant? { transport.deadline(of: call).map { Instant(nanoseconds: $0) } }
 
-    func requiresLeader(_ call: CallID) -> Bool { transport.fields(of: call)?.requiresLeader ?? false }
-
-    func number(of field: [UInt8], _ call: CallID) -> UInt64? { transport.fields(of: call)?.number(of: field) }
-
-    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) {
-        transport.fields(of: call)?.conditions ?? (nil, [])
+    func requiresLeader(_ call: CallID) -> Bool {
+        readMetadata(of: call)
+        return metadata.requiresLeader
     }
 
-    func token(of call: CallID) -> [UInt8]? { transport.fields(of: call)?.token }
+    func token(of call: CallID) -> [UInt8]? {
+        readMetadata(of: call)
+        return metadata.token
+    }
+
+    func number(of field: [UInt8], _ call: CallID) -> UInt64? { ownFields(of: call)?.number(of: field) }
+
+    func requestID(of call: CallID) -> RequestIDField { ownFields(of: call)?.requestID ?? .absent }
+
+    func fences(of call: CallID) -> [[UInt8]] { ownFields(of: call)?.fences ?? [] }
+
+    /// Nil if the call has no metadata of Holdfast's own.
+    @inline(__always)
+    private func ownFields(of call: CallID) -> HeaderList? {
+        readMetadata(of: call)
+        return metadata.hasOwnFields ? transport.fields(of: call) : nil
+    }
+
+    @inline(__always)
+    private func readMetadata(of call: CallID) {
+        if metadata.call != call { metadata.read(transport.fields(of: call) ?? HeaderList(), of: call) }
+    }
 
     var peer: SocketAddress { transport.peer }
 
@@ -241,6 +260,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Passes this turn's output to the connection, which writes it once.
     func flush() {
         isDirty = false
+        metadata.forgetLongToken()
         endExchanges()
         guard !hasEnded else { return endCalls() }
         if let bytes = transport.writeOutput(now: member.loop.now.nanoseconds) {

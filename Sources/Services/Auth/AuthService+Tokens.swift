@@ -12,19 +12,24 @@ extension AuthService {
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
         let member = member
-        guard let index = member.node?.state.appliedIndex else { return nil }
+        guard member.flags.hasStarted else { return nil }
         guard let text = call.token else {
             guard member.settings.authenticatesByCertificate, let name = call.certifiedName,
                 let revision = member.node?.state.auth.revision
             else { return nil }
             return Principal(UserName(name), at: revision)
         }
-        let (known, moment) = (checkedTokens[text], CheckedTokens.Moment(now: member.loop.now, appliedIndex: index))
+        let known = checkedTokens.find(text)
+        let moment = CheckedTokens.Moment(now: member.loop.now, appliedIndex: member.flags.appliedIndex)
         if let known, known.checkedAt == moment { return known.principal }
         guard let claim = known?.claim ?? claim(of: text), let principal = principal(claiming: claim) else {
             throw RequestError(EtcdError.invalidAuthToken)
         }
-        checkedTokens.keep(CheckedTokens.Token(text: text, claim: claim, principal: principal, checkedAt: moment))
+        if let known {
+            (known.principal, known.checkedAt) = (principal, moment)
+        } else {
+            checkedTokens.keep(CheckedTokens.Token(text: text, claim: claim, principal: principal, checkedAt: moment))
+        }
         return principal
     }
 
@@ -119,7 +124,7 @@ extension AuthService {
     private func hasTokenFromAhead(_ call: Call) -> Bool {
         guard let text = call.token else { return false }
         let revision: UInt64?
-        switch checkedTokens[text]?.claim {
+        switch checkedTokens.find(text)?.claim {
         case .simple: return false
         case .signed(let token): revision = token.revision
         case nil:

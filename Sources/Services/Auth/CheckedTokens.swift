@@ -19,11 +19,15 @@ struct CheckedTokens {
         var appliedIndex: UInt64
     }
 
-    struct Token {
-        var text: [UInt8]
-        var claim: Claim
+    final class Token {
+        let text: [UInt8]
+        let claim: Claim
         var principal: Principal
         var checkedAt: Moment
+
+        init(text: [UInt8], claim: Claim, principal: Principal, checkedAt: Moment) {
+            (self.text, self.claim, self.principal, self.checkedAt) = (text, claim, principal, checkedAt)
+        }
     }
 
     /// With more tokens in use, all are forgotten and checked again.
@@ -32,8 +36,15 @@ struct CheckedTokens {
 
     private var tokens = IntegerMap<Token>(seed: SystemRandom.seed())
     private var bytes = 0
+    /// The calls of a connection or a batch follow each other.
+    private var last: Token?
 
-    subscript(text: [UInt8]) -> Token? { tokens[Self.key(text)].flatMap { $0.text == text ? $0 : nil } }
+    mutating func find(_ text: [UInt8]) -> Token? {
+        func hasText(_ token: Token) -> Bool { token.text.withUnsafeBytes { text.withUnsafeBytes($0.isEqual) } }
+        if let last, hasText(last) { return last }
+        last = tokens[Self.key(text)].flatMap { hasText($0) ? $0 : nil }
+        return last
+    }
 
     mutating func keep(_ token: Token) {
         if bytes > Self.bytesMax { self = CheckedTokens() }

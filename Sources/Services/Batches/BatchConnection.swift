@@ -19,17 +19,21 @@ internal import Reactor
 final class BatchConnection: CallConnection {
     struct Part {
         let method: Int
-        let requestID: [UInt8]?
+        let requestID: RequestIDField
         let fences: [[UInt8]]
         let minRevision: UInt64
         var hasEnded = false
 
         init(method: Int, _ call: BatchCall.Borrowed) {
-            (self.method, requestID, fences, minRevision) = (method, call.requestID, call.fences, call.minRevision)
+            (self.method, fences, minRevision) = (method, call.fences, call.minRevision)
+            requestID = call.requestID.isEmpty ? .absent : RequestIDField(call.requestID)
         }
 
         /// What the call takes while its batch is open, beside its request. It counts for the memory of the client's connection.
-        var memoryBytes: Int { fences.reduce(512 + (requestID?.count ?? 0)) { $0 + 72 + $1.count } }
+        var memoryBytes: Int {
+            let text = if case .valid(.named(let text, _), _) = requestID { text.count } else { 0 }
+            return fences.reduce(512 + text) { $0 + 72 + $1.count }
+        }
     }
 
     /// So many bytes of results are sent at once, so that the connection knows how much its client has not read.
@@ -128,13 +132,18 @@ final class BatchConnection: CallConnection {
     func requiresLeader(_ call: CallID) -> Bool { requiresLeader }
     func token(of call: CallID) -> [UInt8]? { token }
 
-    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]]) {
-        let place = place(of: call)
+    func requestID(of call: CallID) -> RequestIDField {
         #if Mutations
-            if !parts[place].fences.isEmpty, hasMutation(.batchIgnoresFences) { return (parts[place].requestID, []) }
-            if parts[place].requestID != nil, hasMutation(.batchIgnoresRequestIDs) { return (nil, parts[place].fences) }
+            if parts[place(of: call)].requestID != .absent, hasMutation(.batchIgnoresRequestIDs) { return .absent }
         #endif
-        return (parts[place].requestID, parts[place].fences)
+        return parts[place(of: call)].requestID
+    }
+
+    func fences(of call: CallID) -> [[UInt8]] {
+        #if Mutations
+            if !parts[place(of: call)].fences.isEmpty, hasMutation(.batchIgnoresFences) { return [] }
+        #endif
+        return parts[place(of: call)].fences
     }
 
     func number(of field: [UInt8], _ call: CallID) -> UInt64? {

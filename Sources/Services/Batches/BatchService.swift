@@ -42,6 +42,7 @@ final class BatchService: Service {
 
     private static func calls(in message: UnsafeRawBufferPointer) throws(RequestError) -> [BatchCall.Borrowed] {
         var calls: [BatchCall.Borrowed] = []
+        calls.reserveCapacity(min(BatchRequest.callsMax, message.count / 64))
         do throws(ProtobufError) {
             try message.forEachBatchElement { element throws(ProtobufError) in
                 if calls.count <= BatchRequest.callsMax { calls.append(try BatchCall.Borrowed(element)) }

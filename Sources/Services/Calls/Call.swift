@@ -49,8 +49,11 @@ public struct Call: Hashable {
     /// The client's authentication token.
     var token: [UInt8]? { connection.token(of: id) }
 
-    /// The conditions of a write, as text.
-    var conditions: (operation: [UInt8]?, fences: [[UInt8]]) { connection.conditions(of: id) }
+    /// The request ID of a write.
+    var requestIDField: RequestIDField { connection.requestID(of: id) }
+
+    /// The fencing tokens of a write, as text.
+    var fences: [[UInt8]] { connection.fences(of: id) }
 
     /// The value of a numeric metadata field.
     func number(of field: [UInt8]) -> UInt64? { connection.number(of: field, id) }
@@ -73,7 +76,7 @@ public struct Call: Hashable {
     /// That holds for `INVALID_ARGUMENT` too: tokens expire, and members have different limits.
     func fail(_ error: RequestError) {
         var error = error
-        if conditions.operation.flatMap(ConditionsText.operation) != nil {
+        if case .valid = requestIDField {
             #if Mutations
                 if error.code == .invalidArgument, hasMutation(.staleTokenDecidesAllAttempts) {
                     return failAllAttempts(error)

@@ -17,7 +17,8 @@ public protocol CallConnection: AnyObject {
     func deadline(of call: CallID) -> Instant?
     func requiresLeader(_ call: CallID) -> Bool
     func token(of call: CallID) -> [UInt8]?
-    func conditions(of call: CallID) -> (operation: [UInt8]?, fences: [[UInt8]])
+    func requestID(of call: CallID) -> RequestIDField
+    func fences(of call: CallID) -> [[UInt8]]
     func number(of field: [UInt8], _ call: CallID) -> UInt64?
 
     // MARK: Responses

@@ -1,6 +1,17 @@
 internal import Bytes
-internal import Coordination
+public import Coordination
 internal import MVCC
+
+/// The request ID in a call's metadata.
+public enum RequestIDField: Hashable, Sendable {
+    case absent
+    case malformed
+    case valid(ClientRequestID, acknowledged: UInt64)
+
+    public init(_ text: UnsafeRawBufferPointer) {
+        self = ConditionsText.operation(text).map { .valid($0.id, acknowledged: $0.acknowledged) } ?? .malformed
+    }
+}
 
 /// Parses the conditions in a call's metadata: a request ID, with which a write is executed once, and fencing tokens that must be current.
 public enum ConditionsText {
@@ -8,7 +19,7 @@ public enum ConditionsText {
     public static let fenceField = Array("holdfast-fence".utf8)
 
     /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>;expires=<cluster time in milliseconds>`.
-    static func operation(_ value: [UInt8]) -> (id: ClientRequestID, acknowledged: UInt64)? {
+    static func operation(_ value: UnsafeRawBufferPointer) -> (id: ClientRequestID, acknowledged: UInt64)? {
         if value.count > 2, value[0] == UInt8(ascii: "c"), value[1] == UInt8(ascii: "/") { return issued(value) }
         let text = String(decoding: value, as: UTF8.self)
         guard text.hasPrefix("u/"), let mark = text.utf8.lastIndex(of: UInt8(ascii: ";")) else { return nil }
@@ -20,7 +31,7 @@ public enum ConditionsText {
     }
 
     /// Parses the bytes directly, because every write of the Swift client has such an ID.
-    private static func issued(_ value: [UInt8]) -> (id: ClientRequestID, acknowledged: UInt64)? {
+    private static func issued(_ value: UnsafeRawBufferPointer) -> (id: ClientRequestID, acknowledged: UInt64)? {
         var next = 2
         func number() -> UInt64? {
             if next < value.count, value[next] == UInt8(ascii: "+") { next += 1 }
@@ -28,8 +39,8 @@ public enum ConditionsText {
             var number: UInt64 = 0
             while next < value.count, value[next] != UInt8(ascii: "/") {
                 let digit = UInt64(value[next] &- UInt8(ascii: "0"))
-                guard digit < 10, number <= (UInt64.max - digit) / 10 else { return nil }
-                (number, next) = (number * 10 + digit, next + 1)
+                guard digit < 10, number < 1 << 60 || number <= (UInt64.max - digit) / 10 else { return nil }
+                (number, next) = (number &* 10 &+ digit, next &+ 1)
             }
             defer { next += 1 }
             return next > start ? number : nil

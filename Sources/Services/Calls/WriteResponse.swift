@@ -18,12 +18,21 @@ extension Outcome {
 
 /// Encodes the results of writes as responses.
 enum WriteResponse {
-    /// Nil for errors, for results that have a response of their own, and for those of commands that no client sends.
-    static func encoded(_ response: CommandResult, _ header: ResponseHeader) -> [UInt8]? {
+    /// Fills an empty array. Returns false for errors, for results that have a response of their own, and for those of commands that no client sends.
+    static func encode(_ response: CommandResult, _ header: ResponseHeader, to bytes: inout [UInt8]) -> Bool {
         switch response {
-        case .put(let result): EtcdResponse.put(result, header).encoded()
-        case .deleteRange(let result): EtcdResponse.deleteRange(result, header).encoded()
-        case .transaction(let result): EtcdResponse.transaction(result, header)
+        case .put(let result): EtcdResponse.put(result, header).encode(to: &bytes)
+        case .deleteRange(let result): EtcdResponse.deleteRange(result, header).encode(to: &bytes)
+        case .transaction(let result): EtcdResponse.encode(result, header, to: &bytes)
+        default:
+            guard let encoded = encodeOther(response, header) else { return false }
+            bytes = encoded
+        }
+        return true
+    }
+
+    private static func encodeOther(_ response: CommandResult, _ header: ResponseHeader) -> [UInt8]? {
+        switch response {
         case .compact: CompactionResponse(header: header).encoded()
         case .grantLease(let lease, let timeToLive): EtcdResponse.grantLease(lease, timeToLive, header).encoded()
         case .revokeLease: LeaseRevokeResponse(header: header).encoded()
@@ -34,7 +43,8 @@ enum WriteResponse {
         case .policy: HoldfastResponse.headerAlone(header)
         case .operation(let result): HoldfastResponse.operation(result, header)
         case .registry(let result): HoldfastResponse.registry(result, header)
-        case .auth(.authenticated), .auth(.checkAgain), .migration, .rejected, .denied, .publish, .raiseFeatureLevel,
+        case .put, .deleteRange, .transaction, .auth(.authenticated), .auth(.checkAgain), .migration, .rejected,
+            .denied, .publish, .raiseFeatureLevel,
             .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .pledgeVote:
             nil
         }

@@ -8,19 +8,18 @@ internal import Replica
 
 /// Writes that are executed once, and writes that require current fencing tokens.
 extension ServiceHost {
-    /// The conditions in the call's metadata. Rejects the write if they are malformed, or if the command does not support them.
+    /// Rejects the write if the command does not support conditions, and adds the digest for a request ID.
     ///
     /// - Parameter content: two requests with the same request ID are the same if this is equal.
-    func conditions(for command: Command, _ call: Call, content: () -> [UInt8]) throws(RequestError) -> Conditions? {
-        guard var conditions = try conditions(of: call) else { return nil }
+    func bind(
+        _ conditions: inout Conditions, to command: Command, _ call: Call, _ content: @autoclosure () -> [UInt8]
+    ) throws(RequestError) {
         if !command.mayHaveConditions { try rejectConditions(of: call) }
-        if let id = conditions.operation {
-            try checkShare(for: id, call)
-            var digest = StableHash()
-            digest.add(content())
-            conditions.digest = digest.value
-        }
-        return conditions
+        guard let id = conditions.operation else { return }
+        try checkShare(for: id, call)
+        var digest = StableHash()
+        digest.add(content())
+        conditions.digest = digest.value
     }
 
     /// Writes that are not a single command: they may take several, or none.
@@ -35,26 +34,23 @@ extension ServiceHost {
 
     /// Rejects a call with conditions that would not be checked, instead of ignoring them.
     func rejectConditions(of call: Call) throws(RequestError) {
-        let (operation, fences) = call.conditions
-        guard operation != nil || !fences.isEmpty else { return }
+        guard call.requestIDField != .absent || !call.fences.isEmpty else { return }
         throw RequestError(
             .invalidArgument, "holdfast: this method does not support holdfast-request-id or holdfast-fence")
     }
 
-    func conditions(of call: Call) throws(RequestError) -> Conditions? {
-        let (operation, fences) = call.conditions
-        guard operation != nil || !fences.isEmpty else { return nil }
-        var conditions = Conditions()
-        if let operation {
-            guard let (id, acknowledged) = ConditionsText.operation(operation) else {
-                throw RequestError(
-                    .invalidArgument,
-                    "holdfast: holdfast-request-id must be c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"
-                )
-            }
-            conditions.operation = id
-            conditions.acknowledged = acknowledged
+    /// Fills empty conditions from the call's metadata. Rejects the write if they are malformed.
+    func readConditions(of call: Call, into conditions: inout Conditions) throws(RequestError) {
+        switch call.requestIDField {
+        case .absent: break
+        case .valid(let id, let acknowledged): (conditions.operation, conditions.acknowledged) = (id, acknowledged)
+        case .malformed:
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: holdfast-request-id must be c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"
+            )
         }
+        let fences = call.fences
         guard fences.count <= Conditions.fencesMax else {
             throw RequestError(
                 .invalidArgument, "holdfast: a write can have at most \(Conditions.fencesMax) fencing tokens")
@@ -74,7 +70,6 @@ extension ServiceHost {
             }
             conditions.fences.append(fence)
         }
-        return conditions
     }
 }
 

@@ -18,11 +18,11 @@ extension ServiceHost {
         do throws(RequestError) {
             // Each call of a batch comes here by itself.
             if case .batchesSend = method { return try services.batches.request(method, message, call) }
-            guard node != nil else { throw .memberIsStarting }
+            guard flags.hasStarted else { throw .memberIsStarting }
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             try checkRestrictionsAreApplied(for: method)
-            if mayWait, mayBeBehindToken, services.auth.waitsForToken(call, methodIndex, message) { return }
+            if mayWait, flags.mayBeBehindToken, services.auth.waitsForToken(call, methodIndex, message) { return }
             if isAuthEnabled { try admit(method, call) }
             if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
@@ -47,7 +47,7 @@ extension ServiceHost {
             if isLearner { try checkLearnerServes(method) }
             if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
             try checkRestrictionsAreApplied(for: method)
-            if mayWait, mayBeBehindToken, services.auth.waitsForToken(call, methodIndex) { return }
+            if mayWait, flags.mayBeBehindToken, services.auth.waitsForToken(call, methodIndex) { return }
             if isAuthEnabled { try admit(method, call) }
             try services[methodIndex].open(method, call)
         } catch {
@@ -85,13 +85,21 @@ extension ServiceHost {
         guard case .call(_, _, _, let growth) = pending.remove(id.number) else { return }
         memory.endWrite(growth: growth)
         // The request may not have been passed to the replica yet.
-        inputs.requests.removeAll { $0.id == id }
+        inputs.removeRequest(id)
         enqueue(notice: .cancelled(id))
     }
 
     func decode<Message: ProtobufMessage>(_ bytes: UnsafeRawBufferPointer) throws(RequestError) -> Message {
+        var message = Message()
+        try decode(bytes, into: &message)
+        return message
+    }
+
+    /// The message must have no fields, but its arrays may have capacity.
+    func decode(_ bytes: UnsafeRawBufferPointer, into message: inout some ProtobufMessage) throws(RequestError) {
         do throws(ProtobufError) {
-            return try Message(decoding: bytes)
+            var reader = ProtobufReader(bytes, limits: .request)
+            try message.merge(from: &reader)
         } catch .tooDeep {
             throw RequestError(.invalidArgument, "holdfast: transactions nest at most 15 deep")
         } catch {

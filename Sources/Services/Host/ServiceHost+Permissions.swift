@@ -11,11 +11,6 @@ internal import Security
 
 /// Checks the permissions of callers.
 extension ServiceHost {
-    var isAuthEnabled: Bool { node?.state.auth.isEnabled == true }
-
-    /// No token was issued in a cluster whose leader has never had a user, so that leader need not look for one in each call.
-    var mayBeBehindToken: Bool { node?.state.auth.revision != .initial || node?.raft.isLeader != true }
-
     /// Changes whenever the permissions of a user may have changed. Open streams are then checked again.
     struct PermissionsVersion: Hashable {
         var isEnabled = false
@@ -55,15 +50,20 @@ extension ServiceHost {
     func attribute(_ envelope: inout CommandEnvelope, to call: Call) throws(RequestError) {
         if isAuthEnabled { envelope.principal = try principal(of: call) ?? Principal(UserName(""), at: .none) }
         guard needsOrigin(envelope.command) else { return }
-        envelope.origin = WriteOrigin(
-            member: id.rawValue, unixMilliseconds: Clocks.realtime() / 1_000_000, address: call.peer.description,
-            certificate: call.certifiedName ?? "")
+        if lastOrigin?.connection != call.connectionNumber {
+            let (address, certificate) = (call.peer.description, call.certifiedName ?? "")
+            let origin = WriteOrigin(
+                member: id.rawValue, unixMilliseconds: 0, address: address, certificate: certificate)
+            lastOrigin = (call.connectionNumber, origin)
+        }
+        envelope.origin = lastOrigin?.origin
+        envelope.origin?.unixMilliseconds = Clocks.realtime() / 1_000_000
     }
 
     private func needsOrigin(_ command: Command) -> Bool {
         switch command {
         case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
-        case .put, .deleteRange, .transaction, .revokeLease, .registry(_, .some): node?.state.audit.isRecording == true
+        case .put, .deleteRange, .transaction, .revokeLease, .registry(_, .some): flags.isAudited
         default: false
         }
     }

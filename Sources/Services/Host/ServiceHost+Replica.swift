@@ -4,17 +4,6 @@ internal import Reactor
 public import Replica
 public import Storage
 
-/// Input that waits for the end of the turn.
-struct InputQueue {
-    var completions: [DiskCompletion] = []
-    var messages: [(sender: Sender, messages: [PeerMessage])] = []
-    /// Input that is stepped one by one, such as a lost link or a cancelled request.
-    var notices: [Replica.Input] = []
-    var requests: [Request] = []
-    var isTickDue = false
-    var hasMoreWork = false
-}
-
 /// Collects the replica's input, and steps the replica.
 ///
 ///     during a turn:  enqueue, and requests of services
@@ -54,11 +43,7 @@ extension ServiceHost {
             for notice in inputs.notices.takeAll() { body(notice) }
         }
         services.lease.proposeRenewals()
-        if !inputs.requests.isEmpty {
-            let requests = inputs.requests.takeAll()
-            inputs.requests.reserveCapacity(requests.count)
-            body(.requests(requests))
-        }
+        if inputs.hasRequests { body(.requests(inputs.takeRequests())) }
         if inputs.isTickDue {
             inputs.isTickDue = false
             body(.tick)
@@ -74,6 +59,7 @@ extension ServiceHost {
     /// If the replica has more work, ``drainInputs(_:)`` continues it.
     public func step(_ input: Replica.Input, now: Instant, boottime: Instant?) -> Replica.Effects? {
         guard let effects = node?.step(input, now: now, boottime: boottime) else { return nil }
+        readFlags()
         if effects.hasMoreWork { inputs.hasMoreWork = true }
         for case .configurationChanged(let configuration) in effects.events {
             isLearner = configuration.learners.contains(id)
@@ -85,13 +71,4 @@ extension ServiceHost {
         /// Flips one bit in the value of a key in memory. Returns false if that is currently not possible.
         public func changeByte(ofValueAt key: [UInt8]) -> Bool { node?.changeByte(ofValueAt: key) ?? false }
     #endif
-}
-
-extension Array {
-    /// Returns the elements without copying them, and leaves the array empty.
-    fileprivate mutating func takeAll() -> Self {
-        var taken: Self = []
-        swap(&taken, &self)
-        return taken
-    }
 }

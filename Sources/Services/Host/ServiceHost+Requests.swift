@@ -35,25 +35,33 @@ extension ServiceHost {
         _ completion: PendingRequest.Completion
     ) throws(RequestError) {
         if case .alarm = command {} else { try checkReliable() }
-        if node?.state.quotas.isEmpty == false, try !services.quotas.admits(command, call) { return }
+        if flags.hasQuotas, try !services.quotas.admits(command, call) { return }
+        var (head, encoded) = (buffers.head.takeForReuse(), buffers.command.takeForReuse())
+        defer { (buffers.head, buffers.command) = (head.keptForReuse, encoded.keptForReuse) }
         var envelope = CommandEnvelope(command)
-        let encoded = command.encode()
-        envelope.conditions = try conditions(for: command, call) { request?.encoded() ?? encoded }
+        command.encode(to: &encoded)
+        try readConditions(of: call, into: &envelope.conditions)
+        if !envelope.conditions.isEmpty {
+            try bind(&envelope.conditions, to: command, call, request?.encoded() ?? encoded)
+        }
         try attribute(&envelope, to: call)
-        try propose(command, as: envelope.encode(around: encoded), call, completion)
+        envelope.encodeHead(to: &head)
+        try propose(command, as: head, encoded, call, completion)
     }
 
     /// Proposes a command that already contains its user, or needs none.
     func propose(_ command: Command, _ call: Call, _ completion: PendingRequest.Completion) throws(RequestError) {
-        try propose(command, as: command.encode(), call, completion)
+        try propose(command, as: [], command.encode(), call, completion)
     }
 
     private func propose(
-        _ command: Command, as encoded: [UInt8], _ call: Call, _ completion: PendingRequest.Completion
+        _ command: Command, as head: [UInt8], _ body: [UInt8], _ call: Call, _ completion: PendingRequest.Completion
     ) throws(RequestError) {
-        guard encoded.count <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
-        if command.isOfRegistry { try check(command, encoded) }
-        submit(.write(command: encoded), call, completion, growth: try checkMemory(for: command, bytes: encoded.count))
+        let bytes = head.count + body.count
+        guard bytes <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
+        if command.isOfRegistry { try check(command, head.isEmpty ? body : head + body) }
+        submit(.write(command: ArraySlice()), call, completion, growth: try checkMemory(for: command, bytes: bytes))
+        inputs.setCommand(head, body)
     }
 
     /// Registries have their own limits, and members apply them to each entry that they read from the log.
@@ -87,7 +95,7 @@ extension ServiceHost {
         memory.beginWrite(growth: growth)
         let timeLimit = loop.now + requestTimeout
         let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
-        inputs.requests.append(
+        inputs.append(
             Request(id: id, operation: operation, deadline: deadline, requiresLeader: call.requiresLeader))
     }
 
@@ -107,7 +115,7 @@ extension ServiceHost {
             id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
             requiresLeader: requiresLeader)
         request.usesReserve = usesReserve
-        inputs.requests.append(request)
+        inputs.append(request)
         loop.requestTurn()
     }
 
@@ -156,10 +164,13 @@ extension ServiceHost {
         if !isSmall(result.readSize, for: call), let parts = ResponseParts(result, header) {
             return largeResponses.add(parts, for: call, appliedAt: outcome.revision, again: outcome.replay)
         }
-        guard let response = WriteResponse.encoded(result, header) else {
+        var response = buffers.response.takeForReuse()
+        guard WriteResponse.encode(result, header, to: &response) else {
             throw unexpected("a write has a result without a response")
         }
         call.respond(response, again: outcome.replay)
+        // A response with a trailer may wait in its own array.
+        if outcome.replay == .none { buffers.response = response.keptForReuse }
     }
 
     /// Whether a response with these keys and values is encoded at once. Others are ``LargeResponses``.
@@ -180,6 +191,18 @@ extension ServiceHost {
     func header(_ revision: Revision? = nil) -> ResponseHeader {
         ResponseHeader(
             clusterID: clusterID, memberID: id.rawValue,
-            revision: (revision ?? node?.state.revision ?? .initial).number, raftTerm: node?.raft.term.number ?? 0)
+            revision: (revision ?? node?.state.revision ?? .initial).number, raftTerm: flags.term)
     }
+}
+
+extension [UInt8] {
+    /// Returns the memory of the array without its bytes, and leaves it none.
+    mutating func takeForReuse() -> [UInt8] {
+        var taken = takeAll()
+        taken.removeAll(keepingCapacity: true)
+        return taken
+    }
+
+    /// Empty if the array is so large that an allocation costs little beside its bytes.
+    var keptForReuse: [UInt8] { capacity <= Request.sharedCommandBytesMax ? self : [] }
 }

@@ -27,7 +27,12 @@ public final class ServiceHost {
     private(set) var clusterID: UInt64 = 0
     /// Nil until the member has read its log.
     public internal(set) var node: ReplicaNode?
+    var flags = ReplicaFlags()
     var inputs = InputQueue()
+    /// Each write and each response is encoded into these, so that it needs no allocation.
+    var buffers = (head: [UInt8](), command: [UInt8](), response: [UInt8]())
+    /// The origin of the last audited write, with the number of its connection.
+    var lastOrigin: (connection: UInt32, origin: WriteOrigin)?
     /// Whether the configuration in force has this member as a learner. A learner serves only few requests.
     var isLearner = false
 
@@ -86,6 +91,7 @@ public final class ServiceHost {
         (id, self.clusterID) = (node.id, clusterID)
         services.watch.watchers = WatchStreams(after: node.state.view)
         self.node = node
+        readFlags()
         isLearner = node.raft.configuration.learners.contains(id)
     }
 
@@ -118,11 +124,8 @@ public final class ServiceHost {
 
     /// Rejects reads and writes if this member's data differs from the majority's, or if no version of the data has a majority.
     func checkReliable() throws(RequestError) {
-        if node?.state.alarms.isCorrupt(id.rawValue) == true { throw RequestError(EtcdError.corrupt) }
+        if flags.isCorrupt { throw RequestError(EtcdError.corrupt) }
         // A read may have been admitted before this member applied the start of the migration.
         if isMigrating { throw .closedForMigration }
     }
-
-    /// Whether the cluster is the target of an unfinished migration.
-    var isMigrating: Bool { node?.state.isMigrating == true }
 }

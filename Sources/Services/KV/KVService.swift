@@ -17,6 +17,8 @@ final class KVService: Service {
 
     private unowned let member: ServiceHost
     private var longRanges: [LongRange] = []
+    /// The next put is decoded into these arrays.
+    private var lastPut = (key: [UInt8](), value: [UInt8]())
 
     /// A range that is too long for one turn and continues in the next ones.
     private struct LongRange {
@@ -35,7 +37,7 @@ final class KVService: Service {
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         switch method {
         case .kvRange: try range(member.decode(message), call)
-        case .kvPut: try put(member.decode(message), call)
+        case .kvPut: try put(message, call)
         case .kvTxn: try transaction(member.decode(message), call)
         case .kvDeleteRange: try deleteRange(member.decode(message), call)
         case .kvRangeStream: try rangeStream(member.decode(message), call)
@@ -47,8 +49,12 @@ final class KVService: Service {
 
     // MARK: Writes
 
-    private func put(_ request: PutRequest, _ call: Call) throws(RequestError) {
-        let (member, operation) = (member, PutOperation(request))
+    private func put(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        var request = PutRequest(key: lastPut.key.takeForReuse(), value: lastPut.value.takeForReuse())
+        let member = member
+        try member.decode(message, into: &request)
+        lastPut = (request.key.keptForReuse, request.value.keptForReuse)
+        let operation = PutOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: operation))
         try member.write(.put(operation), call)
@@ -152,15 +158,17 @@ final class KVService: Service {
 
     /// `revision` is nil for the current one.
     private func respond(_ result: RangeResult, _ revision: Revision?, _ call: Call) {
+        let member = member
         var read = ReadSize()
         read.add(result.found)
         guard member.isSmall(read, for: call) else {
             return member.largeResponses.add(ResponseParts(result, member.header(revision)), for: call)
         }
-        var bytes: [UInt8] = []
+        var bytes = member.buffers.response.takeForReuse()
         bytes.reserveCapacity(64 + read.bytes + 32 * read.keys)
         EtcdResponse.encode(result, member.header(revision), to: &bytes)
         call.respond(bytes)
+        member.buffers.response = bytes.keptForReuse
     }
 
     /// Reads another slice of the first long ranges, and moves them to the end of the queue.

@@ -44,7 +44,7 @@ final class LeaseService: Service {
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
         let grant = Command.grantLease(lease, timeToLive)
         try member.checkRoom(
-            for: StoreQuota.leaseBytes, usesReserve: member.emptiesQueue(grant, hasID: call.conditions.operation != nil)
+            for: StoreQuota.leaseBytes, usesReserve: member.emptiesQueue(grant, hasID: call.requestIDField != .absent)
         )
         try member.write(grant, requested: request, call)
     }

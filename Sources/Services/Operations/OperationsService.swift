@@ -22,7 +22,7 @@ final class OperationsService: Service {
             try member.write(.operation(.close(client: request.client)), call)
         case .operationsOutcome:
             let request: OutcomeRequest = try member.decode(message)
-            guard let (id, _) = ConditionsText.operation(Array(request.id.utf8)) else {
+            guard let (id, _) = Array(request.id.utf8).withUnsafeBytes(ConditionsText.operation) else {
                 throw RequestError(.invalidArgument, "holdfast: id must be the holdfast-request-id of the write")
             }
             try member.checkShare(for: id, call)

@@ -98,6 +98,10 @@ final class QuotasService: Service {
 
     /// Counts a write for the quotas of its user and its keys. Returns false if it exceeds a rate: the call then fails after a pause.
     func admits(_ command: Command, _ call: Call) throws(RequestError) -> Bool {
+        if case .put(let put) = command {
+            let user = try member.user(of: call)
+            guard member.node?.state.quotas.limitsRate(of: put.key, user) == true else { return true }
+        }
         guard let keys = Self.writtenKeys(of: command) else { return true }
         let user = try member.user(of: call)
         let limited = quotas(of: keys, user, in: table).filter { $0.writesPerSecond > 0 }

@@ -22,7 +22,9 @@ extension UniqueService {
         guard let requested = request.namespace else {
             throw RequestError(.invalidArgument, "holdfast: namespace is required")
         }
-        guard try member.conditions(of: call) == nil else {
+        var conditions = Conditions()
+        try member.readConditions(of: call, into: &conditions)
+        guard conditions.isEmpty else {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: this method does not support holdfast-request-id or holdfast-fence; its version prevents a second execution"

@@ -195,6 +195,7 @@ extension Mutation {
         case .batchAnswersFirstRequest: "the first request of an entry with several gets the result of the second"
         case .batchIgnoresFences: "a write in a batch of calls is applied without its fencing tokens"
         case .batchIgnoresRequestIDs: "a write in a batch of calls is applied without its request ID"
+        case .keepsRevokedPermission: "a permission that was checked stays valid after a change of users or roles"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

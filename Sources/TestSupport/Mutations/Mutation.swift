@@ -152,6 +152,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     // Batches.
     case batchAnswersFirstRequest = 257
     case snapshotsHalfBatch = 258
+    case keepsRevokedPermission = 259
 
     // Services and the client library. Only whole runs execute them.
     case countsSessionFromResponse = 301

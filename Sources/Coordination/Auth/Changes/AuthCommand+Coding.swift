@@ -56,11 +56,6 @@ extension AuthCommand {
 }
 
 extension [UInt8] {
-    mutating func append(_ principal: Principal) {
-        appendLengthPrefixed(principal.user.utf8)
-        appendVarint(principal.revision.number)
-    }
-
     mutating func append(_ user: AuthUser) {
         appendLengthPrefixed(user.name.utf8)
         append(user.credential)

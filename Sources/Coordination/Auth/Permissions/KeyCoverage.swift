@@ -5,6 +5,8 @@ struct KeyCoverage: Hashable, Sendable {
     private struct Interval: Hashable, Sendable {
         var start: [UInt8]
         var end: Bound
+
+        var range: KeyRange { if case .key(let end) = end { KeyRange(key: start, end: end) } else { .from(start) } }
     }
 
     /// The exclusive end of an interval.
@@ -49,24 +51,19 @@ struct KeyCoverage: Hashable, Sendable {
     }
 
     /// The intervals, in ascending order.
-    var ranges: [KeyRange] {
-        intervals.map { interval in
-            guard case .key(let end) = interval.end else { return .from(interval.start) }
-            return KeyRange(key: interval.start, end: end)
-        }
-    }
+    var ranges: [KeyRange] { intervals.map(\.range) }
 
-    func contains(_ key: [UInt8]) -> Bool { end(ofIntervalContaining: key) != nil }
+    func contains(_ key: [UInt8]) -> Bool { interval(containing: key) != nil }
 
-    /// The end of the interval that contains the key.
-    private func end(ofIntervalContaining key: [UInt8]) -> Bound? {
+    func range(containing key: [UInt8]) -> KeyRange? { interval(containing: key)?.range }
+
+    private func interval(containing key: [UInt8]) -> Interval? {
         var (low, high) = (0, intervals.count)
         while low < high {
             let middle = (low + high) / 2
             if KeyRange.precedes(key, intervals[middle].start) { high = middle } else { low = middle + 1 }
         }
-        guard low > 0, .key(key) < intervals[low - 1].end else { return nil }
-        return intervals[low - 1].end
+        return low > 0 && .key(key) < intervals[low - 1].end ? intervals[low - 1] : nil
     }
 
     /// Whether the union of `coverages` contains every possible key of `range`. As in etcd, a range that ends before it begins is never contained.
@@ -78,7 +75,7 @@ struct KeyCoverage: Hashable, Sendable {
         while true {
             // Intervals that start later cannot contain the key that was reached. Of those that contain it,
             // the one that extends farthest is always the best choice.
-            guard let end = coverages.compactMap({ $0.end(ofIntervalContaining: reached) }).max() else { return false }
+            guard let end = coverages.compactMap({ $0.interval(containing: reached)?.end }).max() else { return false }
             if wanted <= end { return true }
             guard case .key(let key) = end else { return true }
             reached = key

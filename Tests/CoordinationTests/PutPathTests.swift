@@ -1,0 +1,128 @@
+import Bytes
+import MVCC
+import MVCCTestKit
+import Testing
+
+@testable import Coordination
+
+/// A put is decoded into the arrays of the one before it, and has no list of changes. A transaction has both.
+@Suite struct PutPathTests {
+    private static func snapshot(_ state: CoordinationState) -> [UInt8] {
+        var (encoder, all) = (StateSnapshotEncoder(state), [UInt8]())
+        while let piece = encoder.next(bytesMax: 1 << 16) { all += piece }
+        return all
+    }
+
+    private static func apply(_ command: Command, to state: inout CoordinationState) throws -> Outcome {
+        let progress = state.apply(index: state.appliedIndex + 1, term: 1, stamp: 1, payload: command.encode()[...])
+        guard case .done(let outcome) = progress else { throw StoreError.keyNotFound }
+        return outcome
+    }
+
+    private static func prepared() throws -> CoordinationState {
+        var (state, quota) = (CoordinationState(), Quota(.prefix([1])))
+        (quota.keys, quota.bytes) = (5, 1_500)
+        var withValues = AuditSettings(prefix: [1], milliseconds: 1_000, bytes: 20_000)
+        withValues.keepsValues = true
+        let commands: [Command] = [
+            .raiseFeatureLevel(5), .grantLease(LeaseID(1), TimeToLive(seconds: 9)), .policy(.quota(quota)),
+            .policy(.audit(withValues)),
+            .policy(.audit(AuditSettings(prefix: [2], milliseconds: 1_000, bytes: 1 << 20))),
+        ]
+        for command in commands { _ = try apply(command, to: &state) }
+        return state
+    }
+
+    @Test("a put does to keys, leases, quotas and the audit log what a transaction does", arguments: 0..<8)
+    func likeTransaction(_ seed: UInt64) throws {
+        var (random, reporting) = (Seeded(seed), try Self.prepared())
+        var (member, other) = (reporting, reporting)
+        member.reportsChangeOfPut = false
+        for step in 0..<400 {
+            var put = PutOperation(key: [UInt8(1 + random.below(3)), UInt8(random.below(8))], value: [])
+            (put.ignoresValue, put.ignoresLease, put.returnsPrevious) = (
+                random.oneIn(8), random.oneIn(8), random.oneIn(4)
+            )
+            if !put.ignoresLease, random.oneIn(3) { put.lease = LeaseID(random.oneIn(9) ? 2 : 1) }
+            let length = [0, 7, 7, 256, 257][random.below(5)]
+            if !put.ignoresValue { put.value = [UInt8](repeating: UInt8(truncatingIfNeeded: step), count: length) }
+            let origin = WriteOrigin(member: 1, unixMilliseconds: 5, address: "a\(random.below(2))", certificate: "")
+            let principal = Principal(UserName("u\(random.below(2))"), at: .initial)
+            let isDeletion = random.oneIn(6)
+            func command(_ write: Command) -> Command {
+                let deletion = Command.deleteRange(DeleteRangeOperation(KeyRange(key: put.key)))
+                return .attributed(origin, .authorised(principal, isDeletion ? deletion : write))
+            }
+            let outcome = try Self.apply(command(.put(put)), to: &member)
+            let reported = try Self.apply(command(.put(put)), to: &reporting)
+            let expected = try Self.apply(command(.transaction(Transaction(success: [.put(put)]))), to: &other)
+            try #require(outcome.result == reported.result && reported.changes == expected.changes, "step \(step)")
+            if case .success(.put(let result)) = outcome.result {
+                #expect(result.previous == (put.returnsPrevious ? expected.changes.first?.previous : nil))
+            } else {
+                #expect(outcome.result == expected.result)
+            }
+        }
+        #expect(Self.snapshot(member) == Self.snapshot(reporting))
+        #expect(member.quotas == other.quotas && member.revision > Revision(100))
+        #expect(member.leases.attached.keys(of: LeaseID(1)) == other.leases.attached.keys(of: LeaseID(1)))
+        let records = [member, other].map { $0.audit.records(of: [], isExact: false, atMost: 999).records }
+        #expect(records[0] == records[1] && records[0].count > 50)
+        var recounted = member.quotas
+        recounted.recount(in: member.view)
+        #expect(recounted == member.quotas)
+    }
+
+    @Test func `a permission that was just checked covers no other key, user or access, and ends with a change`() {
+        var story = AuthStory.with(
+            "ann", [KeyPermission(.write, KeyRange("b..d")), KeyPermission(.write, KeyRange("x"))])
+        story.send(.auth(.addUser(UserName("bob"), AuthStory.hash("b"))), as: "root")
+        let denied = AuthStory.Result.denied(.permissionDenied)
+        for (allowed, other) in [("b", "a"), ("c", "d"), ("x", "x0"), ("c", "")] {
+            #expect(story.send(.putting(allowed), as: "ann") == .applied)
+            #expect(story.send(.putting(other), as: "ann") == denied)
+            #expect(story.send(.putting(allowed), as: "bob") == denied)
+            #expect(story.send(.putting(allowed, returnsPrevious: true), as: "ann") == denied)
+        }
+        story.send(.auth(.grantPermission(KeyPermission(.read, KeyRange("b")), to: RoleName("role"))), as: "root")
+        #expect(story.send(.putting("b", returnsPrevious: true), as: "ann") == .applied)
+        #expect(story.send(.putting("c", returnsPrevious: true), as: "ann") == denied)
+        let earlier = story.principal("ann")
+        story.send(.auth(.revokePermission(KeyRange("b..d"), from: RoleName("role"))), as: "root")
+        #expect(story.send(.putting("c"), as: "ann") == denied)
+        #expect(story.send(.putting("x"), as: "ann") == .applied)
+        #expect(story.apply(.authorised(earlier, .putting("x"))) == .denied(.oldRevision))
+    }
+
+    @Test(arguments: [(1, 9), (10, 100), (UInt64.max, UInt64.max)] as [(UInt64, UInt64)])
+    func `the audit log has a request ID as its text`(client: UInt64, sequence: UInt64) {
+        var text: [UInt8] = [1, 2, 3]
+        ClientRequestID.issued(client: client, sequence: sequence).describe(in: &text)
+        #expect(text == Array("c/\(client)/\(sequence)".utf8))
+    }
+
+    @Test(
+        "records of the audit log are whole across chunks, and lose their values and places in order", arguments: 0..<4)
+    func auditRecords(_ seed: UInt64) throws {
+        var (random, records, model) = (Seeded(seed), AuditRecords(), [WriteRecord]())
+        var bytes = 0
+        for number in 1...UInt64(1_500) {
+            let key = [UInt8](repeating: 7, count: random.oneIn(100) ? WriteRecord.keyBytesMax : random.below(200))
+            var record = WriteRecord(
+                time: .max - number, number: number, key: key, action: .update, revision: Revision(.max),
+                valueBytes: .max, author: WriteRecord.Author())
+            (record.value, record.previous) = (random.oneIn(2) ? [] : nil, random.oneIn(2) ? [1, 2] : nil)
+            bytes += records.append(record)
+            model.append(record)
+            let position = random.below(model.count)
+            bytes -= records.removeValues(at: position)
+            (model[position].value, model[position].previous) = (nil, nil)
+            guard random.oneIn(3) else { continue }
+            bytes -= records.removeFirst()
+            model.removeFirst()
+        }
+        #expect((0..<records.count).map { WriteRecord(decoding: records[$0]) } == model)
+        #expect((0..<records.count).map { records.head(at: $0).number } == model.map(\.number))
+        #expect((0..<records.count).reduce(0) { $0 + records[$1].count } == bytes)
+    }
+}
