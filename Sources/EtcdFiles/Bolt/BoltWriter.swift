@@ -98,12 +98,14 @@ struct BoltWriter: Sendable {
         let (start, page) = (output.count, beginPage(.leaf, elements: elements.count, bytes: leafBytes))
         if layout != nil {
             var position = elements.count * BoltFormat.elementBytes
-            for element in elements {
-                output.appendLittleEndian(leafFlags)
-                output.appendLittleEndian(UInt32(position))
-                output.appendLittleEndian(UInt32(element.keyBytes))
-                output.appendLittleEndian(UInt32(element.valueBytes))
-                position += element.keyBytes + element.valueBytes - BoltFormat.elementBytes
+            output.append(atMost: position) { [leafFlags, elements] writer in
+                for element in elements {
+                    writer.writeBigEndian(leafFlags.byteSwapped)
+                    writer.writeBigEndian(UInt32(position).byteSwapped)
+                    writer.writeBigEndian(UInt32(element.keyBytes).byteSwapped)
+                    writer.writeBigEndian(UInt32(element.valueBytes).byteSwapped)
+                    position += element.keyBytes + element.valueBytes - BoltFormat.elementBytes
+                }
             }
             output += data
             pad(from: start)

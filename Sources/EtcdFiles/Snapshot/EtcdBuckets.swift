@@ -53,10 +53,12 @@ struct RevisionKey {
     var isDeletion = false
 
     func encode(to bytes: inout [UInt8]) {
-        bytes.appendBigEndian(revision.number)
-        bytes.append(UInt8(ascii: "_"))
-        bytes.appendBigEndian(UInt64(order))
-        if isDeletion { bytes.append(UInt8(ascii: "t")) }
+        bytes.append(atMost: 18) { writer in
+            writer.writeBigEndian(revision.number)
+            writer.write(UInt8(ascii: "_"))
+            writer.writeBigEndian(UInt64(order))
+            if isDeletion { writer.write(UInt8(ascii: "t")) }
+        }
     }
 
     var encoded: [UInt8] {

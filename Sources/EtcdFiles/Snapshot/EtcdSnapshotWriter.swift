@@ -122,24 +122,22 @@ private struct SnapshotRecords: Sendable {
     }
 
     private mutating func addVersion(to database: inout BoltWriter) -> Bool {
-        guard let version = versions.next() else {
-            // etcd continues after its last record. The latest revisions may have changed only registries, or may be compacted.
-            guard lastRevision < state.revision else { return false }
-            lastRevision = state.revision
-            database.add(key: RevisionKey(revision: lastRevision).encoded, value: [])
-            return true
+        let hasVersion = versions.withNext { version, storedKey, value in
+            let stored = version.keyValue
+            lastRevision = stored.modified
+            key.removeAll(keepingCapacity: true)
+            RevisionKey(revision: stored.modified, order: version.order, isDeletion: version.isDeletion).encode(
+                to: &key)
+            let record = BorrowedKeyValue(
+                key: storedKey, createRevision: stored.created.number,
+                modRevision: version.isDeletion ? 0 : stored.modified.number, version: stored.version, value: value,
+                lease: stored.lease.rawValue)
+            database.add(key: key, valueBytes: record.encodedBytes) { record.encode(to: &$0) }
         }
-        let stored = version.keyValue
-        lastRevision = stored.modified
-        key.removeAll(keepingCapacity: true)
-        RevisionKey(revision: stored.modified, order: version.order, isDeletion: version.isDeletion).encode(to: &key)
-        let record =
-            version.isDeletion
-            ? EtcdAPI.KeyValue(key: stored.key)
-            : EtcdAPI.KeyValue(
-                key: stored.key, createRevision: stored.created.number, modRevision: stored.modified.number,
-                version: stored.version, value: stored.value, lease: stored.lease.rawValue)
-        database.add(key: key, valueBytes: record.encodedBytes) { record.encode(to: &$0) }
+        // etcd continues after its last record. The latest revisions may have changed only registries, or may be compacted.
+        guard !hasVersion, lastRevision < state.revision else { return hasVersion }
+        lastRevision = state.revision
+        database.add(key: RevisionKey(revision: lastRevision).encoded, value: [])
         return true
     }
 
@@ -204,7 +202,7 @@ private struct LeasesByID: Sendable {
     mutating func next() -> (LeaseID, TimeToLive)? { sorted.next() }
 }
 
-extension EtcdAPI.KeyValue {
+extension BorrowedKeyValue {
     /// The length of ``encode(to:)``. Each tag takes one byte, and fields with the default value are left out.
     fileprivate var encodedBytes: Int {
         func size(_ number: Int64) -> Int { number == 0 ? 0 : 1 + [UInt8].varintSize(UInt64(bitPattern: number)) }
