@@ -3,8 +3,8 @@ import MVCCTestKit
 import Testing
 
 @Suite struct SnapshotTests {
-    static func encode(_ view: StoreView, pieces bytesMax: Int = 4096) -> [UInt8] {
-        var encoder = SnapshotEncoder(view)
+    static func encode(_ view: StoreView, format: SnapshotFormat = .byKey, pieces bytesMax: Int = 4096) -> [UInt8] {
+        var encoder = SnapshotEncoder(view, format: format)
         var bytes: [UInt8] = []
         while let piece = encoder.next(bytesMax: bytesMax) {
             #expect(!piece.isEmpty && piece.count <= bytesMax)

@@ -3,7 +3,7 @@
 #endif
 
 public import Bytes
-internal import MVCC
+public import MVCC
 
 /// Decodes a state from the bytes of a ``StateSnapshotEncoder``, in pieces of any size. Like ``SnapshotDecoder``, it never traps, whatever the bytes.
 public struct StateSnapshotDecoder: Sendable {
@@ -51,6 +51,9 @@ public struct StateSnapshotDecoder: Sendable {
     }
 
     public init() {}
+
+    /// The format of the keys and values, once the state is complete.
+    public var format: SnapshotFormat { store.format }
 
     /// Adds the next bytes. After `complete` or `rejected`, nothing more may be added.
     public mutating func add(_ bytes: [UInt8]) -> Progress {

@@ -1,7 +1,7 @@
 internal import Bytes
-internal import MVCC
+public import MVCC
 
-/// Encodes a whole state in pieces. Equal states have equal encodings, on every member.
+/// Encodes a whole state in pieces. In the format `byKey` equal states have equal encodings, on every member.
 public struct StateSnapshotEncoder: Sendable {
     public static let format = StateSnapshotFormat.format
 
@@ -17,7 +17,9 @@ public struct StateSnapshotEncoder: Sendable {
     private var store: SnapshotEncoder
 
     /// The state can change in the meantime: this encodes the state as it is now. An entry that is being applied in slices is not part of it.
-    public init(_ state: CoordinationState) {
+    ///
+    /// - Parameter format: that of the keys and values: `byKey`, or ``CoordinationState/fastestSnapshotFormat``.
+    public init(_ state: CoordinationState, format: SnapshotFormat = .byKey) {
         head = [StateSnapshotFormat.format]
         head.append(section: .place, Self.place(of: state))
         head.append(section: .members, Self.members(of: state))
@@ -47,7 +49,7 @@ public struct StateSnapshotEncoder: Sendable {
         checksum.add(head)
         store =
             if case .copying(let copy) = state.migration { SnapshotEncoder(copy.view) } else {
-                SnapshotEncoder(state.view)
+                SnapshotEncoder(state.view, format: format)
             }
     }
 
@@ -151,6 +153,13 @@ public struct StateSnapshotEncoder: Sendable {
             for id in ids { bytes.appendVarint(id) }
         }
         return bytes
+    }
+}
+
+extension CoordinationState {
+    /// Chunks of versions if every member can read them, and they have no compacted versions.
+    public var fastestSnapshotFormat: SnapshotFormat {
+        featureLevel >= StateSnapshotFormat.chunksLevel && view.isSwept && !isMigrating ? .chunks : .byKey
     }
 }
 

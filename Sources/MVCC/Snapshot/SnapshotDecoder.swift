@@ -20,8 +20,12 @@ public struct SnapshotDecoder: Sendable {
     public private(set) var view: StoreView?
     /// The keys attached to each lease, once the store is complete.
     public private(set) var leased = LeasedKeys()
+    /// The format, once the header is read.
+    public private(set) var format = SnapshotFormat.byKey
     private var stage = Stage.header
+    // Only the builder of the format gets items.
     private var builder = KeyspaceBuilder(revision: 0, floor: 0, isSystem: false)
+    private var chunks = ChunkedKeyspaceBuilder(revision: 0, floor: 0, isSystem: false)
     private var state = StoreView()
     private var pending: [UInt8] = []
     /// The number of pending bytes that the next item needs at least. Without this check,
@@ -71,10 +75,10 @@ public struct SnapshotDecoder: Sendable {
     private mutating func readItem(_ reader: inout SnapshotReader) throws(SnapshotReader.Stop) {
         switch stage {
         case .header: try readHeader(&reader)
-        case .users, .system: try readKeyspaceItem(&reader)
+        case .users, .system: if format == .byKey { try readItemByKey(&reader) } else { try readItemOfChunks(&reader) }
         case .checksum:
             let expected = checksum.value
-            guard try reader.checksum() == expected else { throw .malformed }
+            guard try reader.fixed() == expected else { throw .malformed }
             view = state
             stage = .complete
         case .complete, .malformed: throw .malformed
@@ -82,17 +86,41 @@ public struct SnapshotDecoder: Sendable {
     }
 
     private mutating func readHeader(_ reader: inout SnapshotReader) throws(SnapshotReader.Stop) {
-        guard try reader.byte() == SnapshotFormat.format else { throw .malformed }
+        guard let format = SnapshotFormat(rawValue: try reader.byte()) else { throw .malformed }
+        self.format = format
         let revision = try reader.number()
         guard revision >= 1 else { throw .malformed }
         state.revision = Revision(revision)
         state.users.floor = Revision(try reader.number(atMost: revision + 1) - 1)
         state.system.floor = Revision(try reader.number(atMost: revision + 1) - 1)
-        builder = KeyspaceBuilder(revision: revision, floor: state.users.floor.number, isSystem: false)
-        stage = .users
+        begin(.users, floor: state.users.floor)
     }
 
-    private mutating func readKeyspaceItem(_ reader: inout SnapshotReader) throws(SnapshotReader.Stop) {
+    private mutating func begin(_ next: Stage, floor: Revision) {
+        let (revision, isSystem) = (state.revision.number, next == .system)
+        builder = KeyspaceBuilder(revision: revision, floor: floor.number, isSystem: isSystem, leased: leased)
+        chunks = ChunkedKeyspaceBuilder(revision: revision, floor: floor.number, isSystem: isSystem, leased: leased)
+        (stage, leased) = (next, LeasedKeys())
+    }
+
+    private mutating func readItemOfChunks(_ reader: inout SnapshotReader) throws(SnapshotReader.Stop) {
+        switch SnapshotFormat.Item(rawValue: try reader.byte()) {
+        case .chunk:
+            let (number, slots) = (try reader.number(), SlotSet(bits: try reader.fixed()))
+            let versions = try reader.bytes(atMost: 2 * SnapshotFormat.lengthMax)
+            guard chunks.addChunk(number: number, slots: slots, versions: versions) else { throw .malformed }
+        case .longValue: guard chunks.addLongValue(try reader.bytes()) else { throw .malformed }
+        case .newest:
+            let id = VersionID(number: try reader.varint())
+            guard chunks.addNewest(id, of: try reader.bytes()) else { throw .malformed }
+        case .endOfKeyspace:
+            guard let keyspace = chunks.finish() else { throw .malformed }
+            endKeyspace(keyspace, chunks.leased)
+        case .key, .version, .tombstone, nil: throw .malformed
+        }
+    }
+
+    private mutating func readItemByKey(_ reader: inout SnapshotReader) throws(SnapshotReader.Stop) {
         switch SnapshotFormat.Item(rawValue: try reader.byte()) {
         case .key:
             guard builder.begin(try reader.bytes()) else { throw .malformed }
@@ -108,21 +136,18 @@ public struct SnapshotDecoder: Sendable {
             guard builder.add(header, UnsafeRawBufferPointer(start: nil, count: 0)) else { throw .malformed }
         case .endOfKeyspace:
             guard let keyspace = builder.finish() else { throw .malformed }
-            endKeyspace(keyspace)
-        case nil: throw .malformed
+            endKeyspace(keyspace, builder.leased)
+        case .chunk, .longValue, .newest, nil: throw .malformed
         }
     }
 
-    private mutating func endKeyspace(_ keyspace: Keyspace) {
+    private mutating func endKeyspace(_ keyspace: Keyspace, _ attached: LeasedKeys) {
+        leased = attached
         if stage == .users {
             state.users = keyspace
-            builder = KeyspaceBuilder(
-                revision: state.revision.number, floor: state.system.floor.number, isSystem: true,
-                leased: builder.leased)
-            stage = .system
+            begin(.system, floor: state.system.floor)
         } else {
             state.system = keyspace
-            leased = builder.leased
             stage = .checksum
             #if Mutations
                 if keyspace.live.count > 0, hasMutation(.snapshotLacksRegistries) { state.system = Keyspace() }

@@ -1,6 +1,6 @@
 internal import Bytes
 
-/// Encodes a view in pieces. Equal states have equal encodings on every member.
+/// Encodes a view in pieces. In ``SnapshotFormat/byKey`` equal states have equal encodings on every member.
 public struct SnapshotEncoder: Sendable {
     private let view: StoreView
     /// The last revision to include.
@@ -11,6 +11,10 @@ public struct SnapshotEncoder: Sendable {
     /// The versions of the key that is being encoded.
     private var chain = ChainCursor()
     private var hasWrittenKey = false
+    private var writesChunks = false
+    /// The chunks that are left, and the long values of the last one.
+    private var chunks: VersionLog.ChunkCursor?
+    private var longValues: ArraySlice<[UInt8]> = []
     private var stage = Stage.users
     private var buffer: [UInt8] = []
     /// The number of bytes in the buffer that were already returned.
@@ -24,13 +28,20 @@ public struct SnapshotEncoder: Sendable {
     private static let sentBytesMax = 1 << 20
 
     /// - Parameter revision: encodes the store as of this revision, if it is an earlier one. Later compactions still apply.
-    public init(_ view: StoreView, through revision: Revision? = nil) {
+    public init(_ view: StoreView, through revision: Revision? = nil) { self.init(view, .byKey, through: revision) }
+
+    public init(_ view: StoreView, format: SnapshotFormat) { self.init(view, format, through: nil) }
+
+    private init(_ view: StoreView, _ format: SnapshotFormat, through revision: Revision?) {
+        invariant(format == .byKey || view.isSwept, "chunks in a snapshot have no compacted versions")
+        writesChunks = format == .chunks
+        if writesChunks { chunks = VersionLog.ChunkCursor(view.users.versions) }
         self.view = view
         last = min(revision ?? view.revision, view.revision).number
         keyspace = view.users
         live = TreeCursor(view.users.live)
         deleted = TreeCursor(view.users.deleted)
-        buffer.append(SnapshotFormat.format)
+        buffer.append(format.rawValue)
         buffer.appendVarint(UInt64(bitPattern: last))
         buffer.appendVarint(UInt64(bitPattern: view.users.floor.number + 1))
         buffer.appendVarint(UInt64(bitPattern: view.system.floor.number + 1))
@@ -73,7 +84,9 @@ public struct SnapshotEncoder: Sendable {
         let wanted = max(bytesMax, 1)
         if stage != .ended {
             let start = buffer.count
-            while buffer.count - sent < wanted, stage != .ended { writeNext() }
+            while buffer.count - sent < wanted, stage != .ended {
+                if writesChunks { writeNextOfChunks() } else { writeNext() }
+            }
             buffer.withUnsafeBytes { checksum.add(UnsafeRawBufferPointer(rebasing: $0[start...])) }
             if stage == .ended { buffer.appendBigEndian(checksum.value) }
         }
@@ -105,8 +118,42 @@ public struct SnapshotEncoder: Sendable {
         return id
     }
 
+    /// Writes a long value, a chunk, or the newest version of a key. After the last of these, ends the keyspace.
+    private mutating func writeNextOfChunks() {
+        if let value = longValues.popFirst() {
+            buffer.append(SnapshotFormat.Item.longValue.rawValue)
+            return buffer.appendLengthPrefixed(value)
+        }
+        if let (number, chunk) = chunks?.next() {
+            buffer.append(SnapshotFormat.Item.chunk.rawValue)
+            buffer.appendVarint(number)
+            buffer.appendBigEndian(chunk.alive.bits)
+            chunk.appendVersions(to: &buffer)
+            return longValues = chunk.longValues[...]
+        }
+        let isDeleted = isDeletedKeyNext
+        guard isDeleted || !live.isAtEnd else { return endKeyspace() }
+        if isDeleted { Self.writeNewest(&deleted, to: &buffer) } else { Self.writeNewest(&live, to: &buffer) }
+    }
+
+    private static func writeNewest(_ cursor: inout TreeCursor, to buffer: inout [UInt8]) {
+        let id = cursor.id
+        cursor.withKey { key in
+            buffer.append(atMost: 1 + 2 * ByteWriter.varintBytesMax + key.count) { writer in
+                writer.write(SnapshotFormat.Item.newest.rawValue)
+                writer.writeVarint(id.number)
+                writer.writeVarint(UInt64(key.count))
+                writer.write(key)
+            }
+        }
+        cursor.advance()
+    }
+
+    @inline(__always)
+    private var isDeletedKeyNext: Bool { !deleted.isAtEnd && (live.isAtEnd || deleted.precedes(live)) }
+
     private mutating func nextKeysVersion() -> VersionID? {
-        if !deleted.isAtEnd, live.isAtEnd || deleted.precedes(live) {
+        if isDeletedKeyNext {
             defer { deleted.advance() }
             return deleted.id
         }
@@ -123,6 +170,7 @@ public struct SnapshotEncoder: Sendable {
         }
         stage = .system
         keyspace = view.system
+        if writesChunks { chunks = VersionLog.ChunkCursor(keyspace.versions) }
         live = TreeCursor(keyspace.live)
         deleted = TreeCursor(keyspace.deleted)
     }

@@ -31,14 +31,15 @@ struct SnapshotReader {
         return byte
     }
 
-    mutating func checksum() throws(Stop) -> UInt32 {
-        guard let checksum = cursor.readBigEndian(UInt32.self) else { throw .needsMore(1) }
-        return checksum
+    /// Reads a big-endian integer.
+    mutating func fixed<Integer: FixedWidthInteger>() throws(Stop) -> Integer {
+        guard let integer = cursor.readBigEndian(Integer.self) else { throw .needsMore(1) }
+        return integer
     }
 
-    mutating func bytes() throws(Stop) -> UnsafeRawBufferPointer {
+    mutating func bytes(atMost most: UInt64 = SnapshotFormat.lengthMax) throws(Stop) -> UnsafeRawBufferPointer {
         let length = try varint()
-        guard length <= SnapshotFormat.lengthMax else { throw .malformed }
+        guard length <= most else { throw .malformed }
         guard let bytes = cursor.readSlice(Int(length)) else { throw .needsMore(Int(length) - cursor.count) }
         return bytes
     }

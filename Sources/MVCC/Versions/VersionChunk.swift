@@ -103,3 +103,41 @@ struct VersionChunk: Sendable {
         (longValues, stored, alive, withLongValue, removedBytes) = ([], SlotSet(), SlotSet(), SlotSet(), 0)
     }
 }
+
+/// A snapshot has the versions of a chunk as they are in memory.
+extension VersionChunk {
+    /// Appends the versions that were not removed, after their length. The chunk must not be empty.
+    func appendVersions(to buffer: inout [UInt8]) {
+        guard stored == alive else { return packed().appendVersions(to: &buffer) }
+        buffer.appendVarint(UInt64(bytes.count - start(0)))
+        buffer += bytes[start(0)...]
+    }
+
+    /// Nil unless `versions` has exactly one version for each slot. ``addLongValue(_:)`` must then add the long values of `layouts`.
+    init?(number: UInt64, slots: SlotSet, versions: UnsafeRawBufferPointer, layouts: inout [VersionLayout]) {
+        layouts.removeAll(keepingCapacity: true)
+        var position = 0
+        for slot in 0..<UInt64(64) where slots[slot] {
+            let layout = VersionLayout(VersionID(number: number << 6 | slot), in: versions, at: position)
+            let lengths = 0...Int(SnapshotFormat.lengthMax)
+            guard position < Self.bytesMax, lengths.contains(layout.keyCount), lengths.contains(layout.valueCount),
+                layout.keyStart - position <= VersionLayout.headerBytesMax, layout.size <= versions.count - position
+            else { return nil }
+            withLongValue[slot] = layout.hasLongValue
+            position += layout.size
+            layouts.append(layout)
+        }
+        guard !slots.isEmpty, position == versions.count else { return nil }
+        (stored, alive) = (slots, slots)
+        bytes = [UInt8](atMost: 2 * layouts.count + versions.count) { writer in
+            var next = 2 * layouts.count
+            for layout in layouts {
+                writer.writeBigEndian(UInt16(next).byteSwapped)
+                next += layout.size
+            }
+            writer.write(versions)
+        }
+    }
+
+    mutating func addLongValue(_ value: [UInt8]) { longValues.append(value) }
+}

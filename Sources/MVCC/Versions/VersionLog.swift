@@ -139,3 +139,33 @@ struct VersionLog: Sendable {
         if isPageEmpty { _ = pages.remove(number >> 6) }
     }
 }
+
+extension VersionLog {
+    /// Goes through the chunks that have versions, in ascending order.
+    struct ChunkCursor: Sendable {
+        private let log: VersionLog
+        /// The pages that are left, the lowest last.
+        private var pages: [UInt64]
+        private var slot: UInt64 = 0
+        private var hasOpenChunk: Bool
+
+        init(_ log: VersionLog) {
+            (self.log, pages, hasOpenChunk) = (log, log.pages.keys { _, _ in true }.reversed(), !log.open.isEmpty)
+        }
+
+        mutating func next() -> (number: UInt64, chunk: VersionChunk)? {
+            while let number = pages.last, let page = log.pages[number] {
+                guard let found = (slot..<64).first(where: { page.present[$0] }) else {
+                    pages.removeLast()
+                    slot = 0
+                    continue
+                }
+                slot = found + 1
+                let chunk = page.chunks[page.present.rank(of: found)]
+                if !chunk.isEmpty { return (number << 6 | found, chunk) }
+            }
+            defer { hasOpenChunk = false }
+            return hasOpenChunk ? (log.nextID.chunk, log.open) : nil
+        }
+    }
+}

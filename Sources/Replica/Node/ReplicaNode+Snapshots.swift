@@ -25,12 +25,12 @@ extension ReplicaNode {
         }
     }
 
-    private mutating func beginSnapshot(_ effects: inout Effects) {
+    mutating func beginSnapshot(_ effects: inout Effects) {
         guard snapshots.writing == nil, !snapshots.isRestoring, !isApplyUnfinished,
             state.appliedIndex == raft.appliedIndex.position,
             let metadata = raft.snapshotMetadata(at: raft.appliedIndex)
         else { return }
-        snapshots.began(metadata, StateSnapshotEncoder(state))
+        snapshots.began(metadata, of: state)
         effects.events.append(.snapshotStarted(metadata))
         record(storage.step(.beginSnapshot(metadata)), &effects)
     }

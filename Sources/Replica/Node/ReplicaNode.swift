@@ -134,7 +134,7 @@ public struct ReplicaNode: Sendable {
 
     init(
         member: MemberID, options: Options, recovered: RecoveredLog, base: RecoveredState, start: ClusterStart,
-        description: MemberDescription, storage: DurableLog, state: CoordinationState, snapshotBytes: Int,
+        description: MemberDescription, storage: DurableLog, state: CoordinationState, snapshots: SnapshotWork,
         seed: UInt64, now: Instant
     ) {
         id = member
@@ -160,7 +160,7 @@ public struct ReplicaNode: Sendable {
         leaseWatch = LeaseWatch(since: raft.lastStamp.nanoseconds)
         pledges = VotePledges(settled: LogIndex(state.appliedIndex))
         retained = RetainedLog(entriesMax: options.retainedEntriesMax, bytesMax: options.retainedBytesMax)
-        snapshots = SnapshotWork(latest: recovered.snapshot, bytes: snapshotBytes)
+        self.snapshots = snapshots
         repair = recovered.hardState.promisedEnd.map { LogRepair(promised: $0, fragments: recovered.fragments) }
         _ = pledges.appended(base.entries)
         if raft.term > .zero {

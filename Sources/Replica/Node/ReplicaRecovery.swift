@@ -107,6 +107,8 @@ public struct ReplicaRecovery: Sendable {
         }
         return ReplicaNode(
             member: member, options: options, recovered: found, base: base, start: start, description: description,
-            storage: storage, state: state, snapshotBytes: snapshotBytes, seed: seed, now: now)
+            storage: storage, state: state,
+            snapshots: SnapshotWork(latest: found.snapshot, bytes: snapshotBytes, format: decoder.format), seed: seed,
+            now: now)
     }
 }

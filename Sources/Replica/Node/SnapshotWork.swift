@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Coordination
+internal import MVCC
 internal import Raft
 internal import Storage
 
@@ -8,6 +9,8 @@ struct SnapshotWork: Sendable {
     /// The newest durable snapshot on this member, and the size of its payload in bytes.
     private(set) var latest: SnapshotMetadata?
     private(set) var latestBytes: Int
+    /// The index and the format of the last snapshot that was begun or read.
+    private var last: (index: LogIndex, format: SnapshotFormat)?
     /// Entries and bytes applied since the latest snapshot was started. Each command of a batch counts as an entry.
     private(set) var entriesSince: UInt64 = 0
     private(set) var bytesSince: UInt64 = 0
@@ -48,8 +51,9 @@ struct SnapshotWork: Sendable {
         case restore(SnapshotMetadata)
     }
 
-    init(latest: SnapshotMetadata?, bytes: Int) {
+    init(latest: SnapshotMetadata?, bytes: Int, format: SnapshotFormat) {
         self.latest = latest
+        last = latest.map { ($0.index, format) }
         latestBytes = bytes
     }
 
@@ -76,7 +80,11 @@ struct SnapshotWork: Sendable {
     /// This many times the required bytes are sufficient, whatever the number of entries.
     private static let bytesStretch: UInt64 = 4
 
-    mutating func began(_ metadata: SnapshotMetadata, _ encoder: StateSnapshotEncoder) {
+    /// A snapshot that replaces a damaged one at the same index gets its format, and so its bytes: a follower may have a part of them.
+    mutating func began(_ metadata: SnapshotMetadata, of state: CoordinationState) {
+        let format = last.flatMap { $0.index == metadata.index ? $0.format : nil } ?? state.fastestSnapshotFormat
+        last = (metadata.index, format)
+        let encoder = StateSnapshotEncoder(state, format: format)
         writing = Indirect(
             Writing(metadata: metadata, encoder: encoder, entriesBefore: entriesSince, bytesBefore: bytesSince))
         entriesSince = 0
@@ -110,6 +118,7 @@ struct SnapshotWork: Sendable {
 
     /// The state was replaced by a received snapshot.
     mutating func restored(_ metadata: SnapshotMetadata, bytes: Int) {
+        last = restoring.map { (metadata.index, $0.value.decoder.format) }
         restoring = nil
         entriesSince = 0
         bytesSince = 0

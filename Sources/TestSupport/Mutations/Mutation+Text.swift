@@ -196,6 +196,7 @@ extension Mutation {
         case .batchIgnoresFences: "a write in a batch of calls is applied without its fencing tokens"
         case .batchIgnoresRequestIDs: "a write in a batch of calls is applied without its request ID"
         case .keepsRevokedPermission: "a permission that was checked stays valid after a change of users or roles"
+        case .chunksLoseLastChange: "watchers do not get the last revision of a snapshot in chunks"
         case .lockAtQuotaStopsMember: "etcd's `Lock` at a quota stops the member"
         }
     }

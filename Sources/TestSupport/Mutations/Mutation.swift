@@ -153,6 +153,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case batchAnswersFirstRequest = 257
     case snapshotsHalfBatch = 258
     case keepsRevokedPermission = 259
+    case chunksLoseLastChange = 260
 
     // Services and the client library. Only whole runs execute them.
     case countsSessionFromResponse = 301

@@ -1,4 +1,5 @@
 internal import Coordination
+internal import MVCC
 
 /// The states after a few log entries, and their encoded form.
 enum StateSeeds {
@@ -14,8 +15,10 @@ enum StateSeeds {
         return state
     }
 
-    static func encoded(_ state: CoordinationState, bytesPerPiece: Int = 1 << 20) -> [UInt8] {
-        var encoder = StateSnapshotEncoder(state)
+    static func encoded(_ state: CoordinationState, format: SnapshotFormat = .byKey, bytesPerPiece: Int = 1 << 20)
+        -> [UInt8]
+    {
+        var encoder = StateSnapshotEncoder(state, format: format)
         var bytes: [UInt8] = []
         while let piece = encoder.next(bytesMax: bytesPerPiece) { bytes += piece }
         return bytes

@@ -77,8 +77,8 @@ enum StateSnapshotTarget {
 
     @Sendable
     private static func seeds() -> [[UInt8]] {
-        StateSeeds.states.compactMap { state in
-            let whole = StateSeeds.encoded(state)
+        let inChunks = StateSeeds.states.filter(\.view.isSwept).map { StateSeeds.encoded($0, format: .chunks) }
+        return (StateSeeds.states.map { StateSeeds.encoded($0) } + inChunks).compactMap { whole in
             // The checksum of the head follows it.
             for end in 1..<whole.count - 4 where whole[end - 1] == 0 {
                 var checksum: [UInt8] = []
