@@ -106,7 +106,10 @@ extension ReplicaNode {
         guard !isApplyUnfinished else {
             applying.begun = begun
             #if Mutations
-                if !begun.isCommandUnfinished, hasMutation(.snapshotsHalfBatch) { isApplyUnfinished = false }
+                if !begun.isCommandUnfinished, hasMutation(.snapshotsHalfBatch) {
+                    isApplyUnfinished = false
+                    beginSnapshot(&effects)
+                }
             #endif
             return nil
         }
