@@ -19,8 +19,8 @@ final class SetBackFault: WorldPart {
         var member: Int
         var disk: SimulatedDisk
         var oracle: DiskOracle
-        /// Number of starts of the member before that.
-        var starts: Int
+        /// Number of starts of each member before that.
+        var starts: [Int]
     }
 
     unowned let world: World
@@ -47,7 +47,7 @@ final class SetBackFault: WorldPart {
         }
         let earlier = EarlierDisk(
             member: member.index, disk: member.disk, oracle: member.oracle,
-            starts: world.incarnations[member.index]?.count ?? 0)
+            starts: members.map(starts))
         world.schedule(at: later(wait)) { self.advance(index, earlier) }
         return true
     }
@@ -69,7 +69,7 @@ final class SetBackFault: WorldPart {
             world.faults.hold(member, index)
         }
         guard mayGoBack(member, to: earlier) else { return }
-        guard oneIsAway ? isCommittedLogKnown(beside: member) : othersHaveLog(of: member) else {
+        guard oneIsAway ? isCommittedLogKnown(since: earlier) : othersHaveLog(of: member) else {
             world.schedule(at: later(world.options.electionNanoseconds / 4)) { self.advance(index, earlier) }
             return
         }
@@ -80,7 +80,7 @@ final class SetBackFault: WorldPart {
     private func mayGoBack(_ member: SimulatedMember, to earlier: EarlierDisk) -> Bool {
         let (now, then) = (member.oracle.durable, earlier.oracle.durable)
         // A disk from before the member's last start is rejected, like a lost disk.
-        return world.incarnations[member.index]?.count == earlier.starts && !member.isLost && !member.isBarred
+        return starts(of: member) == earlier.starts[member.index] && !member.isLost && !member.isBarred
             && configuration.contains(member.id) && then.term > 0
             && (now.lastTerm, now.lastIndex) > (then.lastTerm, then.lastIndex)
             && ((now.term, now.vote) == (then.term, then.vote) || areElectionsOver(through: now.term, without: member))
@@ -101,10 +101,14 @@ final class SetBackFault: WorldPart {
         }
     }
 
-    private func isCommittedLogKnown(beside member: SimulatedMember) -> Bool {
+    private func starts(of member: SimulatedMember) -> Int { world.incarnations[member.index]?.count ?? 0 }
+
+    /// A member that was restarted, for example by an upgrade, has forgotten what it knew about the others.
+    private func isCommittedLogKnown(since earlier: EarlierDisk) -> Bool {
         let last = world.consensus.commits.lastIndex
-        return members.contains { other in
-            other.id != member.id && other.isUp && !other.isLost && configuration.voters.contains(other.id)
+        return zip(members, earlier.starts).contains { other, startsBefore in
+            other.index != earlier.member && starts(of: other) == startsBefore && other.isUp && !other.isLost
+                && configuration.voters.contains(other.id)
                 && other.oracle.holds(index: last, term: world.consensus.commits.term(at: last) ?? 0)
         }
     }
