@@ -148,7 +148,7 @@ public enum FastCatches {
         (ChosenMutation("Z334"), 31),
         (ChosenMutation("Z335"), 3),
         (ChosenMutation("Z336"), 0),
-        (ChosenMutation("Z337"), 86),
+        (ChosenMutation("Z337"), 4186),
         (ChosenMutation("Z339"), 1083),
         (ChosenMutation("Z340"), 1742),
         (ChosenMutation("Z342"), 6),
