@@ -94,7 +94,7 @@ import Testing
     func users() {
         var table = ClientRequestTable()
         let id = ClientRequestID.named([1], expires: 10)
-        let record = ClientRequestRecord(digest: 1, revision: .initial, result: .whole([]))
+        let record = ClientRequestRecord(digest: 1, revision: .initial, result: .init(whole: []))
         table.remember(id, of: UserName("ann"), record)
         #expect(table.recall(id, of: UserName("ann"), at: 1) == .executed(record))
         #expect(table.recall(id, of: UserName("bob"), at: 1) == .unknown)

@@ -1,4 +1,5 @@
 import MVCC
+import MVCCTestKit
 import Testing
 
 /// Follows the documentation of etcd's Put, DeleteRange and Compact, and the rules for revisions.

@@ -40,6 +40,7 @@ extension ClientRequestRecord {
     fileprivate var isReadable: Bool {
         switch result {
         case .whole(let bytes), .shortened(let bytes): CachedResult.decode(bytes) != nil
+        case .inline(let bytes): CachedResult.decode(bytes.array) != nil
         case .abandoned: true
         }
     }

@@ -55,12 +55,12 @@ extension Command {
     }
 
     static func body(
-        of kind: CommandFormat.Kind, _ reader: inout CommandReader
+        of kind: CommandFormat.Kind, _ reader: inout CommandReader, reusing fields: inout ReusedFields
     ) throws(CommandReader.Malformed) -> Command {
         switch kind {
-        case .put: return .put(try reader.put())
-        case .deleteRange: return .deleteRange(try reader.deleteRange())
-        case .transaction: return .transaction(try reader.transaction())
+        case .put: return .put(try reader.put(reusing: &fields.arrays))
+        case .deleteRange: return .deleteRange(try reader.deleteRange(reusing: &fields.arrays))
+        case .transaction: return .transaction(try reader.transaction(reusing: &fields))
         case .compact:
             let revision = Revision(try reader.signed())
             return .compact(Compaction(revision: revision, physical: try reader.flags(1) != 0))
@@ -100,7 +100,8 @@ extension Command {
         case .fence, .hold, .topic, .unique, .partitions:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }
-            return .registry(command, hasTransaction ? try reader.transaction() : nil)
+            var own = ReusedFields()
+            return .registry(command, hasTransaction ? try reader.transaction(reusing: &own) : nil)
         case .authorised, .conditional, .authEnable, .authDisable, .authAddUser, .authDeleteUser, .authChangePassword,
             .authGrantRole, .authRevokeRole, .authAddRole, .authDeleteRole, .authGrantPermission, .authRevokePermission,
             .authAuthenticate, .authExtendToken:

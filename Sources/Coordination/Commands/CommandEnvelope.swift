@@ -60,13 +60,14 @@ public struct CommandEnvelope: Sendable {
                 if let error = reader.read(&kind) { return error }
             }
             guard let kind else { return .empty }
+            fields.arrays.beginRequest()
             if kind == .put {
-                command = .put(try reader.put(reusing: &fields))
+                command = .put(try reader.put(reusing: &fields.arrays))
             } else {
-                command = try Command.body(of: kind, &reader)
+                command = try Command.body(of: kind, &reader, reusing: &fields)
             }
             guard reader.cursor.isAtEnd else { throw CommandReader.Malformed() }
-            return kind == .put ? nil : misplacedPart
+            return kind == .put || kind == .transaction || kind == .deleteRange ? nil : misplacedPart
         } catch {
             return .malformed(kind: kind?.rawValue ?? 0)
         }

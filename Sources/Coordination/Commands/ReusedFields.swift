@@ -1,26 +1,41 @@
 internal import Bytes
 internal import MVCC
 
-/// The arrays of the last command. The next one is decoded into them, so that a put needs no allocation.
+/// The arrays of the last command. The next one is decoded into them, so that a write to one key needs no allocation.
 struct ReusedFields: Sendable {
-    var key: [UInt8] = []
-    var value: [UInt8] = []
+    /// For keys and values.
+    var arrays = ReusedArrays()
+    /// Empty, but its lists may have memory.
+    var transaction = Transaction()
     var user: [UInt8] = []
     var address: [UInt8] = []
     var certificate: [UInt8] = []
+    /// Empty, for the encoding of a result.
+    var result: [UInt8] = []
 
-    /// Longer fields get an array of their own. The store keeps the array of a longer value.
-    fileprivate static var bytesMax: Int { PutOperation.copiedValueBytesMax }
+    /// For more than one command. The store keeps the array of a longer value, so that is not used again.
+    static var lasting: ReusedFields { ReusedFields(arrays: ReusedArrays(bytesMax: PutOperation.copiedValueBytesMax)) }
+
+    /// Takes the lists of a transaction that was applied.
+    @inline(__always)
+    mutating func takeLists(of command: inout Command) {
+        if case .transaction(let applied) = command { transaction = applied } else { return }
+        command = .stamp
+        transaction.removeAllForReuse()
+    }
 }
 
 extension CommandReader {
     /// Reads bytes that nothing keeps after the command is applied.
     @inline(__always)
-    mutating func bytes(reusing array: inout [UInt8]) throws(Malformed) -> [UInt8] {
+    mutating func bytes(reusing arrays: inout ReusedArrays) throws(Malformed) -> [UInt8] {
         guard let bytes = cursor.readLengthPrefixedSlice() else { throw Malformed() }
-        guard bytes.count <= ReusedFields.bytesMax else { return [UInt8](bytes) }
-        array.replace(with: bytes)
-        return array
+        return arrays.copy(of: bytes)
+    }
+
+    @inline(__always)
+    mutating func range(reusing arrays: inout ReusedArrays) throws(Malformed) -> KeyRange {
+        KeyRange(key: try bytes(reusing: &arrays), end: try bytes(reusing: &arrays))
     }
 
     /// Reads bytes that are mostly those of the last command.

@@ -26,8 +26,8 @@ extension [UInt8] {
 
     mutating func append(_ result: TransactionResult) {
         append(result.succeeded ? 1 : 0)
-        appendVarint(UInt64(result.results.count))
-        for step in result.results {
+        appendVarint(UInt64(result.resultCount))
+        result.forEachResult { step in
             switch step {
             case .range(let range, let revision):
                 append(0)

@@ -17,12 +17,17 @@ enum CachedResult {
         case registry = 8
     }
 
-    /// The most frequent result, which all its records share.
-    static let plainPut = encode(.success(.put(PutResult())))
+    /// The most frequent result.
+    static let plainPut = ClientRequestRecord.CommandResult(whole: encode(.success(.put(PutResult()))))
 
     /// Encodes the result of a command that may have conditions (``Command/mayHaveConditions``).
     static func encode(_ response: Result<CommandResult, StoreError>) -> [UInt8] {
         var bytes: [UInt8] = []
+        encode(response, to: &bytes)
+        return bytes
+    }
+
+    static func encode(_ response: Result<CommandResult, StoreError>, to bytes: inout [UInt8]) {
         switch response {
         case .failure(let error): bytes += [Kind.failure.rawValue, error.rawValue]
         case .success(.put(let result)):
@@ -53,7 +58,6 @@ enum CachedResult {
             .success(.auth), .success(.operation), .success(.denied), .success(.migration), .success(.policy):
             unreachable("no command with conditions has this result")
         }
-        return bytes
     }
 
     /// Nil for bytes that ``encode(_:)`` did not write.
@@ -90,35 +94,41 @@ enum CachedResult {
 }
 
 extension ClientRequestRecord {
+    init(_ outcome: Outcome, digest: UInt64) {
+        var encoded: [UInt8] = []
+        self.init(outcome, digest: digest, keyBytesKept: FoundKeys.keyBytesKept, reusing: &encoded)
+    }
+
     /// Creates the record of an outcome. If the result is too long, it omits the keys and values that were read.
     ///
-    /// - Parameter keyBytesKept: a result with deferred keys has more bytes of keys than this.
-    init(_ outcome: Outcome, digest: UInt64, keyBytesKept: Int = FoundKeys.keyBytesKept) {
-        if case .success(.put(let put)) = outcome.result, put.previous == nil {
-            self.init(digest: digest, ofPlainPutAt: outcome.revision)
-            return
+    /// - Parameters:
+    ///   - keyBytesKept: a result with deferred keys has more bytes of keys than this.
+    ///   - encoded: empty before and after.
+    init(_ outcome: Outcome, digest: UInt64, keyBytesKept: Int, reusing encoded: inout [UInt8]) {
+        var read = ReadSize()
+        if case .success(let result) = outcome.result { read = result.readSize }
+        if max(read.bytes, read.hasDeferred ? keyBytesKept + 1 : 0) <= ClientRequestLimits.responseBytesMax {
+            CachedResult.encode(outcome.result, to: &encoded)
+            defer { encoded.removeAll(keepingCapacity: encoded.count <= InlineBytes.countMax) }
+            if encoded.count <= ClientRequestLimits.responseBytesMax {
+                self.init(digest: digest, revision: outcome.revision, result: CommandResult(whole: encoded))
+                return
+            }
         }
-        let read = (try? outcome.result.get())?.readSize ?? ReadSize()
-        let bytesAtLeast = max(read.bytes, read.hasDeferred ? keyBytesKept + 1 : 0)
-        if bytesAtLeast <= ClientRequestLimits.responseBytesMax, case let whole = CachedResult.encode(outcome.result),
-            whole.count <= ClientRequestLimits.responseBytesMax
-        {
-            self.init(digest: digest, revision: outcome.revision, result: .whole(whole))
-        } else {
-            let shortened = CachedResult.encode(outcome.result.map(\.withoutKeyValues))
-            self.init(digest: digest, revision: outcome.revision, result: .shortened(shortened))
-        }
+        let shortened = CachedResult.encode(outcome.result.map(\.withoutKeyValues))
+        self.init(digest: digest, revision: outcome.revision, result: .shortened(shortened))
     }
 
     /// The record of a put without a previous version in its result.
     init(digest: UInt64, ofPlainPutAt revision: Revision) {
-        self.init(digest: digest, revision: revision, result: .whole(CachedResult.plainPut))
+        self.init(digest: digest, revision: revision, result: CachedResult.plainPut)
     }
 
     /// The stored outcome, without changes.
     var outcome: Outcome {
         switch result {
         case .whole(let bytes): outcome(bytes, .whole)
+        case .inline(let bytes): outcome(bytes.array, .whole)
         case .shortened(let bytes): outcome(bytes, .shortened)
         case .abandoned: unreachable("what was given up has no outcome")
         }

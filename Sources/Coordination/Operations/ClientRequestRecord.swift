@@ -5,11 +5,15 @@ internal import MVCC
 struct ClientRequestRecord: Hashable, Sendable {
     /// The stored result, as ``CachedResult`` encodes it.
     enum CommandResult: Hashable, Sendable {
+        /// A whole result of more than ``InlineBytes/countMax`` bytes.
         case whole([UInt8])
+        case inline(InlineBytes)
         /// Without the keys and values that the request read.
         case shortened([UInt8])
         /// A client asked for the outcome before the request arrived, so the request will not be executed.
         case abandoned
+
+        init(whole bytes: [UInt8]) { self = InlineBytes(bytes).map(Self.inline) ?? .whole(bytes) }
     }
 
     /// A ``StableHash`` of the request; 0 if it was abandoned.
@@ -22,6 +26,7 @@ struct ClientRequestRecord: Hashable, Sendable {
     var bytes: Int {
         switch result {
         case .whole(let result), .shortened(let result): ClientRequestLimits.recordBytes + result.count
+        case .inline(let result): ClientRequestLimits.recordBytes + result.count
         case .abandoned: ClientRequestLimits.recordBytes
         }
     }
@@ -39,6 +44,10 @@ struct ClientRequestRecord: Hashable, Sendable {
         case .whole(let result):
             writer.write(0)
             writer.writeLengthPrefixed(result)
+        case .inline(let result):
+            writer.write(0)
+            writer.writeVarint(UInt64(result.count))
+            result.withUnsafeBytes { for byte in $0 { writer.write(byte) } }
         case .shortened(let result):
             writer.write(1)
             writer.writeLengthPrefixed(result)
@@ -56,7 +65,7 @@ struct ClientRequestRecord: Hashable, Sendable {
         digest = try reader.bigEndian(UInt64.self)
         revision = Revision(try reader.signed())
         switch try reader.byte() {
-        case 0: result = .whole(try reader.bytes())
+        case 0: result = CommandResult(whole: try reader.bytes())
         case 1: result = .shortened(try reader.bytes())
         case 2: result = .abandoned
         default: throw CommandReader.Malformed()

@@ -83,7 +83,7 @@ public struct QuotaTable: Hashable, Sendable {
         }
     }
 
-    /// Whether any quota limits the rate of this put.
+    /// Whether any quota limits the rate of a write to this key.
     public func limitsRate(of key: [UInt8], _ user: UserName?) -> Bool {
         var isLimited = user.flatMap(position).map { quotas[$0].writesPerSecond > 0 } ?? false
         index.forEach(of: key) { if quotas[$0].writesPerSecond > 0 { isLimited = true } }
@@ -101,7 +101,7 @@ public struct QuotaTable: Hashable, Sendable {
     ///
     /// - Parameter letsQueuesDrain: whether the marks of a ``QueueKey`` pass, and deletions of single keys free room for their own branch.
     func rejection(of command: Command, in view: StoreView, letsQueuesDrain: Bool) -> RegistryError? {
-        if case .put(let put) = command, hasRoom(forNew: put) { return nil }
+        if command.writesOnly(where: { _, put in put.map(hasRoom) ?? true }) { return nil }
         let operations: [MVCC.Operation] =
             switch command {
             case .put(let put): [.put(put)]

@@ -21,14 +21,14 @@ public struct CoordinationState: Sendable {
     /// The state after the last complete entry, while some commands of a batch are applied and others are not.
     private var beforeBatch: (hash: UInt64, revision: Revision)?
     // Both only save time, and are not part of the state.
-    private var reusedFields = ReusedFields()
+    private var reusedFields = ReusedFields.lasting
     var checkedPermissions = CheckedPermissions()
-    /// Whether the outcome of a put has its change. Members need none: watchers read the store.
-    public var reportsChangeOfPut = true
+    /// Whether the outcome of a write to one key has its change. Members need none: watchers read the store.
+    public var reportsSimpleChanges = true
     /// Determines which kinds of entries may be logged: those that all members understood when this level was raised.
     public private(set) var featureLevel: UInt32
     public private(set) var members: MemberTable
-    public private(set) var store: VersionedStore
+    public internal(set) var store: VersionedStore
     public internal(set) var leases: LeaseTable
     public internal(set) var alarms: AlarmTable
     public internal(set) var auth = AuthStore() { didSet { forgetPermissions() } }
@@ -140,6 +140,7 @@ public struct CoordinationState: Sendable {
             return .unknownCommand(error)
         }
         if !isLast, beforeBatch == nil { beforeBatch = (runningHash, revision) }
+        defer { reusedFields.takeLists(of: &envelope.command) }
         return admit(
             &envelope, at: Place(index: index, term: term, stamp: stamp, isLast: isLast), about: payload, &budget)
     }
@@ -180,41 +181,13 @@ public struct CoordinationState: Sendable {
         return quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain).map { .success(.rejected($0)) }
     }
 
-    /// Like ``write(_:by:at:_:)`` and ``remember(_:)``, but without a list of changes.
-    private mutating func execute(_ put: PutOperation, at place: Place) -> ApplyProgress {
-        let (change, hash): (ChangeSummary, UInt64)
-        do throws(StoreError) {
-            (change, hash) = try store.put(put) { [shards = leases.shards] in LeaseTable.exists($0, in: shards) }
-        } catch {
-            let outcome = WriteOutcome(result: .failure(error), revision: revision, changesHash: StableHash().value)
-            return remember(conclude(.done(outcome), at: place))
-        }
-        leases.note(change, of: put.key)
-        if !quotas.isEmpty { quotas.note(change, of: put.key) }
-        if audit.isRecording {
-            audit.note(change, of: put.key, deletion: .delete, at: time(at: place), sparesRecords: mayReclaim) {
-                [view] in view.lastChange(of: put.key)
-            }
-        }
-        var changes = StableHash()
-        changes.add(hash)
-        extendHash(at: place, changes: changes)
-        if put.returnsPrevious || reportsChangeOfPut, let whole = view.lastChange(of: put.key) {
-            let result = PutResult(previous: put.returnsPrevious ? whole.previous : nil)
-            let reported = reportsChangeOfPut ? [whole] : []
-            return remember(.done(Outcome(result: .success(.put(result)), revision: revision, changes: reported)))
-        }
-        if let digest = underWay?.digest { remember(ClientRequestRecord(digest: digest, ofPlainPutAt: revision)) }
-        return .done(Outcome(result: .success(.put(PutResult())), revision: revision))
-    }
-
     private mutating func execute(
         _ command: Command, by user: UserName, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
         switch command {
         case .put(let put): return execute(put, at: place)
-        case .deleteRange(let delete): return write(.deleteRange(delete), at: place, &budget)
-        case .transaction(let transaction): return write(.transaction(transaction), at: place, &budget)
+        case .deleteRange(let delete): return execute(write: .deleteRange(delete), at: place, &budget)
+        case .transaction(let transaction): return execute(write: .transaction(transaction), at: place, &budget)
         case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
         case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)
         case .registry(let command, let transaction):
@@ -271,14 +244,16 @@ public struct CoordinationState: Sendable {
     }
 
     /// Stores the result of a client's request, if the entry is complete.
-    private mutating func remember(_ progress: ApplyProgress) -> ApplyProgress {
+    mutating func remember(_ progress: ApplyProgress) -> ApplyProgress {
         guard case .done(let outcome) = progress, let operation = underWay else { return progress }
         guard stores(outcome, under: operation.id) else { return forget(progress) }
-        remember(ClientRequestRecord(outcome, digest: operation.digest, keyBytesKept: keyBytesKept))
+        let record = ClientRequestRecord(
+            outcome, digest: operation.digest, keyBytesKept: keyBytesKept, reusing: &reusedFields.result)
+        remember(record)
         return progress
     }
 
-    private mutating func remember(_ record: ClientRequestRecord) {
+    mutating func remember(_ record: ClientRequestRecord) {
         guard let operation = underWay.take() else { return }
         var extended = StableHash(continuing: runningHash)
         operation.id.add(to: &extended)
@@ -356,7 +331,7 @@ public struct CoordinationState: Sendable {
         return conclude(progress, at: place)
     }
 
-    private mutating func conclude(_ progress: WriteProgress, at place: Place) -> ApplyProgress {
+    mutating func conclude(_ progress: WriteProgress, at place: Place) -> ApplyProgress {
         guard case .done(let outcome) = progress else {
             unfinished = place
             return .unfinished
@@ -454,7 +429,7 @@ public struct CoordinationState: Sendable {
     /// Cluster time at an entry, which never goes back.
     func time(at place: Place) -> UInt64 { max(time, place.stamp) }
 
-    private mutating func extendHash(at place: Place, changes: StableHash) {
+    mutating func extendHash(at place: Place, changes: StableHash) {
         if place.isLast { (appliedIndex, appliedTerm, beforeBatch) = (place.index, place.term, nil) }
         time = time(at: place)
         audit.expire(at: time)

@@ -32,8 +32,8 @@ public struct PutRequest: ProtobufMessage {
     public mutating func merge(from reader: inout ProtobufReader) throws(ProtobufError) {
         while let field = try reader.nextField() {
             switch field {
-            case 1: try reader.read(reusing: &key)
-            case 2: try reader.read(reusing: &value)
+            case 1: try reader.read(into: &key)
+            case 2: try reader.read(into: &value)
             case 3: try reader.read(into: &lease)
             case 4: try reader.read(into: &prevKV)
             case 5: try reader.read(into: &ignoreValue)

@@ -81,7 +81,7 @@ struct Keyspace: Sendable {
     }
 
     /// Deletes `key` and returns its last version; nil if the key does not exist.
-    mutating func delete(_ key: [UInt8], modified: Int64, order: UInt32) -> KeyValue? {
+    mutating func delete(_ key: [UInt8], modified: Int64, order: UInt32) -> VersionLayout? {
         guard let id = key.withUnsafeBytes({ live.remove($0) }) else { return nil }
         key.withUnsafeBytes { _ = deleted.set(versions.nextID, for: $0) }
         return appendTombstone(of: key, after: id, .tombstone(modified: modified, order: order))
@@ -98,13 +98,14 @@ struct Keyspace: Sendable {
             found[place].id = versions.nextID
             let tombstone = VersionHeader.tombstone(
                 modified: modified, order: order &+ UInt32(truncatingIfNeeded: place))
-            return appendTombstone(of: key, after: id, tombstone)
+            return appendTombstone(of: key, after: id, tombstone).header.keyValue(key, versions.value(of: id))
         }
         deleted.insert(found)
         return previous
     }
 
-    private mutating func appendTombstone(of key: [UInt8], after id: VersionID, _ tombstone: VersionHeader) -> KeyValue
+    private mutating func appendTombstone(of key: [UInt8], after id: VersionID, _ tombstone: VersionHeader)
+        -> VersionLayout
     {
         var header = tombstone
         let last = moveToHistory(id)
@@ -113,6 +114,6 @@ struct Keyspace: Sendable {
         key.withUnsafeBytes {
             append(header, key: $0, value: UnsafeRawBufferPointer(start: nil, count: 0), isLive: false)
         }
-        return last.header.keyValue(key, versions.value(of: id))
+        return last
     }
 }

@@ -2,6 +2,8 @@
     internal import Mutations
 #endif
 
+internal import Bytes
+
 /// Executes `success` if all comparisons hold, otherwise `failure`. All changes get one revision.
 ///
 /// All comparisons, also those of nested transactions, use the state before the first write.
@@ -16,6 +18,13 @@ public struct Transaction: Hashable, Sendable {
         self.failure = failure
     }
 
+    /// Makes it empty, and keeps the memory of short lists for the next transaction.
+    public mutating func removeAllForReuse() {
+        comparisons.removeAllForReuse()
+        success.removeAllForReuse()
+        failure.removeAllForReuse()
+    }
+
     /// Whether no branch can change anything, so that the transaction needs no log entry. As in etcd,
     /// a nested transaction counts as a write, whatever it contains.
     public var isReadOnly: Bool {
@@ -28,7 +37,7 @@ public struct Transaction: Hashable, Sendable {
     }
 
     /// Whether it has the shape of a compare-and-set: comparisons of single keys, and in each branch at most one operation on a single key.
-    var isSimple: Bool {
+    public var isSimple: Bool {
         success.count <= 1 && failure.count <= 1 && comparesSingleKeys
             && allOperations { operation in
                 switch operation {

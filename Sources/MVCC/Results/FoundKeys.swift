@@ -49,7 +49,7 @@ public struct ReadSize: Hashable, Sendable {
     }
 
     public mutating func add(_ result: TransactionResult) {
-        for step in result.results {
+        result.forEachResult { step in
             switch step {
             case .range(let range, _): add(range.found)
             case .put(let put, _): if let previous = put.previous { add(previous) }

@@ -33,7 +33,7 @@ public struct OperationCounts: Hashable, Sendable {
 
     private mutating func count(_ result: TransactionResult) {
         transactions &+= 1
-        for step in result.results {
+        result.forEachResult { step in
             switch step {
             case .range: ranges &+= 1
             case .put: puts &+= 1

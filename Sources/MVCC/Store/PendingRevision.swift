@@ -39,14 +39,14 @@ struct PendingRevision: Sendable {
         return deleted.count
     }
 
-    /// Deletes a key and returns its last version; nil if the key does not exist.
-    @discardableResult
-    mutating func delete(_ key: [UInt8], in view: inout StoreView) -> KeyValue? {
+    /// Deletes a key, if it exists.
+    mutating func delete(_ key: [UInt8], in view: inout StoreView) {
         let order = order
-        let record = view.withKeyspace(of: key) { $0.delete(key, modified: revision.number, order: order) }
-        guard let previous = record else { return nil }
-        note(key, previous)
-        return previous
+        let previous = view.withKeyspace(of: key) { keyspace in
+            let last = keyspace.delete(key, modified: revision.number, order: order)
+            return last.map { $0.header.keyValue(key, keyspace.versions.value(of: $0.id)) }
+        }
+        if let previous { note(key, previous) }
     }
 
     private mutating func note(_ deleted: [UInt8], _ previous: KeyValue) {

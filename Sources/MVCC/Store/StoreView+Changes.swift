@@ -19,12 +19,14 @@ extension StoreView {
         }
     }
 
-    /// The change that made the current version of a key, which must not be compacted; nil if the key does not exist.
+    /// The last put or deletion of a key, which must not be compacted; nil if there was none.
     public func lastChange(of key: [UInt8]) -> Change? {
-        guard let record = record(of: key) else { return nil }
+        guard let record = self[keyspaceOf: key].newest(key).flatMap({ self[keyspaceOf: key].versions[$0] }) else {
+            return nil
+        }
         let previous = self[keyspaceOf: key].versions[record.header.link.previous]
         return Change(
-            kind: .put, current: record.keyValue(key),
+            kind: record.isTombstone ? .delete : .put, current: record.keyValue(key),
             previous: previous?.isTombstone == false ? previous?.keyValue(key) : nil)
     }
 

@@ -6,9 +6,9 @@ internal import Bytes
 /// Until then, all reads and views see the previous state. Only one write is in progress at a time.
 public struct VersionedStore: Sendable {
     /// The visible state, after the last complete write.
-    public private(set) var view: StoreView
+    public internal(set) var view: StoreView
     /// The number of operations executed since this store was created.
-    public private(set) var counts = OperationCounts()
+    public internal(set) var counts = OperationCounts()
     /// The bytes of keys that the result of a write keeps; see ``FoundKeys``. No result depends on it.
     public var keyBytesKept = FoundKeys.keyBytesKept
 
@@ -57,6 +57,13 @@ public struct VersionedStore: Sendable {
     ) -> WriteProgress {
         invariant(!isApplying, "one write is applied at a time")
         do throws(StoreError) {
+            if let simple = try applyIfSimple(request, by: author, leaseExists: leaseExists, budget: &budget) {
+                let change = simple.changed.flatMap { view.lastChange(of: $0.key) }
+                return .done(
+                    WriteOutcome(
+                        result: .success(simple.result), revision: revision, changes: change.map { [$0] } ?? [],
+                        changesHash: simple.changesHash))
+            }
             switch request {
             case .put(let operation):
                 let hash = try put(operation, by: author, leaseExists: leaseExists).hash
@@ -74,11 +81,7 @@ public struct VersionedStore: Sendable {
                 var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
-                let isSimple = transaction.isSimple
-                try transaction.validate(.replicated, by: author, isSimple: isSimple)
-                if isSimple, budget >= transaction.comparisons.count + Self.stepsOfSimpleMax {
-                    return .done(try execute(simple: transaction, leaseExists, &budget))
-                }
+                try transaction.validate(.replicated, by: author)
                 let run = TransactionRun(transaction, after: revision, keyBytesKept)
                 var work = Unfinished(run: run, results: .transaction)
                 return advance(&work, leaseExists, &budget)
@@ -86,29 +89,6 @@ public struct VersionedStore: Sendable {
         } catch {
             return .done(rejection(error))
         }
-    }
-
-    /// Executes a put without an allocation, unless its value is long. ``StoreView/lastChange(of:)`` then has the whole change.
-    ///
-    /// - Returns: `hash` is that of ``WriteOutcome/changesHash``.
-    public mutating func put(
-        _ operation: borrowing PutOperation, by author: WriteRequest.Author = .client, leaseExists: (LeaseID) -> Bool
-    ) throws(StoreError) -> (change: ChangeSummary, hash: UInt64) {
-        invariant(!isApplying, "one write is applied at a time")
-        try operation.validate(.replicated, by: author)
-        try operation.check(on: view, leaseExists)
-        let (next, value) = (revision.next, view.value(after: operation))
-        let (header, last) =
-            SystemKeyspace.contains(operation.key)
-            ? view.system.put(operation, value: value, modified: next.number, order: 0)
-            : view.users.put(operation, value: value, modified: next.number, order: 0)
-        view.revision = next
-        counts.countPut()
-        var hash = StableHash()
-        Change.add(.put, header, key: operation.key, value: value, to: &hash)
-        let current = ChangeSummary.Version(lease: LeaseID(header.lease), valueCount: value.count)
-        let previous = last.map { ChangeSummary.Version(lease: LeaseID($0.header.lease), valueCount: $0.valueCount) }
-        return (ChangeSummary(revision: next, current: current, previous: previous), hash.value)
     }
 
     /// Deletes the existing ones of the keys at one revision, or as many of them as `budget` allows. The result is that of a delete without previous
@@ -181,38 +161,6 @@ public struct VersionedStore: Sendable {
         let left = view.users.sweep(budget)
         _ = view.system.sweep(left)
         return view.isSwept
-    }
-
-    /// The most that a simple transaction takes from a budget, besides its comparisons.
-    private static let stepsOfSimpleMax = 8
-
-    /// Executes a transaction for which `isSimple` is true. The result and the use of the budget are those of a ``TransactionRun``.
-    private mutating func execute(
-        simple transaction: Transaction, _ leaseExists: (LeaseID) -> Bool, _ budget: inout Int
-    ) throws(StoreError) -> WriteOutcome {
-        let failed = transaction.comparisons.firstIndex { !$0.holds(forKeyIn: view) }
-        let operation = (failed == nil ? transaction.success : transaction.failure).first
-        budget -= (failed ?? transaction.comparisons.count) + (operation == nil ? 4 : 5)
-        var writing = PendingRevision(after: revision)
-        var result = TransactionResult(succeeded: failed == nil)
-        switch operation {
-        case nil: break
-        case .put(let put):
-            try put.check(on: view, leaseExists)
-            result.results = [.put(writing.put(put, in: &view), revision: writing.revision)]
-            budget -= 2
-        case .range(let query):
-            let found = view.lookUp(query)
-            result.results = [.range(found, revision: revision)]
-            budget -= 1 + found.keyValues.count
-        case .deleteRange(let delete):
-            let previous = writing.delete(delete.range.key, in: &view).map { [$0] } ?? []
-            let deleted = DeleteResult(deleted: Int64(previous.count), previous: delete.returnsPrevious ? previous : [])
-            budget -= 1 + previous.count
-            result.results = [.deleteRange(deleted, revision: writing.revisionNow(view))]
-        case .transaction: unreachable("a simple transaction contains no other")
-        }
-        return publish(writing, .transaction(result))
     }
 
     private mutating func compact(

@@ -1,4 +1,4 @@
-internal import Bytes
+public import Bytes
 
 /// Scalar fields. If a field occurs several times, the last one wins.
 extension ProtobufReader {
@@ -19,7 +19,8 @@ extension ProtobufReader {
             try skipField()
             return nil
         }
-        return [UInt8](try takeSlice())
+        let slice = try takeSlice()
+        return arrays.copy(of: slice)
     }
 
     /// The field's bytes without a copy, or nil when it has another wire type and was skipped.
@@ -72,11 +73,6 @@ extension ProtobufReader {
     @inlinable
     public mutating func read(into value: inout [UInt8]) throws(ProtobufError) {
         if let bytes = try readBytes() { value = bytes }
-    }
-
-    /// The same without an allocation, if the array has the capacity.
-    public mutating func read(reusing value: inout [UInt8]) throws(ProtobufError) {
-        if let bytes = try readSlice() { value.replace(with: bytes) }
     }
 
     @inlinable

@@ -1,3 +1,5 @@
+public import Bytes
+
 /// Parses the fields of an encoded message. Total: every byte sequence gives fields or a ``ProtobufError``.
 ///
 /// The caller loops over ``nextField()`` and, for each number, calls one of the `read…` methods or ``skipField()``.
@@ -15,6 +17,8 @@ public struct ProtobufReader: ~Copyable {
     @usableFromInline var number = 0
     @usableFromInline var depthLeft: Int
     @usableFromInline var elementsLeft: Int
+    /// Fields of bytes are copied into these.
+    public var arrays = ReusedArrays()
 
     @inlinable
     public init(_ bytes: UnsafeRawBufferPointer, limits: ProtobufLimits) {

@@ -90,15 +90,20 @@ extension ServiceHost {
     }
 
     func decode<Message: ProtobufMessage>(_ bytes: UnsafeRawBufferPointer) throws(RequestError) -> Message {
-        var message = Message()
-        try decode(bytes, into: &message)
+        var (message, arrays) = (Message(), ReusedArrays())
+        try decode(bytes, into: &message, reusing: &arrays)
         return message
     }
 
-    /// The message must have no fields, but its arrays may have capacity.
-    func decode(_ bytes: UnsafeRawBufferPointer, into message: inout some ProtobufMessage) throws(RequestError) {
+    /// The message must have no fields, but its lists may have capacity.
+    func decode(
+        _ bytes: UnsafeRawBufferPointer, into message: inout some ProtobufMessage, reusing arrays: inout ReusedArrays
+    ) throws(RequestError) {
+        var reader = ProtobufReader(bytes, limits: .request)
+        arrays.beginRequest()
+        swap(&arrays, &reader.arrays)
+        defer { swap(&arrays, &reader.arrays) }
         do throws(ProtobufError) {
-            var reader = ProtobufReader(bytes, limits: .request)
             try message.merge(from: &reader)
         } catch .tooDeep {
             throw RequestError(.invalidArgument, "holdfast: transactions nest at most 15 deep")

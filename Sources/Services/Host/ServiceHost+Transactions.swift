@@ -8,9 +8,15 @@ internal import ServerConfiguration
 
 /// Transactions of clients: of etcdserverpb.KV, and those that are executed atomically with a write to a registry.
 extension ServiceHost {
-    /// Converts and validates a transaction, and checks that the store has room for it.
+    /// Converts and checks a transaction.
     func accepted(_ request: TxnRequest, of call: Call? = nil) throws(RequestError) -> Transaction {
         let transaction = try Transaction(request)
+        try check(transaction, of: call)
+        return transaction
+    }
+
+    /// Validates a transaction, and checks that the store has room for it.
+    func check(_ transaction: Transaction, of call: Call?) throws(RequestError) {
         do throws(StoreError) {
             try transaction.validate(storeLimits, by: .client)
         } catch {
@@ -23,7 +29,6 @@ extension ServiceHost {
         if bytes > 0, !hasRoom(for: bytes) {
             try checkRoom(for: bytes, usesReserve: emptiesQueue(.transaction(transaction)))
         }
-        return transaction
     }
 
     private static let readSetField = Array(ReadSet.field.utf8)

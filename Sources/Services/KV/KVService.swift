@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
@@ -17,8 +18,9 @@ final class KVService: Service {
 
     private unowned let member: ServiceHost
     private var longRanges: [LongRange] = []
-    /// The next put is decoded into these arrays.
-    private var lastPut = (key: [UInt8](), value: [UInt8]())
+    /// The next write is decoded into these, and needs no allocation.
+    private var arrays = ReusedArrays(bytesMax: Request.sharedCommandBytesMax)
+    private var lists = (request: TxnRequest(), transaction: Transaction())
 
     /// A range that is too long for one turn and continues in the next ones.
     private struct LongRange {
@@ -38,8 +40,8 @@ final class KVService: Service {
         switch method {
         case .kvRange: try range(member.decode(message), call)
         case .kvPut: try put(message, call)
-        case .kvTxn: try transaction(member.decode(message), call)
-        case .kvDeleteRange: try deleteRange(member.decode(message), call)
+        case .kvTxn: try transaction(message, call)
+        case .kvDeleteRange: try deleteRange(message, call)
         case .kvRangeStream: try rangeStream(member.decode(message), call)
         default: try compact(member.decode(message), call)
         }
@@ -50,17 +52,19 @@ final class KVService: Service {
     // MARK: Writes
 
     private func put(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        var request = PutRequest(key: lastPut.key.takeForReuse(), value: lastPut.value.takeForReuse())
+        var request = PutRequest()
         let member = member
-        try member.decode(message, into: &request)
-        lastPut = (request.key.keptForReuse, request.value.keptForReuse)
+        try member.decode(message, into: &request, reusing: &arrays)
         let operation = PutOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: operation))
         try member.write(.put(operation), call)
     }
 
-    private func deleteRange(_ request: DeleteRangeRequest, _ call: Call) throws(RequestError) {
+    private func deleteRange(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        var request = DeleteRangeRequest()
+        let member = member
+        try member.decode(message, into: &request, reusing: &arrays)
         let operation = DeleteRangeOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(by: .client) }
         try member.write(.deleteRange(operation), call)
@@ -73,8 +77,30 @@ final class KVService: Service {
 
     // MARK: Transactions
 
-    private func transaction(_ request: TxnRequest, _ call: Call) throws(RequestError) {
-        let transaction = try member.accepted(request, of: call)
+    private func transaction(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        let member = member
+        guard message.count <= Request.sharedCommandBytesMax else {
+            return try execute(member.accepted(member.decode(message), of: call), call)
+        }
+        var (request, transaction) = (TxnRequest(), Transaction())
+        swap(&request, &lists.request)
+        swap(&transaction, &lists.transaction)
+        defer {
+            request.compares.removeAllForReuse()
+            request.success.removeAllForReuse()
+            request.failure.removeAllForReuse()
+            transaction.removeAllForReuse()
+            lists = (request, transaction)
+        }
+        try member.decode(message, into: &request, reusing: &arrays)
+        try transaction.append(request)
+        try member.check(transaction, of: call)
+        guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
+        // It is kept while it waits, so it gets arrays of its own size.
+        try execute(Transaction(member.decode(message)), call)
+    }
+
+    private func execute(_ transaction: Transaction, _ call: Call) throws(RequestError) {
         guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
         try member.holdMemory(for: transaction)
         #if Mutations

@@ -45,17 +45,18 @@ extension DeleteRangeOperation {
 extension Transaction {
     /// The decoder limits the depth of nesting.
     init(_ request: TxnRequest) throws(RequestError) {
-        var comparisons: [Comparison] = []
-        for compare in request.compares { comparisons.append(try Comparison(compare)) }
-        self.init(
-            comparisons: comparisons,
-            success: try Self.operations(request.success),
-            failure: try Self.operations(request.failure))
+        self.init()
+        try append(request)
     }
 
-    private static func operations(_ requests: [RequestOp]) throws(RequestError) -> [Operation] {
-        var operations: [Operation] = []
-        operations.reserveCapacity(requests.count)
+    mutating func append(_ request: TxnRequest) throws(RequestError) {
+        for compare in request.compares { comparisons.append(try Comparison(compare)) }
+        try Self.append(request.success, to: &success)
+        try Self.append(request.failure, to: &failure)
+    }
+
+    private static func append(_ requests: [RequestOp], to operations: inout [Operation]) throws(RequestError) {
+        if requests.count > operations.capacity { operations.reserveCapacity(requests.count) }
         for request in requests {
             switch request.request {
             case .range(let range): operations.append(.range(try RangeQuery(range)))
@@ -65,7 +66,6 @@ extension Transaction {
             case nil: throw RequestError(.keyNotFound)
             }
         }
-        return operations
     }
 }
 

@@ -57,7 +57,7 @@ enum EtcdResponse {
 
     static func encode(_ result: TransactionResult, _ header: ResponseHeader, to bytes: inout [UInt8]) {
         TxnResponse.encodeStart(header, succeeded: result.succeeded, to: &bytes)
-        for step in result.results { encodeStep(step, to: &bytes) }
+        result.forEachResult { encodeStep($0, to: &bytes) }
     }
 
     private static func encodeStep(_ step: OperationResult, to bytes: inout [UInt8]) {

@@ -98,9 +98,13 @@ final class QuotasService: Service {
 
     /// Counts a write for the quotas of its user and its keys. Returns false if it exceeds a rate: the call then fails after a pause.
     func admits(_ command: Command, _ call: Call) throws(RequestError) -> Bool {
-        if case .put(let put) = command {
+        switch command {
+        case .put, .deleteRange, .transaction:
             let user = try member.user(of: call)
-            guard member.node?.state.quotas.limitsRate(of: put.key, user) == true else { return true }
+            if command.writesOnly(where: { key, _ in member.node?.state.quotas.limitsRate(of: key, user) != true }) {
+                return true
+            }
+        default: break
         }
         guard let keys = Self.writtenKeys(of: command) else { return true }
         let user = try member.user(of: call)

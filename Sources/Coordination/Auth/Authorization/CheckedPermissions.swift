@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// For each user, the range in which it has last put a key. Its next put there needs no search of users, roles and permissions.
+/// For each user, the range in which it has last written a key. Its next write there needs no search of users, roles and permissions.
 ///
 /// It is valid for one ``AuthStore``, and no result depends on it.
 struct CheckedPermissions: Sendable {
@@ -13,15 +13,35 @@ struct CheckedPermissions: Sendable {
         init(_ user: UserName, _ range: KeyRange, isReadable: Bool) {
             (self.user, self.range, self.isReadable) = (user, range, isReadable)
         }
+
+        @inline(__always)
+        func covers(_ key: [UInt8]) -> Bool { range.contains(key) && !SystemKeyspace.contains(key) }
+
+        func allows(_ access: KeyAccess) -> Bool {
+            switch access {
+            case .reads(let keys): isReadable && keys.isSingleKey && covers(keys.key)
+            case .writes(let keys): keys.isSingleKey && covers(keys.key)
+            case .attaches: false
+            }
+        }
     }
 
     private var permissions = IntegerMap<Permission>()
 
-    /// Whether the user has the permission to write this key of the users' keyspace. False leaves the decision to the ``AuthStore``.
+    /// Whether the user has the permission for this write. False leaves the decision to the ``AuthStore``.
     @inline(__always)
-    func allowsWrite(by user: UserName, of key: [UInt8], andRead reads: Bool) -> Bool {
-        guard let known = permissions[Self.key(user)] else { return false }
-        return known.range.contains(key) && known.user == user && (known.isReadable || !reads)
+    func allows(_ command: Command, by user: UserName) -> Bool {
+        guard let known = permissions[Self.key(user)], known.user == user else { return false }
+        switch command {
+        case .put(let put):
+            return put.lease == .none && known.covers(put.key) && (known.isReadable || !put.returnsPrevious)
+        case .deleteRange, .transaction: return command.allEffects(known.allows)
+        default: return false
+        }
+    }
+
+    func has(_ key: [UInt8], of user: UserName) -> Bool {
+        permissions[Self.key(user)].map { $0.user == user && $0.covers(key) } ?? false
     }
 
     /// - Parameter isReadable: whether the user may also read the whole range.

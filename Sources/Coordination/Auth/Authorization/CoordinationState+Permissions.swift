@@ -8,17 +8,27 @@ internal import MVCC
 extension CoordinationState {
     /// Nil if the command may be applied. Authentication must be on. The envelope is `inout` only to prevent a copy.
     mutating func denial(of envelope: inout CommandEnvelope) -> AuthError? {
-        guard case .put(let put) = envelope.command, put.lease == .none,
-            envelope.conditions.fences.isEmpty, let principal = envelope.principal,
-            principal.revision >= auth.revision, principal.revision != .none, !SystemKeyspace.contains(put.key)
+        guard envelope.conditions.fences.isEmpty, let principal = envelope.principal,
+            principal.revision >= auth.revision, principal.revision != .none
         else { return checkPermissions(&envelope) }
-        if checkedPermissions.allowsWrite(by: principal.user, of: put.key, andRead: put.returnsPrevious) { return nil }
+        if checkedPermissions.allows(envelope.command, by: principal.user) { return nil }
         if let denial = checkPermissions(&envelope) { return denial }
-        if let range = auth.writableRange(around: put.key, of: principal.user) {
-            checkedPermissions.note(
-                principal.user, mayWrite: range, isReadable: auth.readError(range, principal) == nil)
-        }
+        notePermission(for: envelope.command, by: principal)
         return nil
+    }
+
+    /// Notes the range around the first key that a permitted command writes.
+    @inline(never)
+    private mutating func notePermission(for command: Command, by principal: Principal) {
+        var written: [UInt8]?
+        _ = command.writesOnly { key, _ in
+            written = key
+            return false
+        }
+        guard let key = written, !SystemKeyspace.contains(key), !checkedPermissions.has(key, of: principal.user),
+            let range = auth.writableRange(around: key, of: principal.user)
+        else { return }
+        checkedPermissions.note(principal.user, mayWrite: range, isReadable: auth.readError(range, principal) == nil)
     }
 
     /// Call this when users or roles may have changed.

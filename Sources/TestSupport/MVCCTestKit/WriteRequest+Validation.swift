@@ -1,3 +1,5 @@
+public import MVCC
+
 extension WriteRequest {
     public func validate(_ limits: StoreLimits = .standard, by author: Author = .client) throws(StoreError) {
         switch self {

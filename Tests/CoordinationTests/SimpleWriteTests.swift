@@ -5,8 +5,8 @@ import Testing
 
 @testable import Coordination
 
-/// A put is decoded into the arrays of the one before it, and has no list of changes. A transaction has both.
-@Suite struct PutPathTests {
+/// A write to one key is decoded into the arrays of the one before it, and has no list of changes.
+@Suite struct SimpleWriteTests {
     private static func snapshot(_ state: CoordinationState) -> [UInt8] {
         var (encoder, all) = (StateSnapshotEncoder(state), [UInt8]())
         while let piece = encoder.next(bytesMax: 1 << 16) { all += piece }
@@ -15,6 +15,19 @@ import Testing
 
     private static func apply(_ command: Command, to state: inout CoordinationState) throws -> Outcome {
         let progress = state.apply(index: state.appliedIndex + 1, term: 1, stamp: 1, payload: command.encode()[...])
+        guard case .done(let outcome) = progress else { throw StoreError.keyNotFound }
+        return outcome
+    }
+
+    /// With so small a budget no transaction or deletion counts as simple.
+    private static func applyInSteps(_ command: Command, to state: inout CoordinationState) throws -> Outcome {
+        var budget = 1
+        var progress = state.apply(
+            index: state.appliedIndex + 1, term: 1, stamp: 1, payload: command.encode()[...], budget: &budget)
+        for _ in 0..<100 where progress == .unfinished {
+            budget = 1
+            progress = state.continueApply(budget: &budget)
+        }
         guard case .done(let outcome) = progress else { throw StoreError.keyNotFound }
         return outcome
     }
@@ -37,7 +50,7 @@ import Testing
     func likeTransaction(_ seed: UInt64) throws {
         var (random, reporting) = (Seeded(seed), try Self.prepared())
         var (member, other) = (reporting, reporting)
-        member.reportsChangeOfPut = false
+        member.reportsSimpleChanges = false
         for step in 0..<400 {
             var put = PutOperation(key: [UInt8(1 + random.below(3)), UInt8(random.below(8))], value: [])
             (put.ignoresValue, put.ignoresLease, put.returnsPrevious) = (
@@ -55,7 +68,7 @@ import Testing
             }
             let outcome = try Self.apply(command(.put(put)), to: &member)
             let reported = try Self.apply(command(.put(put)), to: &reporting)
-            let expected = try Self.apply(command(.transaction(Transaction(success: [.put(put)]))), to: &other)
+            let expected = try Self.applyInSteps(command(.transaction(Transaction(success: [.put(put)]))), to: &other)
             try #require(outcome.result == reported.result && reported.changes == expected.changes, "step \(step)")
             if case .success(.put(let result)) = outcome.result {
                 #expect(result.previous == (put.returnsPrevious ? expected.changes.first?.previous : nil))
@@ -71,6 +84,86 @@ import Testing
         var recounted = member.quotas
         recounted.recount(in: member.view)
         #expect(recounted == member.quotas)
+    }
+
+    @Test("simple writes have the results, hashes and snapshots of writes in steps", arguments: 0..<8)
+    func likeSteps(_ seed: UInt64) throws {
+        var (random, member) = (Seeded(seed), try Self.prepared())
+        var stepping = member
+        member.reportsSimpleChanges = false
+        var (outcomes, expected, sent) = ([Outcome](), [Outcome](), [Command]())
+        for step in 0..<600 {
+            let write = Self.simpleWrite(&random, value: UInt8(truncatingIfNeeded: step))
+            let id = Conditions(operation: .named(Array("\(step)".utf8), expires: 1_000), digest: 1)
+            sent.append(step > 0 && random.oneIn(5) ? sent[random.below(step)] : .conditional(id, write))
+            outcomes.append(try Self.apply(sent[step], to: &member))
+            expected.append(try Self.applyInSteps(sent[step], to: &stepping))
+            try #require(member.hash == stepping.hash, "step \(step)")
+        }
+        // The results are compared only now, because later commands must not change their arrays.
+        #expect(outcomes.map(\.result) == expected.map(\.result) && outcomes.map(\.replay) == expected.map(\.replay))
+        #expect(outcomes.count { $0.replay == .whole } > 50 && member.revision > Revision(100))
+        #expect(Self.snapshot(member) == Self.snapshot(stepping))
+        #expect(member.quotas == stepping.quotas && member.store.counts == stepping.store.counts)
+        #expect(member.leases.attached.keys(of: LeaseID(1)) == stepping.leases.attached.keys(of: LeaseID(1)))
+    }
+
+    private static func simpleWrite(_ random: inout Seeded, value: UInt8) -> Command {
+        func key() -> KeyRange { KeyRange(key: [UInt8(1 + random.below(3)), UInt8(random.below(8))]) }
+        func bytes() -> [UInt8] { [UInt8](repeating: value, count: [0, 7, 7, 256, 257][random.below(5)]) }
+        func branch() -> [MVCC.Operation] {
+            switch random.below(6) {
+            case 0: return []
+            case 1: return [.range(RangeQuery(key()))]
+            case 2: return [.deleteRange(DeleteRangeOperation(key(), returnsPrevious: random.oneIn(2)))]
+            default:
+                let lease = LeaseID([0, 0, 1, 2][random.below(4)])
+                return [
+                    .put(PutOperation(key: key().key, value: bytes(), lease: lease, returnsPrevious: random.oneIn(4)))
+                ]
+            }
+        }
+        if random.oneIn(5) { return .deleteRange(DeleteRangeOperation(key(), returnsPrevious: random.oneIn(4))) }
+        let comparisons = (0..<random.below(3)).map { _ in
+            Comparison(key(), .notEqual, random.oneIn(2) ? .version(0) : .value(bytes()))
+        }
+        return .transaction(Transaction(comparisons: comparisons, success: branch(), failure: branch()))
+    }
+
+    @Test(arguments: 0...16)
+    func `a stored result is the same inline and in an array`(count: Int) {
+        let bytes = (0..<count).map { UInt8(200 + $0) }
+        let records = [ClientRequestRecord.CommandResult(whole: bytes), .whole(bytes)].map {
+            ClientRequestRecord(digest: 1, revision: .initial, result: $0)
+        }
+        var encoded: [[UInt8]] = [[], []]
+        for place in 0..<2 { records[place].encode(to: &encoded[place]) }
+        #expect(encoded[0] == encoded[1] && records[0].bytes == records[1].bytes)
+        #expect(InlineBytes(bytes)?.array == (count < 16 ? bytes : nil))
+    }
+
+    @Test func `a permission that was just checked covers a transaction only if it covers each part`() {
+        var story = AuthStory.with(
+            "ann", [KeyPermission(.readWrite, KeyRange("b..d")), KeyPermission(.write, KeyRange("x"))])
+        func put(_ key: String) -> MVCC.Operation { .put(PutOperation(key: Array(key.utf8), value: [])) }
+        func transaction(if key: String, _ success: MVCC.Operation, else failure: MVCC.Operation) -> Command {
+            let comparison = Comparison(KeyRange(key), .equal, .version(0))
+            return .transaction(Transaction(comparisons: [comparison], success: [success], failure: [failure]))
+        }
+        let forbidden: [(after: String, Command)] = [
+            ("b", transaction(if: "a", put("b"), else: put("b"))),
+            ("b", transaction(if: "b..e", put("b"), else: put("b"))),
+            ("b", transaction(if: "b", put("b"), else: put("d"))),
+            ("b", transaction(if: "b", put("b"), else: .range(RangeQuery(KeyRange("x"))))),
+            ("b", .deleteRange(DeleteRangeOperation(KeyRange("b..e")))),
+            ("x", transaction(if: "x", put("x"), else: put("x"))),
+            ("x", .deleteRange(DeleteRangeOperation(KeyRange("x"), returnsPrevious: true))),
+        ]
+        for (key, command) in forbidden {
+            #expect(story.send(.deleteRange(DeleteRangeOperation(KeyRange(key))), as: "ann") == .applied)
+            #expect(story.send(command, as: "ann") == .denied(.permissionDenied))
+            #expect(story.send(transaction(if: "c", put("b"), else: put("x")), as: "ann") == .applied)
+        }
     }
 
     @Test func `a permission that was just checked covers no other key, user or access, and ends with a change`() {
