@@ -1,3 +1,4 @@
+internal import Coordination
 internal import Determinism
 internal import Raft
 internal import Replica
@@ -39,6 +40,7 @@ final class ClusterOperator: WorldPart {
         case .leader: world.marks.hit(.transferred)
         case .configuration: world.marks.hit(.configurationChanged)
         case .rejected: world.marks.hit(.operatorRejected)
+        case .applied(let outcome) where outcome.result == .success(.stamp): break
         case .applied, .readable: violate(.k5, "a request of the operator gets a response as another kind")
         }
     }

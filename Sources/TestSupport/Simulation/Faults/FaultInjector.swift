@@ -104,6 +104,7 @@ final class FaultInjector: EventHandler {
             case .corruption: beginCorruption(&chance)
             case .snapshotDamage(let target): beginSnapshotDamage(target, index, &chance)
             case .setBack: SetBackFault(world).begin(fault, index, &chance)
+            case .setBackToUncommitted: SetBackFault(world).beginWithUncommittedEntries(index, &chance)
             case .startCopy: DirectoryCopyFault(world).begin(index, &chance)
             default: beginDamage(fault.kind, index, &chance)
             }

@@ -42,6 +42,7 @@ extension FaultKind: CustomStringConvertible {
         case .snapshotDamage(let target): "damaged newest snapshot of \(target)"
         case .setBack(let lastSegmentAlone, let oneIsAway):
             "earlier copy of \(lastSegmentAlone ? "the last segment" : "a disk")\(oneIsAway ? ", one member is away" : "")"
+        case .setBackToUncommitted: "earlier copy of a disk, with uncommitted entries"
         case .startCopy: "a copy of a member is started"
         case .transfer: "transfer"
         case .addMember: "add a member"

@@ -140,6 +140,8 @@ package enum FaultKind: Hashable {
     case snapshotDamage(Target)
     /// Sets a disk back to its earlier contents: all of it, or only the last segment.
     case setBack(lastSegmentAlone: Bool, whileOneIsAway: Bool)
+    /// Sets the disk of a former leader back to a copy with entries that were never committed.
+    case setBackToUncommitted
     /// Starts a copy of a member's directory while the member runs.
     case startCopy
 
@@ -177,7 +179,8 @@ package enum FaultKind: Hashable {
             .process
         case .drift, .suspend: .clock
         case .flushFails, .writeFails, .full, .slowDisk, .stall: .disk
-        case .damage, .wipe, .loneRepair, .corruption, .snapshotDamage, .setBack, .startCopy: .damage
+        case .damage, .wipe, .loneRepair, .corruption, .snapshotDamage, .setBack, .setBackToUncommitted, .startCopy:
+            .damage
         case .transfer, .addMember, .removeMember, .replaceMember, .hastyChange: .membership
         case .burst, .memoryShortage: .load
         }

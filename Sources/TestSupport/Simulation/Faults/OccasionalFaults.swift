@@ -17,6 +17,18 @@ enum OccasionalFaults {
         }
     }
 
+    /// Former leaders whose disks are set back; nil in most runs. Such a run has no other faults.
+    static func uncommittedCopies(in options: RunOptions) -> [PlannedFault]? {
+        guard options.seed % 37 == 25, options.upgrade == nil else { return nil }
+        var random = SplitMix64.stream(.earlierDisks, of: options.seed)
+        let slot = options.faultNanoseconds / 3
+        return (0..<3).map { (number: UInt64) in
+            let begins = FaultPlan.firstNanoseconds + slot * number + random.draw(below: slot / 4)
+            return PlannedFault(
+                kind: .setBackToUncommitted, begins: begins, ends: begins + slot / 2, seed: random.next())
+        }
+    }
+
     /// Elections whose messages do not reach a follower with a stalled disk.
     static func missedElections(in options: RunOptions) -> [PlannedFault] {
         guard options.seed % 3 == 1 else { return [] }

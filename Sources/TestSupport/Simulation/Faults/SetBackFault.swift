@@ -1,5 +1,7 @@
+internal import Coordination
 internal import Determinism
 internal import Raft
+internal import Replica
 internal import Storage
 internal import StorageTestKit
 
@@ -45,22 +47,48 @@ final class SetBackFault: WorldPart {
             world.losePower(absent)
             world.faults.hold(absent, index)
         }
-        let earlier = EarlierDisk(
-            member: member.index, disk: member.disk, oracle: member.oracle,
-            starts: members.map(starts))
+        let earlier = copyDisk(of: member)
         world.schedule(at: later(wait)) { self.advance(index, earlier) }
         return true
     }
 
+    /// Isolates the leader, and lets it append entries that the next leader replaces. The copy is longer than the log that replaces it.
+    func beginWithUncommittedEntries(_ index: Int, _ chance: inout SplitMix64) -> Bool {
+        guard let leader, configuration.voters.count > 2 else { return false }
+        world.faults.isolate(leader, by: index)
+        let writes = [Request.Operation](repeating: .write(command: Command.stamp.encode()), count: 200)
+        _ = world.faults.clusterOperator.request(writes, of: members[leader], &chance)
+        waitForSuccessor(of: leader, index)
+        return true
+    }
+
+    private func waitForSuccessor(of former: Int, _ index: Int) {
+        guard !world.faults.isOver, world.faults.plan[index].ends > now else { return }
+        guard let leader, leader != former else {
+            world.schedule(at: later(world.options.electionNanoseconds / 50)) {
+                self.waitForSuccessor(of: former, index)
+            }
+            return
+        }
+        let earlier = copyDisk(of: members[former])
+        world.faults.cleanUp(index)
+        advance(index, earlier)
+    }
+
+    private func copyDisk(of member: SimulatedMember) -> EarlierDisk {
+        EarlierDisk(member: member.index, disk: member.disk, oracle: member.oracle, starts: members.map(starts))
+    }
+
     private func advance(_ index: Int, _ earlier: EarlierDisk) {
-        guard !world.faults.isOver, world.faults.plan[index].ends > now,
-            case .setBack(let lastSegmentAlone, let oneIsAway) = world.faults.plan[index].kind
-        else { return }
+        guard !world.faults.isOver, world.faults.plan[index].ends > now else { return }
+        let kind = world.faults.plan[index].kind
+        let (lastSegmentAlone, oneIsAway) =
+            if case .setBack(let alone, let isAway) = kind { (alone, isAway) } else { (false, false) }
         let member = members[earlier.member]
         if !member.isDown {
             guard mayGoBack(member, to: earlier) else {
                 // The member's log has not grown since the copy.
-                if oneIsAway {
+                if oneIsAway || kind == .setBackToUncommitted {
                     world.schedule(at: later(world.options.electionNanoseconds / 50)) { self.advance(index, earlier) }
                 }
                 return

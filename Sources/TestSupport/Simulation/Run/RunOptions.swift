@@ -102,6 +102,7 @@ public struct RunOptions: Sendable {
         {
             plan = earlier.isAlone ? earlier.faults : plan + earlier.faults
         }
+        if profile != .light, let copies = OccasionalFaults.uncommittedCopies(in: self) { plan = copies }
         plan.sort { ($0.begins, $0.seed) < ($1.begins, $1.seed) }
         for number in plan.indices { plan[number].number = number }
     }
