@@ -33,7 +33,11 @@ package final class WholeRun: WorkloadHost {
         (self.world, self.plan, self.random, self.requestBytesMax) = (world, plan, Guarded(random), requestBytesMax)
     }
 
+    /// Whether every second member rejects requests that the others accept.
+    private var hasUnequalLimits: Bool { plan == .nothing && requestBytesMax == nil && world.options.seed % 37 == 25 }
+
     private func drawKinds(for plan: OperatorPlan) -> [any Workload.Type] {
+        if hasUnequalLimits { return [UnequalLimitsWorkload.self, LeaseWorkload.self] }
         // Tokens and names begin again in a cluster that was rebuilt, and etcd has no registries.
         guard plan != .mirrorOfRebuiltSite, plan != .migration else { return [JournalWorkload.self] }
         func fits(_ kind: any Workload.Type) -> Bool {
@@ -58,6 +62,9 @@ package final class WholeRun: WorkloadHost {
         let workloads = WorkloadMix(of: kinds, self)
         let authenticates = kinds.contains { $0.needsAuthentication } || (choose(below: 4) == 0 && plan.keepsUsers)
         world.log("workloads: \(kinds.map { "\($0)" }.joined(separator: ", ")); operator: \(plan)")
+        for (place, name) in world.memberNames.enumerated() where hasUnequalLimits && place % 2 == 1 {
+            world.restart(name) { $0.flags.append("--max-request-bytes=\(UnequalLimitsWorkload.lowerLimit)") }
+        }
         try await world.withRecoveredCluster { client in
             try await workloads.prepare(client)
             if authenticates { try await enableAuthentication(client) }
