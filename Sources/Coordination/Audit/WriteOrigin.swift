@@ -28,6 +28,14 @@ public struct WriteOrigin: Hashable, Sendable {
         writer.writeLengthPrefixed(certificate)
     }
 
+    /// Skips an origin without an allocation. Returns false if it is malformed.
+    static func skip(in cursor: inout ByteCursor) -> Bool {
+        guard cursor.readBigEndian(UInt64.self) != nil, cursor.readVarint() != nil,
+            let address = cursor.skipLengthPrefixed(), let certificate = cursor.skipLengthPrefixed()
+        else { return false }
+        return max(address, certificate) <= textBytesMax
+    }
+
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         var fields = ReusedFields()
         try self.init(&reader, reusing: &fields)

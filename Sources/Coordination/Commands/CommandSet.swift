@@ -93,7 +93,7 @@ extension CommandReader {
     mutating func skipsToCommand(behind kind: CommandFormat.Kind) -> Bool {
         switch kind {
         case .authorised: cursor.skipLengthPrefixed() != nil && cursor.readVarint() != nil
-        case .attributed: (try? WriteOrigin(&self)) != nil
+        case .attributed: WriteOrigin.skip(in: &cursor)
         case .conditional: (try? Conditions(&self)) != nil
         default: false
         }
