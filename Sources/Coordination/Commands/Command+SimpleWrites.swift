@@ -2,7 +2,7 @@ public import MVCC
 
 extension Command {
     /// Whether it is a put, a deletion or a simple transaction, and `holds` is true for each of its puts and deletions.
-    /// A deletion has its first key, and no `put`.
+    /// For a deletion, `key` is the first key of its range and `put` is nil.
     @inline(__always)
     public func writesOnly(where holds: (_ key: [UInt8], _ put: PutOperation?) -> Bool) -> Bool {
         func matches(_ operation: MVCC.Operation) -> Bool {

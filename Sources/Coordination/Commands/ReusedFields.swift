@@ -13,7 +13,7 @@ struct ReusedFields: Sendable {
     /// Empty, for the encoding of a result.
     var result: [UInt8] = []
 
-    /// For more than one command. The store keeps the array of a longer value, so that is not used again.
+    /// Fields that reuse their arrays, up to the length from which the store keeps the array of a value.
     static var lasting: ReusedFields { ReusedFields(arrays: ReusedArrays(bytesMax: PutOperation.copiedValueBytesMax)) }
 
     /// Takes the lists of a transaction that was applied.

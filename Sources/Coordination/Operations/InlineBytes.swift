@@ -6,7 +6,7 @@ struct InlineBytes: Hashable, Sendable {
     private var low: UInt64
     private var high: UInt64
 
-    /// Nil if there are too many.
+    /// Nil for more than ``countMax`` bytes.
     init?(_ bytes: [UInt8]) {
         guard bytes.count <= Self.countMax else { return nil }
         var words: (UInt64, UInt64) = (0, 0)

@@ -3,7 +3,7 @@ internal import MVCC
 
 /// Executes writes that change at most one key. The effects are those of ``write(_:by:at:_:)``, but there is no list of changes.
 extension CoordinationState {
-    /// Also stores the result for a request ID.
+    /// Executes a put, and stores its result if it has a request ID.
     mutating func execute(_ put: PutOperation, at place: Place) -> ApplyProgress {
         let (change, hash): (ChangeSummary, UInt64)
         do throws(StoreError) {
@@ -11,7 +11,7 @@ extension CoordinationState {
         } catch {
             return remember(reject(error, at: place))
         }
-        note(change, of: put.key, at: place)
+        record(change, of: put.key, at: place)
         extendHash(at: place, ofChanges: hash)
         if put.returnsPrevious || reportsSimpleChanges, let whole = view.lastChange(of: put.key) {
             let result = PutResult(previous: put.returnsPrevious ? whole.previous : nil)
@@ -35,7 +35,7 @@ extension CoordinationState {
         guard let simple = found else { return write(request, at: place, &budget) }
         var outcome = Outcome(result: .success(CommandResult(simple.result)), revision: revision)
         if let (key, change) = simple.changed {
-            note(change, of: key, at: place)
+            record(change, of: key, at: place)
             if reportsSimpleChanges, let whole = view.lastChange(of: key) { outcome.changes = [whole] }
         }
         extendHash(at: place, ofChanges: simple.changesHash)
@@ -49,7 +49,7 @@ extension CoordinationState {
 
     /// Updates leases, quotas and the audit log.
     @inline(__always)
-    private mutating func note(_ change: ChangeSummary, of key: [UInt8], at place: Place) {
+    private mutating func record(_ change: ChangeSummary, of key: [UInt8], at place: Place) {
         leases.note(change, of: key)
         if !quotas.isEmpty { quotas.note(change, of: key) }
         guard audit.isRecording else { return }

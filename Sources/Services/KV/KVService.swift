@@ -96,7 +96,7 @@ final class KVService: Service {
         try transaction.append(request)
         try member.check(transaction, of: call)
         guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
-        // It is kept while it waits, so it gets arrays of its own size.
+        // A transaction that only reads is kept while it waits, so it gets arrays of its own size.
         try execute(Transaction(member.decode(message)), call)
     }
 

@@ -13,13 +13,13 @@ extension CoordinationState {
         else { return checkPermissions(&envelope) }
         if checkedPermissions.allows(envelope.command, by: principal.user) { return nil }
         if let denial = checkPermissions(&envelope) { return denial }
-        notePermission(for: envelope.command, by: principal)
+        cachePermission(for: envelope.command, by: principal)
         return nil
     }
 
-    /// Notes the range around the first key that a permitted command writes.
+    /// Caches the range around the first key that a permitted command writes.
     @inline(never)
-    private mutating func notePermission(for command: Command, by principal: Principal) {
+    private mutating func cachePermission(for command: Command, by principal: Principal) {
         var written: [UInt8]?
         _ = command.writesOnly { key, _ in
             written = key
