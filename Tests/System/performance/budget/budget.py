@@ -13,7 +13,7 @@ import shutil
 
 from callgrind import Profile, module
 from harness import ROOT, Lab, Server, run, skip
-from rounds import BatchRounds, Rounds, field
+from rounds import BatchRounds, DeletionRounds, Rounds, field
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BUDGET = f"{HERE}/budget.json"
@@ -37,19 +37,30 @@ COUNTED = {
 VALUE = field(2, bytes(64))
 # Connections, requests on each, rounds.
 MANY, SINGLE = (64, 4, 16), (1, 1, 256)
-BATCHES = "/holdfast.v1.Batches/Send"
+BATCHED = (2, 128, 16)
+
+
+def put(key):
+    return field(1, key) + VALUE
+
+
+def compare_and_put(key):
+    """If the key's version is greater than 0, put it, else read it."""
+    return field(1, b"\x08\x01" + field(3, key) + b"\x20\x00") + field(2, field(2, put(key))) + field(3, field(1, field(1, key)))
+
+
 LOADS = {
-    "put": ("KV/Put", MANY, lambda key: field(1, key) + VALUE),
-    # If the key's version is greater than 0, put it, else read it.
-    "compare and put": ("KV/Txn", MANY, lambda key: field(1, b"\x08\x01" + field(3, key) + b"\x20\x00")
-                        + field(2, field(2, field(1, key) + VALUE)) + field(3, field(1, field(1, key)))),
-    "range": ("KV/Range", MANY, lambda key: field(1, key)),
+    "put": (Rounds, "KV/Put", MANY, put),
+    "compare and put": (Rounds, "KV/Txn", MANY, compare_and_put),
+    "range": (Rounds, "KV/Range", MANY, lambda key: field(1, key)),
     # A message of an unoptimised module, with a known and an unknown field that are repeated.
-    "2,000 fields": ("Cluster/MemberList", (4, 4, 4), lambda key: b"\x08\x00\x70\x00" * 1000),
-    "single put": ("KV/Put", SINGLE, lambda key: field(1, key) + VALUE),
-    # Those with a user come last, because authentication stays on.
-    "put with a user": ("KV/Put", MANY, lambda key: field(1, key) + VALUE),
-    "deployed put": (BATCHES, (2, 128, 16), lambda key: field(1, key) + VALUE),
+    "2,000 fields": (Rounds, "Cluster/MemberList", (4, 4, 4), lambda key: b"\x08\x00\x70\x00" * 1000),
+    "single put": (Rounds, "KV/Put", SINGLE, put),
+    # Authentication, quotas and the audit log stay on for the later loads.
+    "put with a user": (Rounds, "KV/Put", MANY, put),
+    "deployed put": (BatchRounds, "KV/Put", BATCHED, put),
+    "audited compare and put": (BatchRounds, "KV/Txn", (4, 64, 8), compare_and_put),
+    "audited delete": (DeletionRounds, "KV/DeleteRange", (64, 4, DeletionRounds.ROUNDS - 4), lambda key: field(1, key)),
 }
 
 
@@ -59,9 +70,8 @@ def stage(symbol):
 
 def count(cluster, members, name):
     """The number of requests, and a profile of each member while it serves them."""
-    method, (connections, streams, measured), request = LOADS[name]
-    kind, path = (BatchRounds, method) if method == BATCHES else (Rounds, f"/etcdserverpb.{method}")
-    rounds = kind(members["leader"], path, request, connections, streams)
+    kind, method, (connections, streams, measured), request = LOADS[name]
+    rounds = kind(members["leader"], f"/etcdserverpb.{method}", request, connections, streams)
     rounds.run(4)
     for member in members.values():
         run("callgrind_control", "--zero", str(member.process.pid))
@@ -111,11 +121,15 @@ def measure(lab):
     for name in LOADS:
         if name == "put with a user":
             leader.enable_authentication("writer", "secret")
+        if name == "audited compare and put":
+            for prefix in ["budget/", "deleted/"]:
+                for words in [("audit", "configure", prefix), ("quota", "set", "prefix", prefix, "--keys", "100000")]:
+                    run(lab.holdfast, *words, "--endpoints", leader.endpoint, "--user", "root:secret")
         requests, profiles = count(cluster, members, name)
         for role in ["leader"] if name in ("range", "2,000 fields") else members:
             sums = report(f"{name}, {role}", profiles[role], requests)
             # For a single put, the number of turns depends on the order in which the disk and the followers respond.
-            if LOADS[name][1] is not SINGLE:
+            if LOADS[name][2] is not SINGLE:
                 found[f"{name}, {role}"] = sums
     return found
 

@@ -8,8 +8,9 @@ from harness.http2 import DATA, END_HEADERS, END_STREAM, HEADERS, WINDOW, Wire, 
 
 
 def field(number, value):
-    """A protobuf field with fewer than 128 bytes."""
-    return bytes([number << 3 | 2, len(value)]) + value
+    """A protobuf field with fewer than 16,384 bytes."""
+    length = [len(value)] if len(value) < 128 else [len(value) & 127 | 128, len(value) >> 7]
+    return bytes([number << 3 | 2, *length]) + value
 
 
 class Connection:
@@ -68,18 +69,39 @@ class Rounds:
         return count * sum(map(len, self.messages))
 
 
-class BatchRounds(Rounds):
-    """As the Swift client sends puts: each connection has a client ID, and one batch with a request ID for each put."""
+class DeletionRounds(Rounds):
+    """Each round deletes other keys, which are put at the start."""
+
+    ROUNDS = 8
 
     def __init__(self, member, path, request, connections, streams):
         super().__init__(member, path, request, connections, streams)
+        self.left = [[[b"deleted/%d/%03d/%d" % (turn, number, stream) for stream in range(streams)] for number in range(connections)]
+                     for turn in range(self.ROUNDS)]
+        self.request = request
+        keys = [key for turn in self.left for connection in turn for key in connection]
+        for start in range(0, len(keys), 128):
+            member.put_all((key, bytes(64)) for key in keys[start:start + 128])
+
+    def prepare(self):
+        self.messages = [[self.request(key) for key in keys] for keys in self.left.pop()]
+
+
+class BatchRounds(Rounds):
+    """As the Swift client sends writes: each connection has a client ID, and one batch with a request ID for each write."""
+
+    METHODS = {"/etcdserverpb.KV/Put": 2, "/etcdserverpb.KV/Txn": 4}
+
+    def __init__(self, member, path, request, connections, streams):
+        super().__init__(member, "/holdfast.v1.Batches/Send", request, connections, streams)
+        self.method = self.METHODS[path]
         self.puts, self.sent = self.messages, 0
         self.clients = [member.call("/holdfast/v1/operations/open")["client"] for _ in range(connections)]
 
     def prepare(self):
         def call(client, number, put):
             request_id = f"c/{client}/{number}" + (f"/{self.sent}" if self.sent else "")
-            return field(1, b"\x08\x02" + field(2, put) + field(3, request_id.encode()))
+            return field(1, bytes([8, self.method]) + field(2, put) + field(3, request_id.encode()))
 
         self.messages = [[b"".join(call(client, self.sent + place, put) for place, put in enumerate(puts, 1))]
                          for client, puts in zip(self.clients, self.puts)]
