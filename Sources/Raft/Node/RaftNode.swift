@@ -221,9 +221,13 @@ extension RaftNode {
     /// Handles the report that a member has lost entries: the leader sends them again. Commits that counted the member's earlier acknowledgements
     /// stay valid, because the member does not vote for a candidate without those entries.
     mutating func logLost(_ end: LogEnd, by sender: MemberID) {
-        guard let slot = recordContact(sender), state.leadership.progress[slot].match > end.index else { return }
+        guard let slot = recordContact(sender) else { return }
+        // An earlier copy of a disk may end with entries that were replaced since. Then no index is known to match.
+        let isOfThisLog = end.index < log.base.index || log.term(at: end.index) == end.term
+        let match = isOfThisLog ? end.index : .zero
+        guard state.leadership.progress[slot].match > match else { return }
+        state.leadership.progress[slot].match = match
         let agreed = log.lastIndex(termAtMost: end.term, upTo: min(end.index, log.lastIndex))
-        state.leadership.progress[slot].match = min(state.leadership.progress[slot].match, agreed)
         state.leadership.progress[slot].becomeProbe(next: agreed.next)
     }
 }

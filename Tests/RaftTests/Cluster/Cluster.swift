@@ -330,6 +330,15 @@ struct Cluster {
         machines[slot].disk.lose(after: LogIndex(index))
     }
 
+    /// Gives a stopped member an earlier copy of its disk, as it is once the member knows its former term, vote and log end.
+    mutating func setBack(_ id: MemberID, to earlier: Disk) {
+        let (slot, later) = (slot(id), machine(id).disk)
+        machines[slot].disk = earlier
+        machines[slot].disk.hardState = HardState(
+            term: later.hardState.term, vote: later.hardState.vote, commit: earlier.hardState.commit,
+            promisedEnd: later.end)
+    }
+
     /// Restores all entries that a member has lost, as far as they were ever written anywhere.
     mutating func recall(_ id: MemberID) {
         guard let node = node(id), let promised = node.promisedEnd else { return }

@@ -66,6 +66,25 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
+    @Test(
+        "a leader replaces the uncommitted entries of an earlier copy of a disk",
+        arguments: [[1, 2], [1, 2, 2, 2], [1, 2, 2, 2, 2, 2, 2, 2, 2]] as [[UInt64]], [false, true])
+    func earlierCopy(terms: [UInt64], isCompacted: Bool) {
+        var cluster = Cluster(logs: [[1, 1, 3], [1, 1, 3], terms])
+        let earlier = cluster.machine(MemberID(3)).disk
+        cluster.elect(1)
+        cluster.settle()
+        #expect(cluster.node(MemberID(3))?.term(at: LogIndex(4)) == Term(4))
+        if isCompacted { cluster.compact(MemberID(1)) }
+        cluster.crash(MemberID(3))
+        cluster.setBack(MemberID(3), to: earlier)
+        cluster.start(MemberID(3))
+        cluster.run(ticks: 40)
+        #expect(promise(cluster, 3) == nil && cluster.leader == MemberID(1) && cluster.term(1) == 4)
+        #expect(cluster.last(3) == 4 && cluster.machine(MemberID(3)).executed == LogIndex(4))
+        #expect(cluster.safetyHistory.violations == [])
+    }
+
     @Test("entries that the leader no longer has come with its snapshot")
     func compacted() {
         var cluster = stopped([3])
