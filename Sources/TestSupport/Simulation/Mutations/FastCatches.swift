@@ -10,7 +10,7 @@ public enum FastCatches {
         (ChosenMutation("Z05"), 68),
         (ChosenMutation("Z07"), 19),
         (ChosenMutation("Z09"), 0),
-        (ChosenMutation("Z09", isUnmasked: true), 2),
+        (ChosenMutation("Z09", isUnmasked: true), 0),
         (ChosenMutation("Z10"), 72),
         (ChosenMutation("Z11"), 0),
         (ChosenMutation("Z12"), 0),
