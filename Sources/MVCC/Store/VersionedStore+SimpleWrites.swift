@@ -2,7 +2,7 @@ internal import Bytes
 
 /// Writes that change at most one key. They need no allocation, unless a value is long or their result has keys.
 extension VersionedStore {
-    /// ``StoreView/lastChange(of:)`` then has the whole change.
+    /// Executes a put. ``StoreView/lastChange(of:)`` then has the whole change.
     ///
     /// - Returns: `hash` is that of ``WriteOutcome/changesHash``.
     public mutating func put(
@@ -43,7 +43,7 @@ extension VersionedStore {
         return outcome
     }
 
-    /// The most that a simple write takes from a budget, besides its comparisons.
+    /// The maximum that a simple write takes from a budget, besides its comparisons.
     private static let stepsMax = 8
 
     private mutating func execute(
