@@ -68,6 +68,7 @@ let basics: [Target] = [
     .target(name: "COpenSSL"),
     .target(name: "CZlib"),
     .target(name: "CWebPage", exclude: ["Files"]),
+    .target(name: "CUnicode", exclude: ["generate.py", "tables.inc"]),
     module("Bytes", ["CLinux", mutations]),
     module("Determinism"),
     module("Identifiers"),
@@ -79,7 +80,8 @@ let basics: [Target] = [
 let cores: [Target] = [
     module("Raft", ["Determinism", "Bytes", "Identifiers", mutations]),
     module("MVCC", ["Bytes", mutations]),
-    module("Coordination", ["MVCC", "Bytes", mutations]),
+    module("UnicodeNames", ["CUnicode"]),
+    module("Coordination", ["MVCC", "Bytes", "UnicodeNames", mutations]),
     module("Storage", ["Raft", "Bytes", mutations]),
     module("Replica", ["Raft", "Storage", "Coordination", "MVCC", "Determinism", "Bytes", mutations]),
     module("HPACK", ["Bytes"]),
@@ -289,6 +291,7 @@ let testTargets: [Target] = [
     tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
     tests("RaftTests", ["Raft", "ModelChecking", "Determinism", "Bytes"], exclude: ["Transcripts", "Vectors"]),
     tests("MVCCTests", ["MVCC", "MVCCTestKit", "Bytes"]),
+    tests("UnicodeNamesTests", ["UnicodeNames", "Bytes"]),
     tests("CoordinationTests", ["Coordination", "MVCC", "MVCCTestKit", "Bytes"]),
     tests("StorageTests", ["Storage", "StorageTestKit", "Raft", "Determinism"]),
     tests(

@@ -13,6 +13,12 @@ class PackageError(Exception):
     """A reason why no artifact can be made, for the user."""
 
 
+def unicode_licence():
+    """The notice at the head of the Unicode tables, which must accompany the program."""
+    tables = Path(__file__).parents[2] / "Sources/CUnicode/tables.inc"
+    return "".join(line[3:] + "\n" for line in tables.read_text(encoding="utf-8").partition("\n\n")[0].splitlines())
+
+
 def run(*command, cwd=None, **variables):
     """Returns what a command prints. The caller's variables and locale do not reach it."""
     environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", **variables}

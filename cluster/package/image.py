@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from files import PackageError, Tree, compress, run
+from files import PackageError, Tree, compress, run, unicode_licence
 from programs import ELF
 
 USER = 65532
@@ -120,6 +120,7 @@ def system_layer(program, architecture):
 def program_layer(program):
     tree = Tree()
     tree.file("/usr/local/bin/holdfast", program.read_bytes(), 0o755)
+    tree.file("/usr/local/share/holdfast/unicode-licence", unicode_licence())
     for name in ("etcd", "etcdctl", "etcdutl"):
         tree.link(f"/usr/local/bin/{name}", "holdfast")
     return tree

@@ -12,7 +12,7 @@ from string import Template
 import image
 import manual_page
 import programs
-from files import PackageError, Tree, compress, run
+from files import PackageError, Tree, compress, run, unicode_licence
 
 DEBIAN = Path(__file__).parent / "debian"
 
@@ -20,6 +20,7 @@ DEBIAN = Path(__file__).parent / "debian"
 def add_holdfast(tree, prefix, program, page, zsh_directory, fish_directory):
     tree.file(f"{prefix}/bin/holdfast", program.read_bytes(), 0o755)
     tree.file(f"{prefix}/share/man/man1/holdfast.1.gz", page)
+    tree.file(f"{prefix}/share/holdfast/unicode-licence", unicode_licence())
     for name in ["alerts.yml", "dashboard.json"]:
         tree.file(f"{prefix}/share/holdfast/monitoring/{name}", (DEBIAN.parent.parent / "monitoring" / name).read_bytes())
     tree.file(f"{prefix}/share/bash-completion/completions/holdfast", run(program, "completion", "bash"))

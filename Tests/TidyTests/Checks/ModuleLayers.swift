@@ -4,7 +4,7 @@ enum ModuleLayers {
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
         "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "Gateway", "Linearizability", "Security", "YAML",
-        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "EtcdCoreAPI",
+        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "EtcdCoreAPI", "UnicodeNames",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -23,7 +23,9 @@ enum ModuleLayers {
         "LinuxSystem": ["CLinux", "Bytes"],
         "Raft": ["Identifiers", "Determinism", "Bytes", "Mutations"],
         "MVCC": ["Bytes", "Mutations"],
-        "Coordination": ["MVCC", "Bytes", "Mutations"],
+        "CUnicode": [],
+        "UnicodeNames": ["CUnicode"],
+        "Coordination": ["MVCC", "Bytes", "UnicodeNames", "Mutations"],
         "Storage": ["Raft", "Bytes", "Mutations"],
         "StorageTestKit": ["Storage", "Determinism"],
         "ModelChecking": ["Raft", "Bytes"],
