@@ -16,6 +16,10 @@ struct CallCommand<Response: PrintableResponse>: ResponseCommand {
         call = { try await $0.change(method, request) }
     }
 
+    init(_ sentence: String, call: @escaping @Sendable (HoldfastClient) async throws -> Response) {
+        (self.sentence, self.call) = (sentence, call)
+    }
+
     func run(in context: CommandContext) async throws -> ExitCode {
         let response = try await context.withClient { try await call($0) }
         try context.show(

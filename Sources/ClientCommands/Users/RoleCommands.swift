@@ -3,7 +3,8 @@ internal import Holdfast
 
 /// The group of `role` commands: roles and their permissions.
 enum RoleCommands {
-    private static let rangeFlags: [any FlagDescription] = [KeySelection.prefix, KeySelection.fromKey]
+    private static let rangeFlags: [any FlagDescription] =
+        [KeySelection.prefix, KeySelection.fromKey] + ProtectedResource.flags
     private static let kinds: [Permission.Kind] = [.read, .write, .readWrite]
 
     static let group = CommandEntry(
@@ -27,18 +28,24 @@ enum RoleCommands {
             },
             RoleListCommand.entry, RoleGetCommand.entry,
             CommandEntry(
-                "grant-permission", ["ROLE", "read|write|readwrite"] + KeySelection.words,
-                "allow a role to read or write KEY, or all keys from KEY up to, but not including, END",
+                "grant-permission", ["ROLE", "read|write|readwrite", "[KEY]", "[END]"],
+                "allow a role to read or write keys, or to use a topic, lock, queue or other named thing",
+                details: "With END the keys are those from KEY up to, but not including, END.",
                 flags: rangeFlags,
                 examples: [
                     .init("role grant-permission reader read config/ --prefix", "everything below config/"),
                     .init("role grant-permission owner readwrite config/region", "one key"),
+                    .init("role grant-permission mailer readwrite --topic events", "publish, subscribe and commit"),
                 ]
             ) { line throws(UsageError) in
-                let (role, range) = (line.words[0], try KeySelection(line, at: 2).bounds)
+                let role = line.words[0]
                 guard let kind = kinds.first(where: { $0.name == line.words[1].lowercased() }) else {
                     throw line.problem("\(UsageError.quoted(line.words[1])): use read, write or readwrite")
                 }
+                if let resource = try ProtectedResource(line, at: 2) {
+                    return ResourcePermissionCommand(role: role, resource: resource, access: kind)
+                }
+                let range = try KeySelection(line, at: 2).bounds
                 let permission = Permission(kind: kind, key: range.key, rangeEnd: range.end)
                 return CallCommand(
                     "Role \(role) updated", .roleGrantPermission,
@@ -46,13 +53,17 @@ enum RoleCommands {
                     AuthRoleGrantPermissionResponse.self)
             },
             CommandEntry(
-                "revoke-permission", ["ROLE"] + KeySelection.words, "revoke a permission from a role",
-                details: "Name the keys exactly as in `role grant-permission`, including --prefix or --from-key.",
+                "revoke-permission", ["ROLE", "[KEY]", "[END]"], "revoke a permission from a role",
+                details:
+                    "Name the keys exactly as in `role grant-permission`, including --prefix, --from-key or a flag such as --topic.",
                 flags: rangeFlags,
                 examples: [
                     .init("role revoke-permission reader config/ --prefix", "undo the grant with the same arguments")
                 ]
             ) { line throws(UsageError) in
+                if let resource = try ProtectedResource(line, at: 1) {
+                    return ResourcePermissionCommand(role: line.words[0], resource: resource, access: nil)
+                }
                 let (role, range) = (line.words[0], try KeySelection(line, at: 1).bounds)
                 let keys = (range.end.isEmpty ? "key " : "range ") + line.options.notation.text(range.key, range.end)
                 return CallCommand(

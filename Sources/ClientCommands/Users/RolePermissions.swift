@@ -9,6 +9,8 @@ struct RolePermissions: Sendable {
 
     func lines(in context: CommandContext) -> Lines {
         let notation = context.dialect == .etcdctl ? ByteNotation.text : context.notation
+        let (resources, others) =
+            context.dialect == .etcdctl ? ([], response.permissions) : ProtectedResource.recognize(response.permissions)
         var lines = Lines("Role \(role)")
         for (title, kind) in [("KV Read:", Permission.Kind.read), ("KV Write:", .write)] {
             lines.add(title)
@@ -16,7 +18,10 @@ struct RolePermissions: Sendable {
             if role == "root", response.permissions.isEmpty, context.dialect == .holdfast {
                 lines.add("\t[, <open ended>")
             }
-            for permission in response.permissions where [kind, .readWrite].contains(permission.kind) {
+            for (resource, access) in resources where [kind, .readWrite].contains(access) {
+                lines.add("\t\(resource.description(notation))")
+            }
+            for permission in others where [kind, .readWrite].contains(permission.kind) {
                 lines.add("\t\(notation.text(permission))\(Self.prefix(of: permission, notation))")
             }
         }
@@ -38,7 +43,9 @@ struct RolePermissions: Sendable {
         TextTable(
             ["role", "access", "keys"],
             roles.flatMap { role in
-                role.response.permissions.map { [role.role, $0.kind.name, notation.text($0)] }
+                let (resources, others) = ProtectedResource.recognize(role.response.permissions)
+                return resources.map { [role.role, $0.access.name, $0.resource.description(notation)] }
+                    + others.map { [role.role, $0.kind.name, notation.text($0)] }
             })
     }
 }

@@ -1,0 +1,173 @@
+internal import EtcdAPI
+internal import Holdfast
+
+/// A topic, lock or other named thing, and the key ranges that a role needs in order to use it.
+struct ProtectedResource: Hashable, Sendable {
+    /// Queues and feeds come first, because their permissions include locks.
+    enum Kind: String, CaseIterable, Sendable {
+        case queue, feed, topic, lock, namespace, group, fence
+
+        var flag: Flag<String> {
+            let what =
+                switch self {
+                case .namespace: "the unique names of this namespace; write does not allow changing its rules"
+                case .group: "this partition group"
+                case .feed: "the position and the lock of this feed; its keys need a permission of their own"
+                case .fence: "the fence of this external resource"
+                case .queue, .topic, .lock: "this \(rawValue)"
+                }
+            return Flag(rawValue, .text("NAME"), "instead of KEY: \(what)")
+        }
+    }
+
+    var kind: Kind
+    var name: [UInt8]
+
+    static let flags: [any FlagDescription] = Kind.allCases.map(\.flag)
+
+    /// For example `topic events`.
+    func description(_ notation: ByteNotation) -> String { "\(kind.rawValue) \(notation.text(key: name))" }
+
+    /// The permissions for this access. The first one identifies the resource.
+    func permissions(_ access: Permission.Kind) -> [Permission] {
+        func key(_ before: String, _ after: String = "") -> Key { Key(Array(before.utf8) + name + Array(after.utf8)) }
+        func allow(_ range: KeyRange, _ kind: Permission.Kind = access) -> Permission {
+            Permission(kind: kind, key: range.bounds.key, rangeEnd: range.bounds.end)
+        }
+        let lock = "\0holdfast/lock/"
+        return switch kind {
+        case .topic:
+            [allow(.prefix(key("\0holdfast/topic/", "\0"))), allow(.prefix(key(lock + "holdfast/consumers/", "/")))]
+        case .lock: [allow(.prefix(key(lock, "\0")))]
+        case .namespace:
+            [allow(.prefix(key("\0holdfast/unique/c/", "/"))), allow(.key(key("\0holdfast/unique/n/")), .read)]
+        case .group: [allow(.prefix(key("\0holdfast/partition/", "/")))]
+        case .fence: [allow(.key(key("\0holdfast/fence/")))]
+        case .feed: [allow(.prefix(key(lock + "holdfast/feeds/", "\0"))), allow(.key(key("holdfast/feeds/")))]
+        case .queue:
+            [allow(.prefix(key(lock + "holdfast/queues/", "\0")))]
+                + ["/", ".taken/", ".attempts/", ".failed/"].map { allow(.prefix(key("", $0))) }
+        }
+    }
+
+    /// Whether it is the permission to read the rules of a namespace.
+    func isRules(_ permission: Permission) -> Bool { kind == .namespace && permission.rangeEnd.isEmpty }
+
+    /// Finds the resources for which a role has permissions. Those of the registries count also if only their own keys were granted.
+    static func recognize(
+        _ permissions: [Permission]
+    ) -> (resources: [(resource: Self, access: Permission.Kind)], others: [Permission]) {
+        var (resources, left) = ([(resource: Self, access: Permission.Kind)](), Set(permissions.map(Grant.init)))
+        for kind in Kind.allCases {
+            let marker = Self(kind: kind, name: [0xFF]).permissions(.read)[0].key.split(
+                separator: 0xFF, omittingEmptySubsequences: false)
+            for permission in permissions where permission.key.starts(with: marker[0]) {
+                let name = permission.key.dropFirst(marker[0].count).dropLast(marker[1].count)
+                let resource = Self(kind: kind, name: Array(name))
+                let needed = resource.permissions(permission.kind).map(Grant.init)
+                guard !name.isEmpty, needed[0] == Grant(permission), left.contains(needed[0]),
+                    (kind != .queue && kind != .feed) || left.isSuperset(of: needed)
+                else { continue }
+                left.subtract(needed)
+                resources.append((resource, permission.kind))
+            }
+        }
+        return (resources, permissions.filter { left.contains(Grant($0)) })
+    }
+
+    private struct Grant: Hashable {
+        let access: Int32
+        let bounds: [[UInt8]]
+
+        init(_ permission: Permission) {
+            (access, bounds) = (permission.kind.rawValue, [permission.key, permission.rangeEnd])
+        }
+    }
+}
+
+extension ProtectedResource {
+    /// The resource that a command line names; nil if it names keys.
+    ///
+    /// - Parameter position: that of KEY among the arguments.
+    init?(_ line: ParsedArguments, at position: Int) throws(UsageError) {
+        try line.reject(Self.flags)
+        var given: (kind: Kind, name: String)?
+        for kind in Kind.allCases { if let name = try line.value(of: kind.flag) { given = (kind, name) } }
+        guard let (kind, name) = given else {
+            guard line.words.count > position else { throw line.problem("missing KEY") }
+            return nil
+        }
+        guard line.words.count == position, try !line.has(KeySelection.prefix), try !line.has(KeySelection.fromKey)
+        else {
+            throw line.problem("--\(kind.rawValue) cannot be used with KEY, --prefix or --from-key")
+        }
+        // A slash would reach into the keys of another one.
+        let allowsSlash = kind != .namespace && kind != .group
+        guard !name.isEmpty, allowsSlash || !name.utf8.contains(UInt8(ascii: "/")) else {
+            throw line.problem(
+                "--\(kind.rawValue) \(UsageError.quoted(name)): this is not the name of a \(kind.rawValue)")
+        }
+        self.init(kind: kind, name: Array(name.utf8))
+    }
+}
+
+/// `role grant-permission` and `revoke-permission` for a ``ProtectedResource``: one request for each of its ranges.
+struct ResourcePermissionCommand: ResponseCommand {
+    let role: String
+    let resource: ProtectedResource
+    /// Nil to revoke.
+    let access: Permission.Kind?
+
+    var changesData: Bool { true }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        guard let access else {
+            let sentence = "Permission of \(resource.description(context.notation)) is revoked from role \(role)"
+            return try await CallCommand(sentence) { try await revoke(with: $0) }.run(in: context)
+        }
+        return try await CallCommand("Role \(role) updated") { client in
+            // A grant replaces the one for the same keys.
+            let current = try await permissions(with: client).filter { $0.kind != .read }
+            let wanted = resource.permissions(access).filter { wanted in
+                !resource.isRules(wanted) || !current.contains { $0.hasKeys(of: wanted) }
+            }
+            return try await send(wanted) {
+                try await client.change(
+                    .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
+                    as AuthRoleGrantPermissionResponse
+            }
+        }.run(in: context)
+    }
+
+    private func permissions(with client: HoldfastClient) async throws -> [Permission] {
+        (try await client.ask(.roleGet, AuthRoleGetRequest(role: role)) as AuthRoleGetResponse).permissions
+    }
+
+    private func revoke(with client: HoldfastClient) async throws -> AuthRoleRevokePermissionResponse {
+        let (current, all) = (try await permissions(with: client), resource.permissions(.read))
+        let granted = all.filter { wanted in
+            current.contains { $0.hasKeys(of: wanted) && (!resource.isRules(wanted) || $0.kind == .read) }
+        }
+        // The one that identifies the resource goes last. Without any, the cluster gives its usual error.
+        return try await send(granted.isEmpty ? [all[0]] : granted.reversed()) {
+            try await client.change(
+                .roleRevokePermission, AuthRoleRevokePermissionRequest(role: role, key: $0.key, rangeEnd: $0.rangeEnd))
+        }
+    }
+
+    private func send<Response>(
+        _ permissions: [Permission], _ request: (Permission) async throws -> Response
+    ) async throws -> Response {
+        var response = try await request(permissions[0])
+        do {
+            for permission in permissions.dropFirst() { response = try await request(permission) }
+        } catch let error as HoldfastError {
+            throw CommandError("\(error.message)\nOnly some of the permissions were changed. Run the command again.")
+        }
+        return response
+    }
+}
+
+extension Permission {
+    fileprivate func hasKeys(of other: Permission) -> Bool { key == other.key && rangeEnd == other.rangeEnd }
+}
