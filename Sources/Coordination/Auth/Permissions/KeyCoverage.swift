@@ -66,7 +66,7 @@ struct KeyCoverage: Hashable, Sendable {
         return low > 0 && .key(key) < intervals[low - 1].end ? intervals[low - 1] : nil
     }
 
-    /// Whether the union of `coverages` contains every possible key of `range`. As in etcd, a range that ends before it begins is never contained.
+    /// Whether the union of `coverages` contains every possible key of `range`. A range that ends before it begins is never contained.
     /// For one that ends where it begins, its first key must be contained.
     static func contains(_ range: KeyRange, in coverages: [KeyCoverage]) -> Bool {
         let wanted = Bound(range)
