@@ -337,6 +337,11 @@ final class MirrorCopy {
     }
 
     private func add(_ keyValue: MVCC.KeyValue, isChange: Bool) async throws {
+        guard claimed.hasCorrectedRules || !keyValue.needsNewestRegistries else {
+            throw MirrorError(
+                "the first site has names with the step unicode, or partitions that follow load, and the second site is below feature level "
+                    + "\(Command.correctedRulesLevel). Upgrade the second site")
+        }
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
         guard let full = batch.add(StoredVersion(keyValue, order: last.order)) else { return }
         if isChange {

@@ -36,6 +36,7 @@ public final class ServiceTable {
     let fencedLocks: FencedLocksService
     let topics: TopicsService
     let batches: BatchService
+    let partitions: PartitionsService
 
     init(of member: ServiceHost) {
         let all = Self.types.map { $0.init(member) }
@@ -49,6 +50,7 @@ public final class ServiceTable {
         fencedLocks = Self.find(in: all)
         topics = Self.find(in: all)
         batches = Self.find(in: all)
+        partitions = Self.find(in: all)
     }
 
     static func find<Wanted: Service>(_ type: Wanted.Type = Wanted.self, in all: [any Service]) -> Wanted {

@@ -179,7 +179,7 @@ enum Snippets {
 
     static func claiming(_ client: HoldfastClient) async throws {
         let users = client.uniqueNames(in: "users")
-        try await users.createIfMissing(NamePolicy(comparing: ["trim", "ascii-lowercase"]))
+        try await users.createIfMissing(NamePolicy(comparing: ["unicode", "lookalike"]))
         switch try await users.claim("ann", for: "account-7") {
         case .granted(let claim): print("fencing token", claim.token.number)
         case .taken(let since): print("taken since revision", since)

@@ -32,6 +32,7 @@ final class FixedMemberFacts: MemberFacts {
     var backupsBeingSent = 0
     var backupProblems: [String] = []
     func overview() -> ClusterOverview { ClusterOverview() }
+    func sendToPeers(loadReport: UnsafeRawBufferPointer) {}
 }
 
 /// The connection of a client that reads each response at once.

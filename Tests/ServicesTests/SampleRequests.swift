@@ -117,7 +117,8 @@ enum SampleRequests {
         case .partitionsJoin: #"{"group":"work","member":{"name":"w1"},"lease":2}"#
         case .partitionsRelease: #"{"group":"work","member":9,"leave":true}"#
         case .partitionsDecide: #"{"group":"work","decision":{"plan":1}}"#
-        case .partitionsRemove, .partitionsTable, .partitionsPlan: #"{"group":"work"}"#
+        case .partitionsReport: #"{"group":"work","member":"5","loads":[{"partition":1,"epoch":"5","load_milli":"9"}]}"#
+        case .partitionsRemove, .partitionsTable, .partitionsPlan, .partitionsLoads: #"{"group":"work"}"#
         case .partitionsFind: #"{"group":"work","key":"eA=="}"#
         // A claim by the cluster 7.
         case .migrationApply: #"{"command":"FgEBBw=="}"#

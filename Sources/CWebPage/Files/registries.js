@@ -6,9 +6,11 @@ import * as format from "./format.js";
 const paths = {
   topics: "/holdfast/v1/topics/describe", namespaces: "/holdfast/v1/unique/namespaces", claims: "/holdfast/v1/unique/list",
   groups: "/holdfast/v1/inspect/groups", table: "/holdfast/v1/partitions/table", plan: "/holdfast/v1/partitions/plan",
+  loads: "/holdfast/v1/partitions/loads",
 };
 const movesMax = 100;
 const cellsMax = 4096;
+const loadRowsMax = 50;
 
 // Parameters of views are byte strings; these methods take text.
 const text = (parameter) => format.toText(parameter) ?? "";
@@ -54,7 +56,7 @@ export const names = {
     section(null, parameters.namespace
       ? when(results[paths.claims], ({ claims = [], next = "" }) => [
         table("Names", ["Name", "Owner", "State", "#Token", "Lease"], claims.map((claim) => [
-          code(claim.value), code(claim.owner), claim.state === "BLOCKED" ? badge("warning", "blocked") : claim.ends_milliseconds ? "reserved" : "taken",
+          code(claim.original ?? claim.value), code(claim.owner), claim.state === "BLOCKED" ? badge("warning", "blocked") : claim.ends_milliseconds ? "reserved" : "taken",
           claim.token, claim.lease && code(format.hex(claim.lease)),
         ]), "No names."),
         pages("names", parameters, format.fromText(next)),
@@ -68,24 +70,65 @@ export const names = {
   ],
 };
 
-// Owners as positions among the members; -1 for none.
-function assignments({ numbers = [], blocks = [] }) {
+// The partitions that have keys. Owners are positions among the members; -1 for none.
+function assignments({ numbers = [], blocks = [] }, { partitions = [], loads_milli = [] } = {}) {
   const positions = new Map(numbers.map((number, index) => [number, index]));
-  return blocks.flatMap(({ count, owners = [], next = [] }) => (
-    Array.from({ length: count }, (_, index) => ({ owner: positions.get(owners[index]) ?? -1, next: positions.get(next[index]) ?? -1 }))));
+  const loads = new Map(partitions.map((number, index) => [Number(number), Number(loads_milli[index]) / 1000]));
+  return blocks.flatMap(({ first = 0, count, owners = [], next = [], shapes = [] }) => Array.from({ length: count }, (_, index) => {
+    const number = first + index;
+    const { unused, split_at, merging } = shapes.find(({ partition = 0 }) => partition === number) ?? {};
+    const target = next[index] === owners[index] ? undefined : next[index];
+    return { number, unused, change: split_at ? "is split" : merging && "is merged", load: loads.get(number), owner: positions.get(owners[index]) ?? -1, next: positions.get(target) ?? -1 };
+  })).filter(({ unused }) => !unused);
 }
 
 const color = (owner) => (owner < 0 ? "unowned" : `owner${owner % 8}`);
 
+const loadText = (load) => load.toLocaleString("en-US", { maximumSignificantDigits: 3 });
+
+function describe({ number, owner, next, change, load }, members) {
+  const name = (member) => (member < 0 ? "no owner" : format.visible(members[member].name));
+  return h("title", {}, [`${number}: ${name(owner)}`, load !== undefined && `load ${loadText(load)}`, change || (next >= 0 && `moves to ${name(next)}`)].filter(Boolean).join(", "));
+}
+
+// A bar for each member, with a segment for each partition, hottest first.
+function loadChart(all, { members = [], settings: { draining = [], cordoned = [] } = {} }, { hot = [] }) {
+  const rows = members.map(({ name, weight = 1 }) => ({ name, weight, own: [], load: 0 }));
+  for (const partition of all.filter(({ owner, load }) => owner >= 0 && load !== undefined)) {
+    rows[partition.owner].own.push(partition);
+    rows[partition.owner].load += partition.load;
+  }
+  const open = rows.filter(({ name }) => !draining.includes(name) && !cordoned.includes(name));
+  const unit = open.reduce((sum, { load }) => sum + load, 0) / open.reduce((sum, { weight }) => sum + weight, 0) || Infinity;
+  const scale = 200 / (Math.max(...rows.map(({ load }) => load)) || 1);
+  const bar = ({ own, weight }) => {
+    let x = 0;
+    const segments = own.sort((a, b) => b.load - a.load).map((partition) => {
+      x += partition.load * scale;
+      const width = partition.load * scale;
+      const isChanging = partition.next >= 0 || partition.change;
+      return h("rect", { x: x - width, y: isChanging ? 3 : 0, width, height: isChanging ? 6 : 12, class: color(partition.next < 0 ? partition.owner : partition.next) }, describe(partition, members));
+    });
+    return h("svg", { class: "load", viewBox: "0 0 201 12", preserveAspectRatio: "none", role: "img", "aria-label": "The loads of its partitions" },
+      segments, unit * weight * scale <= 200 && h("rect", { x: unit * weight * scale, width: 0.6, height: 12, class: "share" }));
+  };
+  const shown = rows.sort((a, b) => b.load / b.weight - a.load / a.weight).slice(0, loadRowsMax);
+  return section("Load",
+    hot.map(({ partition = 0, keys, load_milli }) => notice("warning", "The key ", h("code", {}, format.name(format.bytes(keys[0]))),
+      ` in partition ${partition} has a load of ${loadText(Number(load_milli) / 1000)}, more than a member's share. It cannot be divided.`)),
+    table("Load of the members", ["Member", "#Of its share", "#Load", "Partitions"], shown.map((row) => [code(row.name), `${Math.round(100 * row.load / (unit * row.weight))} %`, loadText(row.load), bar(row)])),
+    hint(`A segment is a partition, and the line is the member's share. A thin segment is being split or merged, or moves to the member of its color.${rows.length > loadRowsMax ? ` The ${loadRowsMax} hottest members are shown.` : ""}`));
+}
+
 function picture(all, members) {
   const shown = all.slice(0, cellsMax);
   const columns = shown.length > 1024 ? 128 : shown.length > 128 ? 64 : 32;
-  const name = (owner) => (owner < 0 ? "no owner" : format.visible(members[owner].name));
   return [
     h("svg", { class: "partitions", viewBox: `0 0 ${columns * 10} ${Math.ceil(shown.length / columns) * 10}`, role: "img", "aria-label": "The owners of the partitions, as in the table below" },
-      shown.map(({ owner, next }, index) => {
+      shown.map((partition, index) => {
+        const { owner, next } = partition;
         const [x, y] = [(index % columns) * 10, Math.floor(index / columns) * 10];
-        const title = () => h("title", {}, `${index}: ${name(owner)}${next < 0 ? "" : `, moves to ${name(next)}`}`);
+        const title = () => describe(partition, members);
         return [h("rect", { x, y, width: 9, height: 9, rx: 1, class: color(owner) }, title()), next >= 0 && h("circle", { cx: x + 4.5, cy: y + 4.5, r: 2.7, class: color(next) }, title())];
       })),
     hint(`A square is a partition${all.length > cellsMax ? `; the first ${format.number(cellsMax)} are drawn` : ""}. A dot has the color of the member that it moves to.`),
@@ -102,12 +145,12 @@ function ranges(numbers) {
   return runs.slice(0, 12).map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ") + (runs.length > 12 ? ", …" : "");
 }
 
-function group(response) {
+function group(response, loads) {
   const { members = [], settings: { draining = [], cordoned = [], paused } = {} } = response;
-  const all = assignments(response);
+  const all = assignments(response, loads);
   const owned = new Map([-1, ...members.keys()].map((owner) => [owner, { own: [], out: 0, in: 0 }]));
-  all.forEach(({ owner, next }, partition) => {
-    owned.get(owner).own.push(partition);
+  all.forEach(({ number, owner, next }) => {
+    owned.get(owner).own.push(number);
     if (next < 0) return;
     owned.get(owner).out++;
     owned.get(next).in++;
@@ -120,8 +163,8 @@ function group(response) {
       code(zone), format.number(counts.own.length), format.number(counts.out), format.number(counts.in), ranges(counts.own),
     ];
   });
-  return section(format.count(all.length, "partition"), paused && notice("warning", "Moves are paused."), picture(all, members),
-    table("Members of the group", ["Member", "Zone", "#Owns", "#Gives up", "#Gets", "Partitions"], rows));
+  return [loads?.partitions && loadChart(all, response, loads), section(format.count(all.length, "partition"), paused && notice("warning", "Moves are paused."), picture(all, members),
+    table("Members of the group", ["Member", "Zone", "#Owns", "#Gives up", "#Gets", "Partitions"], rows))];
 }
 
 function plan({ plan: id, moves = [] }) {
@@ -133,11 +176,11 @@ function plan({ plan: id, moves = [] }) {
 
 export const partitions = {
   title: "Partitions",
-  calls: ({ group, from }) => (group ? { [paths.table]: { group: text(group) }, [paths.plan]: { group: text(group) } } : { [paths.groups]: { from: format.base64(from) } }),
+  calls: ({ group, from }) => (group ? { [paths.table]: { group: text(group) }, [paths.plan]: { group: text(group) }, [paths.loads]: { group: text(group) } } : { [paths.groups]: { from: format.base64(from) } }),
   show: (results, parameters) => [
     heading("partitions", "Partitions", parameters.group),
     parameters.group
-      ? [when(results[paths.table], group), results[paths.plan]?.response && plan(results[paths.plan].response)]
+      ? [when(results[paths.table], (response) => group(response, results[paths.loads]?.response)), results[paths.plan]?.response && plan(results[paths.plan].response)]
       : section(null, when(results[paths.groups], ({ groups = [], next }) => [
         table("Groups", ["Group"], groups.map((name) => [nameLink("partitions", "group", name)]), "No partition groups."),
         pages("partitions", parameters, format.bytes(next)),

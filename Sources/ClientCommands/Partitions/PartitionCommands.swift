@@ -6,7 +6,7 @@ enum PartitionCommands {
     static let group = CommandEntry(
         group: "partition", "divide work among the members of a group",
         details: """
-            A group has a fixed number of partitions, and each partition has at most one owner. The members of a group are your own worker processes, not the members of the cluster: they join with `holdfast partition join`, the client library or holdfast.v1.Partitions.
+            A group divides all keys into partitions, and each partition has at most one owner. The members of a group are your own worker processes, not the members of the cluster: they join with `holdfast partition join`, the client library or holdfast.v1.Partitions.
             When workers join or leave, partitions move. If the group requires approval, the moves wait as a plan until you approve or reject it. Begin with `holdfast help partition configure`.
             """,
         [

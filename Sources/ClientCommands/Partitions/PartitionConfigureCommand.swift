@@ -4,7 +4,7 @@ internal import Holdfast
 struct PartitionConfigureCommand: ClientCommand {
     private static let partitions = Flag(
         "partitions", .number(in: 1...16_384),
-        "number of partitions, 1 to 16384; required for a new group and fixed after that")
+        "number of partitions, 1 to 16384; required for a new group; only --split changes it later")
     private static let boundaries = Flag(
         "boundaries", .list("KEY,…"),
         "make partitions key ranges instead of hashes: the second partition begins at the first KEY, and so on; fixed after creation"
@@ -12,6 +12,12 @@ struct PartitionConfigureCommand: ClientCommand {
     private static let assignor = Flag<PartitionSettings.Assignor>(
         "assignor", .choice { "\($0)" },
         "how partitions are assigned (default: sticky, which balances them with few moves)")
+    private static let balance = Flag<PartitionSettings.Balance>(
+        "balance", .choice { "\($0)" },
+        "divide the number of partitions evenly, or the load that members report (default: count)")
+    private static let splits = Flag("split", "with --balance load: split hot partitions, and merge cold neighbours")
+    private static let round = Flag(
+        "round", .time(.seconds, in: 1...3_600), "with --balance load: time between two plans, 1s to 1h (default: 30s)")
     private static let approval = Flag<PartitionSettings.Approval>(
         "approval", .choice { "\($0)" }, "which moves wait for `partition approve` (default: none)")
     private static let movesMax = Flag(
@@ -30,10 +36,12 @@ struct PartitionConfigureCommand: ClientCommand {
         "configure", ["GROUP"], "create a group, or change its settings",
         details: "Settings that are not given do not change; \"\" empties a list.",
         flags: [
-            partitions, boundaries, assignor, approval, movesMax, isPaused, cordoned, draining, pins, standbys, note,
+            partitions, boundaries, assignor, balance, splits, round, approval, movesMax, isPaused, cordoned, draining,
+            pins, standbys, note,
         ],
         examples: [
             .init("partition configure orders --partitions 64", "create the group"),
+            .init("partition configure orders --balance load --split", "follow the load that the members report"),
             .init("partition configure orders --drain worker-7 --note 'new disks'", "before you stop worker-7"),
             .init(
                 "partition configure orders --cordon worker-9",
@@ -50,7 +58,7 @@ struct PartitionConfigureCommand: ClientCommand {
     let group: String
     /// The number of partitions; nil if it is not given.
     let count: Int?
-    let change: @Sendable (inout PartitionSettings) -> Void
+    let change: @Sendable (inout PartitionSettings) throws(CommandError) -> Void
 
     var changesData: Bool { true }
 
@@ -63,7 +71,17 @@ struct PartitionConfigureCommand: ClientCommand {
         let (cordoned, draining) = (try line.value(of: Self.cordoned), try line.value(of: Self.draining))
         let (pins, standbys) = (try line.value(of: Self.pins), try line.value(of: Self.standbys))
         let note = try line.value(of: Self.note)
-        change = { [count] settings in
+        let (balance, splits) = (try line.value(of: Self.balance), try line.value(of: Self.splits))
+        let round = try line.value(of: Self.round).map { Duration.seconds($0) }
+        change = { [count] settings throws(CommandError) in
+            settings.balance = balance ?? settings.balance
+            let isByLoad = settings.balance == .load
+            if !isByLoad, splits == true || round != nil {
+                throw CommandError("--split and --round require --balance load")
+            }
+            if isByLoad, assignor != nil { throw CommandError("--assignor requires --balance count") }
+            settings.splits = isByLoad && splits ?? settings.splits
+            settings.round = isByLoad ? round ?? settings.round : nil
             settings.partitions = count ?? settings.partitions
             settings.boundaries = boundaries?.map { Key($0) } ?? settings.boundaries
             settings.assignor = assignor ?? settings.assignor
@@ -90,7 +108,7 @@ struct PartitionConfigureCommand: ClientCommand {
             guard var settings = try known?.settings ?? count.map({ PartitionSettings(partitions: $0) }) else {
                 throw CommandError("group \(self.group) does not exist. To create it, add --partitions N")
             }
-            change(&settings)
+            try change(&settings)
             try await group.configure(settings, replacingThoseOf: known)
         }.run(in: context)
     }

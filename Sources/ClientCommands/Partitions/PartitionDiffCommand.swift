@@ -23,11 +23,23 @@ struct PartitionDiffCommand: ClientCommand {
         let (before, after) = try await context.withClient { client in
             let group = client.partitions(of: group)
             let table = try await group.table()
-            if let revision { return (Self.owners(try await group.table(at: revision)), Self.owners(table)) }
+            if let revision {
+                // A partition that a split has added had no owner.
+                let earlier = try await group.table(at: revision)
+                let numbers = 0..<max(earlier.count, table.count)
+                return (numbers.map { earlier[$0].owner }, numbers.map { table[$0].owner })
+            }
             // Counts moves in progress as completed, because the plan does not cause them.
-            let before = (0..<table.count).map { table[$0].nextOwner ?? table[$0].owner }
-            var after = before
-            for move in try await group.plan().moves { after[move.partition] = move.to }
+            var before = (0..<table.count).map { table[$0].nextOwner ?? table[$0].owner }
+            var (after, seen) = (before, Set<Int>())
+            for move in try await group.plan().moves where move.partition < table.count {
+                if seen.insert(move.partition).inserted {
+                    after[move.partition] = move.to
+                } else {
+                    before.append(nil)
+                    after.append(move.to)
+                }
+            }
             return (before, after)
         }
         let moves = before.indices.filter { before[$0] != after[$0] }
@@ -49,8 +61,6 @@ struct PartitionDiffCommand: ClientCommand {
                 ["member", "before", "after"], counts.map { [$0.name, "\($0.before)", "\($0.after)"] }))
         return .done
     }
-
-    private static func owners(_ table: PartitionTable) -> [String?] { (0..<table.count).map { table[$0].owner } }
 
     private func lines(
         _ moves: [(Int, String)], _ counts: [(name: String, before: Int, after: Int)]

@@ -18,6 +18,11 @@ struct PartitionJoinCommand: ClientCommand {
               HOLDFAST_PARTITION_EPOCH   its fencing token: a number that rises with each owner
               HOLDFAST_FENCE             makes the cluster reject writes of `holdfast` commands
                                          once the partition has moved
+              HOLDFAST_LOAD_FILE         a file to which it may write its load: a number, such as requests in a
+                                         second, and for --split lines `LOAD KEY` with its hottest keys
+              HOLDFAST_PARTITION_BASE    its keys if it was split: those of this initial partition,
+              HOLDFAST_PARTITION_START   from this position (hexadecimal; empty for the first)
+              HOLDFAST_PARTITION_END     up to this one (empty for the last)
             When a partition has to move, its program gets SIGTERM, and the next owner starts after it has ended. If the cluster does not respond for three quarters
             of --ttl, all programs get SIGTERM, and are killed before others can get their partitions; the member joins again when the cluster is back.
             A program that exits with 0 is not started again while the partition stays. Any other code ends this command, with that code.
@@ -44,7 +49,8 @@ struct PartitionJoinCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let slots = ProgramSlots()
+        let (slots, files) = (ProgramSlots(), try LoadFiles(context))
+        defer { files.remove() }
         return try await program.serve(in: context) { client in
             let group = client.partitions(of: group)
             try await group.joinWithSessions(as: member, timeToLive: program.timeToLive) { partition, session in
@@ -54,7 +60,12 @@ struct PartitionJoinCommand: ClientCommand {
                     "HOLDFAST_PARTITION": "\(partition.number)",
                     "HOLDFAST_PARTITION_EPOCH": "\(partition.token.number)",
                     CommandContext.fenceVariable: context.fenceText(adding: partition.token),
+                    "HOLDFAST_LOAD_FILE": files.path(of: partition),
+                    "HOLDFAST_PARTITION_BASE": "\(partition.range.base)",
+                    "HOLDFAST_PARTITION_START": ByteNotation.hex.text(partition.range.start.bytes),
+                    "HOLDFAST_PARTITION_END": ByteNotation.hex.text(partition.range.end?.bytes ?? []),
                 ]
+                async let _ = files.report(for: partition)
                 try await program.run(in: session, context, variables: variables)
             }
         }

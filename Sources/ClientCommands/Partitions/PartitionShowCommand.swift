@@ -33,7 +33,9 @@ extension PartitionSettings {
             return "\(first == last ? "\(first)" : "\(first)-\(last)")=\(pin.member)"
         }
         let rows: [(name: String, value: String)] = [
-            ("partitions", "\(partitions)"), ("assignor", "\(assignor)"), ("approval", "\(approval)"),
+            ("partitions", "\(partitions)"), ("assignor", balance == .load ? "" : "\(assignor)"),
+            ("balance", balance == .load ? "load" : ""), ("split", splits ? "true" : ""),
+            ("round", round.map(DurationText.exact) ?? ""), ("approval", "\(approval)"),
             ("boundaries", boundaries.map(\.description).joined(separator: ",")),
             ("moves-max", movesMax.map { "\($0)" } ?? ""), ("pause", isPaused ? "true" : ""),
             ("cordon", cordoned.joined(separator: ",")), ("drain", draining.joined(separator: ",")),

@@ -35,10 +35,12 @@ struct PartitionTableText: Sendable {
     private let rows: [Row]
     private let moves: [(title: String, numbers: String)]
 
-    /// - Parameter places: the assignment of each partition.
+    /// - Parameters:
+    ///   - places: the assignment of each partition.
+    ///   - unused: numbers that merges have left without keys.
     init(
         _ group: String, members: [PartitionMember], places: [PartitionAssignment], cordoned: [String] = [],
-        draining: [String] = [], isPaused: Bool = false
+        draining: [String] = [], isPaused: Bool = false, isByLoad: Bool = false, unused: Set<Int> = []
     ) {
         var rows = members.map { member in
             let remark = draining.contains(member.name) ? "draining" : cordoned.contains(member.name) ? "cordoned" : ""
@@ -46,7 +48,7 @@ struct PartitionTableText: Sendable {
         }
         var nobody = Row(name: "nobody", remark: "without an owner")
         let seats = Dictionary(rows.indices.map { (rows[$0].name, $0) }) { first, _ in first }
-        for (number, place) in places.enumerated() {
+        for (number, place) in places.enumerated() where !unused.contains(number) {
             guard let owner = place.owner.flatMap({ seats[$0] }) else {
                 nobody.numbers.append(number)
                 continue
@@ -58,16 +60,21 @@ struct PartitionTableText: Sendable {
         }
         rows.sort { $0.name < $1.name }
         let moving = rows.reduce(0) { $0 + $1.leaving }
-        let evenness = Self.evenness(rows, places.count, moving: moving)
-        let counts = ["\(places.count) partitions", "\(members.count) member\(members.count == 1 ? "" : "s")"]
+        let evenness = isByLoad ? "balanced by load" : Self.evenness(rows, places.count, moving: moving)
+        let counts = [
+            "\(places.count - unused.count) partitions", "\(members.count) member\(members.count == 1 ? "" : "s")",
+        ]
         title =
             "\(group): "
             + (counts + [evenness, isPaused ? "paused" : ""]).filter { !$0.isEmpty }.joined(separator: ", ")
         self.rows = rows + (nobody.numbers.isEmpty ? [] : [nobody])
         moves = PartitionRanges.lines(
             places.enumerated().compactMap { number, place in
-                guard let owner = place.owner, let next = place.nextOwner else { return nil }
-                return (number, "\(owner) → \(next)" + (place.isBeingRevoked ? "" : ", later"))
+                guard let owner = place.owner else { return nil }
+                let change = place.isBeingSplit ? "split" : place.isBeingMerged ? "merged" : nil
+                guard let text = change.map({ "\($0) at \(owner)" }) ?? place.nextOwner.map({ "\(owner) → \($0)" })
+                else { return nil }
+                return (number, text + (place.isBeingRevoked ? "" : ", later"))
             })
     }
 

@@ -6,6 +6,7 @@ extension NamespaceDefinition {
     var rules: [(name: String, value: String)] {
         let rules: [(String, String?)] = [
             ("claims", "\(claims)"), ("steps", policy.steps.isEmpty ? nil : policy.steps.joined(separator: ",")),
+            ("unicode-version", unicodeVersion),
             ("allowed", policy.allowed.isEmpty ? nil : policy.allowed),
             ("bytes-min", policy.bytesMin > 1 ? "\(policy.bytesMin)" : nil),
             ("bytes-max", policy.bytesMax.map { "\($0)" }),

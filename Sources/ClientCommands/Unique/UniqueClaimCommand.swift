@@ -61,7 +61,15 @@ struct UniqueClaimCommand: ClientCommand {
         {
         case .granted(let claim): return claim
         case .taken(let since):
-            throw CommandError("\(value) belongs to another owner (since revision \(since))\nNothing was changed.")
+            // Without permission to read, the reason stays general.
+            let check = (try? await names.check([value]))?.first
+            var reason = "belongs to another owner"
+            if let other = check?.lookalike {
+                reason = "looks like \(other.value), which is claimed"
+            } else if case .taken(let own) = check?.state, own.owner == owner, own.token.number != since.number {
+                reason = "looks like another claimed name in this spelling"
+            }
+            throw CommandError("\(value) \(reason) (since revision \(since))\nNothing was changed.")
         }
     }
 }

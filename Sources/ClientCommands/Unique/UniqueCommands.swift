@@ -6,7 +6,7 @@ enum UniqueCommands {
     static let group = CommandEntry(
         group: "unique", "claim names that have one owner each, such as user names",
         [
-            UniqueClaimCommand.entry, UniqueGetCommand.entry, UniqueListCommand.entry,
+            UniqueClaimCommand.entry, UniqueGetCommand.entry, UniqueCheckCommand.entry, UniqueListCommand.entry,
             CommandEntry(
                 "release", ["NAMESPACE", "NAME", "OWNER"], "release a name, so that others can claim it",
                 examples: [.init("unique release users ann account-7", "fails if account-7 does not own it")]
@@ -36,7 +36,7 @@ enum UniqueCommands {
                     try await $0.uniqueNames(in: names).rename(value, to: other, of: owner)
                 }
             },
-            UniqueConfigureCommand.entry, UniqueNamespacesCommand.entry,
+            UniqueImportCommand.entry, UniqueConfigureCommand.entry, UniqueNamespacesCommand.entry,
         ])
 }
 

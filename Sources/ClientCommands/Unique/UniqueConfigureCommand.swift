@@ -1,3 +1,4 @@
+internal import Coordination
 internal import Holdfast
 internal import JSON
 
@@ -5,10 +6,12 @@ internal import JSON
 struct UniqueConfigureCommand: ClientCommand {
     private static let steps = Flag(
         "steps", .list("STEP,…"),
-        "how names are normalized before they are compared: trim, ascii-lowercase, email, email-without-tag, email-without-dots"
+        "how names are normalized before they are compared: unicode, lookalike, trim, ascii-lowercase, email, email-without-tag, email-without-dots"
     )
     private static let allowed = Flag(
-        "allowed", .text("CHARACTERS"), "allowed ASCII characters, such as a-z0-9._-; \"\" allows all")
+        "allowed", .text("CHARACTERS"),
+        "allowed ASCII characters, such as a-z0-9._-; with the step unicode also scripts, as in Latin,Greek,0-9._-; \"\" allows all"
+    )
     private static let bytesMin = Flag(
         "bytes-min", .number(in: 1...512), "minimum length of a name in bytes (default: 1)")
     private static let bytesMax = Flag(
@@ -31,7 +34,7 @@ struct UniqueConfigureCommand: ClientCommand {
     static let entry = CommandEntry(
         "configure", ["NAMESPACE"], "create a namespace, or change its rules",
         details: """
-            Rules that are not given do not change. A change that would make two claimed names equal is rejected. Non-ASCII characters are not normalized.
+            Rules that are not given do not change. A change that would make two claimed names equal is rejected. Non-ASCII characters are normalized only with the step unicode.
             """,
         flags: [
             steps, allowed, bytesMin, bytesMax, reserved, claimsMax, claimsPerOwnerMax, quarantine, hidesOwners,
@@ -39,8 +42,8 @@ struct UniqueConfigureCommand: ClientCommand {
         ],
         examples: [
             .init(
-                "unique configure users --steps trim,ascii-lowercase --allowed a-z0-9._-",
-                "user names, without regard to case"),
+                "unique configure users --steps unicode,lookalike --reserved admin",
+                "user names: those that look the same have one owner"),
             .init(
                 "unique configure mail --steps email --quarantine 30d",
                 "email addresses; a released one is blocked for 30 days"),
@@ -84,21 +87,36 @@ struct UniqueConfigureCommand: ClientCommand {
             let known = try await names.definition()
             var policy = known?.policy ?? NamePolicy()
             change(&policy)
+            if let known, Set(known.policy.steps) != Set(policy.steps) {
+                context.showProgress("comparing \(known.claims) names by the new rules")
+            }
+            defer { context.showProgress("") }
             return try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
         }
         let moved = effect.moved == 1 ? "1 name" : "\(effect.moved) names"
         var lines = Lines(isRehearsal ? "the normalized form of \(moved) would change" : "OK")
         if !isRehearsal, effect.moved > 0 { lines.add("the normalized form of \(moved) has changed") }
-        for value in effect.conflicts { lines.add("conflict: \(value)") }
+        for (value, reason) in zip(effect.conflicts, effect.reasons) {
+            lines.add("conflict: \(VisibleText.cell(value))")
+            if !reason.isEmpty { lines.add("  \(VisibleText.cell(reason))") }
+        }
+        if effect.unlistedConflicts > 0 { lines.add("and \(effect.unlistedConflicts) further conflicts") }
+        if isRehearsal, effect.moved > UniqueLimits.movesMax {
+            lines.add(
+                "At most \(UniqueLimits.movesMax) names can change at once. Create a new namespace, and use `holdfast unique import`."
+            )
+        }
         try context.show(
             lines,
             json: .members([
                 "version": .number(effect.version), "moved": .number(effect.moved),
                 "conflicts": .array(effect.conflicts.map { .text($0) }),
+                "reasons": .array(effect.reasons.map { .text($0) }),
+                "unlisted_conflicts": .number(effect.unlistedConflicts),
             ]),
             table: TextTable(
                 ["version", "moved", "conflicts"],
                 [["\(effect.version)", "\(effect.moved)", effect.conflicts.joined(separator: ", ")]]))
-        return effect.conflicts.isEmpty ? .done : .failed
+        return effect.conflicts.isEmpty && effect.moved <= UniqueLimits.movesMax ? .done : .failed
     }
 }

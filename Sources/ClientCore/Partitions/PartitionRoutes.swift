@@ -23,6 +23,12 @@ public struct PartitionRoutes: Sendable {
     public private(set) var decision: PartitionDecisionMessage?
     private var members: [Int64: PartitionMemberMessage]
     private var blocks: [UInt64: PartitionBlockMessage]
+    /// Of the partitions that splits and merges have changed, or are about to.
+    private var shapes: [Int: PartitionShapeMessage] = [:]
+    /// For each initial partition that is split: its further partitions.
+    private var parts: [Int: Set<Int>] = [:]
+    /// The number after the last one of any block.
+    private var end = 0
 
     public init(_ table: PartitionTableResponse) {
         prefix = table.prefix
@@ -30,7 +36,7 @@ public struct PartitionRoutes: Sendable {
         decision = table.decision
         members = Dictionary(zip(table.numbers, table.members)) { _, last in last }
         blocks = [:]
-        for block in table.blocks { blocks[UInt64(block.first)] = block }
+        for block in table.blocks { take(block) }
     }
 
     /// Applies the change of a key; `value` is nil if it was deleted. Ignores keys and values that it cannot parse.
@@ -46,11 +52,29 @@ public struct PartitionRoutes: Sendable {
                 value.flatMap { try? PartitionMemberMessage(decoding: $0) }
         } else if rest.starts(with: "table/".utf8) {
             let block = value.flatMap { try? PartitionBlockMessage(decoding: $0) }
-            if let block { blocks[UInt64(block.first)] = block }
+            if let block { take(block) }
+            // The group was removed. One of the same name may have fewer partitions.
+            if value == nil { (shapes, parts, end) = ([:], [:], 0) }
         }
     }
 
-    public var count: Int { Int(settings.partitions) }
+    private mutating func take(_ block: PartitionBlockMessage) {
+        for old in blocks.updateValue(block, forKey: UInt64(block.first))?.shapes ?? [] {
+            shapes[Int(old.partition)] = nil
+            parts[Int(old.base)]?.remove(Int(old.partition))
+        }
+        for shape in block.shapes {
+            shapes[Int(shape.partition)] = shape
+            if shape.partition != shape.base { parts[Int(shape.base), default: []].insert(Int(shape.partition)) }
+        }
+        end = max(end, Int(block.first) + Int(block.count))
+    }
+
+    /// Splits raise it. It includes the numbers that merges have left unused.
+    public var count: Int { max(Int(settings.partitions), end) }
+
+    /// Nil for a whole initial partition that stays so.
+    public func shape(of partition: Int) -> PartitionShapeMessage? { shapes[partition] }
 
     public subscript(partition: Int) -> Place {
         guard partition >= 0, let block = block(of: partition) else {
@@ -70,15 +94,10 @@ public struct PartitionRoutes: Sendable {
     /// The numbers of all members, in the order in which they joined.
     public var memberNumbers: [Int64] { members.keys.sorted() }
 
-    /// The partition of a key: determined by its hash, or by the boundaries of the group if it has any.
+    /// The partition of a key.
     public func partition(of key: [UInt8]) -> Int {
-        guard settings.boundaries.isEmpty else {
-            return settings.boundaries.count { !key.lexicographicallyPrecedes($0) }
-        }
-        var hash = SHA256()
-        hash.add(key)
-        let number = hash.digest.bytes.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-        return Int(number % UInt64(max(count, 1)))
+        let (base, position) = settings.locate(key)
+        return parts[base]?.first { shapes[$0]?.contains(position) == true } ?? base
     }
 
     private func block(of partition: Int) -> PartitionBlockMessage? {
@@ -89,5 +108,22 @@ public struct PartitionRoutes: Sendable {
 
     private static func number(_ key: ArraySlice<UInt8>) -> UInt64 {
         key.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+    }
+}
+
+extension PartitionSettingsMessage {
+    /// The initial partition of a key and its position there: determined by its hash, or by the boundaries of the group if it has any.
+    public func locate(_ key: [UInt8]) -> (base: Int, position: [UInt8]) {
+        guard boundaries.isEmpty else { return (boundaries.count { !key.lexicographicallyPrecedes($0) }, key) }
+        var hash = SHA256()
+        hash.add(key)
+        let position = Array(hash.digest.bytes.prefix(8))
+        return (Int(position.reduce(UInt64(0)) { $0 << 8 | UInt64($1) } % UInt64(max(partitions, 1))), position)
+    }
+}
+
+extension PartitionShapeMessage {
+    public func contains(_ position: [UInt8]) -> Bool {
+        !position.lexicographicallyPrecedes(start) && (end.isEmpty || position.lexicographicallyPrecedes(end))
     }
 }

@@ -1,4 +1,4 @@
-internal import MVCC
+public import MVCC
 
 /// Registries and the table of client requests store encoded records, and a member stops if it cannot decode one.
 /// So all records are checked before a state from a backup is used.
@@ -43,5 +43,21 @@ extension ClientRequestRecord {
         case .inline(let bytes): CachedResult.decode(bytes.array) != nil
         case .abandoned: true
         }
+    }
+}
+
+extension KeyValue {
+    /// Whether this is a record of a registry that releases below ``Command/correctedRulesLevel`` cannot read.
+    public var needsNewestRegistries: Bool {
+        if key.starts(with: ClaimName.namespaceKey([])) {
+            return UniqueNamespace.read(value)?.policy.steps.contains(.unicode) == true
+        }
+        if ClaimName(claimKey: key) != nil {
+            return ClaimRecord.read(value, under: [], lease: .none)?.lookalikes.isEmpty == false
+        }
+        guard key.starts(with: PartitionKeys.all) else { return false }
+        if PartitionKeys.member(in: key) != nil { return PartitionMember(value)?.knowsRanges == true }
+        if key.suffix(9).elementsEqual("/settings".utf8) { return PartitionSettings(value)?.assignor == .load }
+        return PartitionBlock(value)?.partitions.contains { !$0.hasInitialShape || $0.cause != .none } == true
     }
 }

@@ -26,11 +26,11 @@ extension RegistryCommand {
         case .partitions(let command):
             switch command.action {
             case .remove, .release, .leave: false
-            case .configure, .join, .decide: true
+            case .configure, .join, .decide, .propose: true
             }
         case .fence, .hold(.acquire), .topic(.configure), .topic(.publish), .unique(.submit), .unique(.allocate),
             .unique(.define),
-            .unique(.standStill):
+            .unique(.standStill), .unique(.index):
             true
         }
     }

@@ -54,6 +54,9 @@ enum CommandFormat {
         case hold = 66
         case unique = 67
         case partitions = 68
+        /// The same formats, with parts that older releases cannot read.
+        case unicodeNames = 69
+        case partitionLoad = 70
     }
 
     enum OperationKind: UInt8 {
@@ -79,7 +82,8 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch:
+            .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
+            .unicodeNames, .partitionLoad:
             1
         }
     }
@@ -98,6 +102,8 @@ enum CommandFormat {
             2
         case .migration, .policy, .attributed: 4
         case .reclaim: Reclaim.featureLevel
+        case .unicodeNames: NamingPolicy.unicodeLevel
+        case .partitionLoad: LoadPlan.featureLevel
         case .timeOfDay, .batch: Command.correctedRulesLevel
         }
     }

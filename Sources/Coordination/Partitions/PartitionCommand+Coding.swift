@@ -10,6 +10,7 @@ extension PartitionCommand {
         case release = 4
         case leave = 5
         case decide = 6
+        case propose = 7
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -37,6 +38,9 @@ extension PartitionCommand {
         case .decide(let decision):
             bytes.append(Kind.decide.rawValue)
             bytes.appendLengthPrefixed(decision.encoded)
+        case .propose(let plan):
+            bytes.append(Kind.propose.rawValue)
+            bytes.appendLengthPrefixed(plan.encoded)
         }
     }
 
@@ -70,6 +74,9 @@ extension PartitionCommand {
         case .decide:
             guard let decision = PartitionDecision(try reader.bytes()) else { throw CommandReader.Malformed() }
             return .decide(decision)
+        case .propose:
+            guard let plan = LoadPlan(try reader.bytes()) else { throw CommandReader.Malformed() }
+            return .propose(plan)
         case nil: throw CommandReader.Malformed()
         }
     }

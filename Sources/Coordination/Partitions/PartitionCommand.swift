@@ -3,7 +3,7 @@ public import MVCC
 /// A request to a partition group.
 public struct PartitionCommand: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
-        /// Creates the group, or changes its settings. The number of partitions and their boundaries never change.
+        /// Creates the group, or changes its settings. The number of initial partitions and their boundaries never change.
         case configure(PartitionSettings)
         /// Deletes a group without members.
         case remove
@@ -14,6 +14,8 @@ public struct PartitionCommand: Hashable, Sendable {
         /// Removes a member, and releases all its partitions.
         case leave(member: Revision)
         case decide(PartitionDecision)
+        /// Starts the changes of the leader's plan that are still possible, or stores them for approval. No client can send it.
+        case propose(LoadPlan)
     }
 
     public var group: [UInt8]
@@ -28,6 +30,18 @@ public struct PartitionCommand: Hashable, Sendable {
 
     /// The key for the permission check, which is the prefix of all keys of the group.
     var subject: [UInt8] { PartitionKeys(group).prefix }
+
+    var isOfLeader: Bool { if case .propose = action { true } else { false } }
+
+    /// Whether it needs ``LoadPlan/featureLevel``.
+    var isOfLoad: Bool {
+        switch action {
+        case .configure(let settings): settings.assignor == .load
+        case .join(let member, _): member.knowsRanges
+        case .propose: true
+        case .remove, .release, .leave, .decide: false
+        }
+    }
 
     /// The lease to which the command attaches a key.
     var lease: LeaseID? {

@@ -12,6 +12,8 @@ public struct PartitionGroup: Sendable {
     public internal(set) var members: [PartitionMember] = []
     public internal(set) var partitions: [Partition] = []
     public internal(set) var decision: PartitionDecision?
+    /// The leader's plan that waits for approval.
+    var proposal = LoadPlan()
     /// The partitions as the store has them.
     private var stored: [Partition] = []
 
@@ -42,10 +44,13 @@ public struct PartitionGroup: Sendable {
                 partitions += block.partitions
             }
         }
-        guard let settings, settings.partitions == partitions.count else { return nil }
+        guard let settings, settings.partitions <= partitions.count else { return nil }
         self.settings = settings
         self.keys = keys
         stored = partitions
+        if settings.assignor == .load, revision == .zero, let record = store.get(keys.proposal) {
+            proposal = LoadPlan(record.value) ?? LoadPlan()
+        }
         forgetTheGone()
     }
 
@@ -60,7 +65,7 @@ public struct PartitionGroup: Sendable {
 
     /// Writes the blocks that have changed.
     var changes: [PutOperation] {
-        blockRanges.filter { stored.isEmpty || stored[$0] != partitions[$0] }.map {
+        blockRanges.filter { stored.count < $0.upperBound || stored[$0] != partitions[$0] }.map {
             PutOperation(key: keys.block(of: $0.lowerBound), value: PartitionBlock.encoded(partitions[$0]))
         }
     }
@@ -76,7 +81,7 @@ public struct PartitionGroup: Sendable {
         let seats = seats
         for index in partitions.indices {
             if partitions[index].owner != .zero, seats[partitions[index].owner] == nil { partitions[index].free() }
-            if partitions[index].next != .zero, seats[partitions[index].next] == nil { partitions[index].next = .zero }
+            if partitions[index].next != .zero, seats[partitions[index].next] == nil { partitions[index].stay() }
         }
     }
 
@@ -85,52 +90,13 @@ public struct PartitionGroup: Sendable {
 
     /// The epoch of the partition's current owner; nil if there is no owner.
     static func epoch(of partition: Int, in group: [UInt8], _ store: StoreView) -> Revision? {
-        let keys = PartitionKeys(group)
-        guard let block = store.get(keys.block(of: partition)).flatMap({ PartitionBlock($0.value) }) else { return nil }
-        let place = partition % PartitionBlock.partitionsMax
-        guard place < block.partitions.count else { return nil }
-        let found = block.partitions[place]
-        return found.owner != .zero && store.get(keys.member(found.owner)) != nil ? found.epoch : nil
-    }
-}
-
-extension PartitionGroup {
-    /// Explains why a partition has its owner, and where it moves, as text for users. `plan` is the plan of the group.
-    public func explanation(of partition: Int, by plan: PartitionPlan) -> String {
-        let place = partitions[partition]
-        let move = plan.moves.first { $0.partition == partition }
-        var text =
-            place.owner == .zero ? "no owner" : "owned by \(name(of: place.owner)) since revision \(place.epoch.number)"
-        if place.next != .zero {
-            let time =
-                if place.isRecalled {
-                    "when \(name(of: place.owner)) releases it"
-                } else if settings.isPaused {
-                    "when the group is no longer paused"
-                } else {
-                    "after other partitions, because at most \(settings.movesMax) can move at a time"
-                }
-            text += "; moves to \(name(of: place.next)) \(time)"
-        }
-        if let move {
-            text += "; planned move to \(name(of: move.to))\(Self.text(of: move.reason)) waits for approval"
-        } else if place.owner == .zero {
-            text += ", because no member can take it"
-        }
-        return text
+        var blocks = PartitionBlocks(of: group, in: store)
+        guard let found = blocks.partition(partition) else { return nil }
+        return blocks.has(member: found.owner) ? found.epoch : nil
     }
 
     /// The name of the member with this number.
     public func name(of number: Revision) -> String {
         members.first { $0.number == number }.map { String(decoding: $0.name, as: UTF8.self) } ?? ""
-    }
-
-    private static func text(of reason: PartitionMove.Reason) -> String {
-        switch reason {
-        case .unowned: ""
-        case .draining: " (the owner is being drained)"
-        case .pin: " (pinned)"
-        case .balance: " (balance)"
-        }
     }
 }

@@ -16,6 +16,14 @@ public enum PartitionLimits {
     /// Members that depend on one lease, each in its own group. The entry that ends the lease places the partitions of all these groups again.
     public static let membersPerLeaseMax = 16
     public static let standbysMax = 4
+    /// The time between two plans of a group that follows load.
+    public static let roundSeconds = 1...3_600
+    /// Bytes of a key at which a partition is split.
+    public static let splitKeyBytesMax = 256
+    /// Partitions that splits add for each member.
+    public static let addedPerMemberMax = 64
+    /// Parts of one split.
+    static let partsMax = 64
 
     /// Whether a group can have this name, which becomes part of keys and of the text of fences.
     public static func isGroup(_ name: [UInt8]) -> Bool {

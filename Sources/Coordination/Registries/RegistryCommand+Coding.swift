@@ -8,8 +8,8 @@ extension RegistryCommand {
         case .fence: .fence
         case .hold: .hold
         case .topic: .topic
-        case .unique: .unique
-        case .partitions: .partitions
+        case .unique(let command): command.isOfUnicode ? .unicodeNames : .unique
+        case .partitions(let command): command.isOfLoad ? .partitionLoad : .partitions
         }
     }
 
@@ -31,10 +31,11 @@ extension RegistryCommand {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .hold: self = .hold(try FencedLockCommand(&reader))
         case .topic: self = .topic(try TopicCommand(&reader))
-        case .unique: self = .unique(try UniqueCommand(&reader))
-        case .partitions: self = .partitions(try PartitionCommand(&reader))
+        case .unique, .unicodeNames: self = .unique(try UniqueCommand(&reader))
+        case .partitions, .partitionLoad: self = .partitions(try PartitionCommand(&reader))
         default: return nil
         }
+        guard self.kind == kind else { return nil }
     }
 
     /// The key for the permission check: a user who may write this key may send the command.

@@ -17,10 +17,17 @@ extension ClaimChanges {
         if let old = self[key].map({ ClaimRecord($0.value, under: name.value, lease: $0.lease) }) {
             if old.isIndexed, old.owner != record?.owner { self[name.ownerKey(old.owner)] = nil }
             if old.expires != 0, old.expires != record?.expires { self[name.dueKey(old.expires, .claim)] = nil }
+            // Another claim may have taken the form after this one had expired.
+            for key in old.lookalikes.map({ name.with($0).lookalikeKey }) where self[key]?.value == name.value {
+                self[key] = nil
+            }
         }
         self[key] = record.map { Kept(value: $0.encoded(under: name.value), lease: $0.lease) }
         guard let record else { return }
         if record.isIndexed { self[name.ownerKey(record.owner)] = Kept(value: [], lease: record.lease) }
+        for form in record.lookalikes {
+            self[name.with(form).lookalikeKey] = Kept(value: name.value, lease: record.lease)
+        }
         guard record.expires != 0 else { return }
         self[name.dueKey(record.expires, .claim)] = Kept(value: [], lease: record.lease)
         hasEndings = true

@@ -15,7 +15,8 @@ extension ClaimChanges {
             for value in [step.name.value] + others {
                 var next = step
                 next.name.value = value
-                guard claim(next.name) == nil, block(next.name) == nil else { continue }
+                guard claim(next.name) == nil, block(next.name) == nil, lookalike(of: next, in: namespace) == nil
+                else { continue }
                 return try claim(next, value, terms, metadata, in: namespace)
             }
             throw RegistryError(
@@ -49,11 +50,14 @@ extension ClaimChanges {
             record.token = registry.revision
             return keep(step.name, record)
         case .block(let milliseconds):
-            set(step.name, ClaimBlock(until: milliseconds == 0 ? 0 : time(in: milliseconds)))
+            let block = ClaimBlock(until: milliseconds == 0 ? 0 : time(in: milliseconds))
+            set(step.name, block)
+            for form in step.lookalikes { set(step.name.with(form), block) }
+            lookalikeBlocks += step.lookalikes.count
             return nil
         case .unblock:
             guard block(step.name) != nil else { throw RegistryError(.notFound, "\(step.name) is not blocked") }
-            set(step.name, nil as ClaimBlock?)
+            unblock(step)
             return nil
         }
     }
@@ -79,17 +83,25 @@ extension ClaimChanges {
         #endif
         if let current = claim(step.name) {
             guard current.owner == step.owner else { throw taken(step.name, current, in: namespace) }
+            // Another spelling may look like other values.
+            if step.lookalikes != current.lookalikes {
+                try checkLookalikes(step, in: namespace)
+                try checkBlocks(of: step.lookalikes.filter { !current.lookalikes.contains($0) }, step)
+                if namespace.quarantineMilliseconds > 0, namespace.policy.steps.contains(.lookalike) {
+                    let block = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: step.owner)
+                    add(block, to: current.lookalikes.filter { !step.lookalikes.contains($0) }, of: step.name)
+                }
+            }
             var record = current
             record.original = original
+            record.lookalikes = step.lookalikes
             record.metadata = metadata
             if !staysConfirmed(current) { try set(terms, in: &record, namespace) }
             return keep(step.name, record)
         }
-        if let block = block(step.name), block.formerOwner != step.owner || block.formerOwner.isEmpty {
-            let end = block.until == 0 ? "for good" : "until \(block.until / 1_000_000) ms of cluster time"
-            throw RegistryError(
-                .quarantined, "\(step.name) is blocked \(end)", current: Int64(clamping: block.until / 1_000_000))
-        }
+        try checkLookalikes(step, in: namespace)
+        try checkBlock(step.name, step)
+        try checkBlocks(of: step.lookalikes, step)
         try checkRoom(for: step.owner, in: namespace, step.name.namespace)
         if isFull(namespace, step.name.namespace) {
             throw RegistryError(
@@ -98,9 +110,35 @@ extension ClaimChanges {
         }
         var record = ClaimRecord(owner: step.owner, token: registry.revision, original: original, metadata: metadata)
         record.isIndexed = namespace.indexesOwners
+        record.lookalikes = step.lookalikes
         try set(terms, in: &record, namespace)
-        set(step.name, nil as ClaimBlock?)
+        unblock(step)
         return keep(step.name, record)
+    }
+
+    private mutating func checkBlocks(of forms: [[UInt8]], _ step: ClaimStep) throws(RegistryError) {
+        for form in forms { try checkBlock(step.name.with(form), step) }
+    }
+
+    private mutating func checkBlock(_ name: ClaimName, _ step: ClaimStep) throws(RegistryError) {
+        guard let block = block(name), block.formerOwner != step.owner || block.formerOwner.isEmpty else { return }
+        let end = block.until == 0 ? "for good" : "until \(block.until / 1_000_000) ms of cluster time"
+        throw RegistryError(
+            .quarantined, "\(step.name) is blocked \(end)", current: Int64(clamping: block.until / 1_000_000))
+    }
+
+    private mutating func unblock(_ step: ClaimStep) {
+        set(step.name, nil as ClaimBlock?)
+        for form in step.lookalikes { set(step.name.with(form), nil as ClaimBlock?) }
+    }
+
+    private mutating func checkLookalikes(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) {
+        guard let other = lookalike(of: step, in: namespace) else { return }
+        let owner = namespace.hidesOwners ? "another owner" : String(decoding: other.record.owner, as: UTF8.self)
+        let token = other.record.token.number
+        throw RegistryError(
+            .taken, "\(step.name) looks like \(other.name), which belongs to \(owner) since revision \(token)",
+            current: token)
     }
 
     /// A reservation that is sent again must not undo its confirmation. Only `confirm` gives a permanent claim an end.
@@ -204,5 +242,8 @@ extension ClaimChanges {
         guard namespace.quarantineMilliseconds > 0 else { return }
         let quarantine = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: record.owner)
         set(name, quarantine.joined(with: block(name)))
+        // During a standstill the step may be about to be added.
+        guard namespace.policy.steps.contains(.lookalike) || namespace.standsStillUntil > registry.time else { return }
+        add(quarantine, to: record.lookalikes, of: name)
     }
 }

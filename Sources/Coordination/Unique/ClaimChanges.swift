@@ -65,6 +65,8 @@ struct ClaimChanges {
 
     /// Whether something was created that ends by itself.
     var hasEndings = false
+    /// The number of blocks that were added for look-alike forms.
+    var lookalikeBlocks = 0
 
     /// The number of keys in the range, including the changes. This does not read the keys.
     func count(_ range: KeyRange) -> Int {

@@ -36,6 +36,7 @@ extension ClaimName: CustomStringConvertible {
 ///     n/<namespace>                          its policy and limits: a `UniqueNamespace`
 ///     c/<namespace>/<value>                  the owner: a `ClaimRecord`; attached to the claim's lease
 ///     o/<namespace>/<owner> \0 <value>       an index of claims by owner
+///     k/<namespace>/<look-alike form>        an index of claims by their other ``NameForms``: the value
 ///     b/<namespace>/<value>                  a block, so that no client can claim the value: a `ClaimBlock`
 ///     s/<sequence>                           the last number that was allocated in a sequence (8 bytes)
 ///     d/<namespace>/<c or b><time><value>    an index of claims and blocks by the cluster time at which they end (8 bytes)
@@ -62,14 +63,20 @@ extension ClaimName {
     /// The key that stores the owner of the value.
     public var claimKey: [UInt8] { Self.key(UInt8(ascii: "c"), namespace, value) }
 
-    /// Whether a key is an index key of a claim, by owner or by end. Permissions are checked only for the key of the claim itself.
+    /// Whether a key is an index key of a claim, by owner, end or look-alike form. Permissions are checked only for the key of the claim itself.
     static func isFollower(_ key: [UInt8]) -> Bool {
         guard key.count > root.count, key.starts(with: root) else { return false }
-        return [UInt8(ascii: "o"), UInt8(ascii: "d")].contains(key[root.count])
+        return [UInt8(ascii: "o"), UInt8(ascii: "d"), UInt8(ascii: "k")].contains(key[root.count])
     }
 
     /// The key that stores the block of the value.
     public var blockKey: [UInt8] { Self.key(UInt8(ascii: "b"), namespace, value) }
+
+    /// The key that stores the value of the claim which has this one as a look-alike form.
+    public var lookalikeKey: [UInt8] { Self.key(UInt8(ascii: "k"), namespace, value) }
+
+    /// Another value of the same namespace.
+    public func with(_ value: [UInt8]) -> Self { Self(namespace, value) }
 
     func ownerKey(_ owner: [UInt8]) -> [UInt8] { Self.owned(by: owner, in: namespace) + value }
 

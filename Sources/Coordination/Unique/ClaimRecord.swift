@@ -16,6 +16,8 @@ public struct ClaimRecord: Hashable, Sendable {
     public var isIndexed = false
     /// Data that the client stores with the claim.
     public var metadata: [UInt8] = []
+    /// Its ``NameForms/lookalikes``, each of which has an index key.
+    public var lookalikes: [[UInt8]] = []
 
     /// Whether the claim has ended by itself. Its record may still be stored for a while.
     public func isOver(at time: UInt64) -> Bool { expires != 0 && expires <= time }
@@ -27,7 +29,8 @@ extension ClaimRecord {
         static let expires: UInt8 = 2
         static let metadata: UInt8 = 4
         static let indexed: UInt8 = 8
-        static let all: UInt8 = 15
+        static let lookalikes: UInt8 = 16
+        static let all: UInt8 = 31
     }
 
     /// Encodes the record without the lease, which the key has. Whatever follows from the normalised value is omitted, because there are many claims.
@@ -36,12 +39,14 @@ extension ClaimRecord {
         bytes.reserveCapacity(owner.count + 8 + (original == value ? 0 : original.count + 2))
         bytes.append(
             (original == value ? 0 : Flags.original) | (expires == 0 ? 0 : Flags.expires)
-                | (metadata.isEmpty ? 0 : Flags.metadata) | (isIndexed ? Flags.indexed : 0))
+                | (metadata.isEmpty ? 0 : Flags.metadata) | (isIndexed ? Flags.indexed : 0)
+                | (lookalikes.isEmpty ? 0 : Flags.lookalikes))
         bytes.appendLengthPrefixed(owner)
         bytes.append(signed: token.number)
         if original != value { bytes.appendLengthPrefixed(original) }
         if expires != 0 { bytes.appendVarint(expires) }
         if !metadata.isEmpty { bytes.appendLengthPrefixed(metadata) }
+        if !lookalikes.isEmpty { bytes.append(lookalikes: lookalikes) }
         return bytes
     }
 
@@ -68,6 +73,7 @@ extension ClaimRecord {
         original = flags & Flags.original == 0 ? value : try reader.bytes()
         if flags & Flags.expires != 0 { expires = try reader.varint() }
         if flags & Flags.metadata != 0 { metadata = try reader.bytes() }
+        if flags & Flags.lookalikes != 0 { lookalikes = try reader.lookalikes() }
         isIndexed = flags & Flags.indexed != 0
         self.lease = lease
     }

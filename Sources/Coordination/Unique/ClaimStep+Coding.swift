@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// The format: name · version of the policy · owner · token · kind of action (1 byte) · parameters of the action.
+/// The format: name · version of the policy · owner · token · look-alike forms, if any · kind of action (1 byte) · parameters of the action.
 extension ClaimStep {
     private enum Kind: UInt8 {
         case claim = 1
@@ -14,12 +14,19 @@ extension ClaimStep {
         case claimFree = 8
     }
 
+    /// Precedes the look-alike forms. It is no kind of action.
+    private static let lookalikesMark: UInt8 = 128
+
     func encode(to bytes: inout [UInt8]) {
         bytes.appendLengthPrefixed(name.namespace)
         bytes.appendLengthPrefixed(name.value)
         bytes.appendVarint(policy)
         bytes.appendLengthPrefixed(owner)
         bytes.append(signed: token)
+        if !lookalikes.isEmpty {
+            bytes.append(Self.lookalikesMark)
+            bytes.append(lookalikes: lookalikes)
+        }
         switch action {
         case .claim(let original, let terms, let metadata):
             bytes.append(Kind.claim.rawValue)
@@ -58,7 +65,9 @@ extension ClaimStep {
         policy = try reader.varint()
         owner = try reader.bytes()
         token = try reader.signed()
-        switch Kind(rawValue: try reader.byte()) {
+        var kind = try reader.byte()
+        if kind == Self.lookalikesMark { (lookalikes, kind) = (try reader.lookalikes(), try reader.byte()) }
+        switch Kind(rawValue: kind) {
         case .claim:
             let original = try reader.bytes()
             action = .claim(
@@ -88,5 +97,22 @@ extension ClaimStep.Terms {
 
     fileprivate init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         self.init(lease: LeaseID(try reader.signed()), milliseconds: try reader.varint())
+    }
+}
+
+extension [UInt8] {
+    mutating func append(lookalikes: [[UInt8]]) {
+        appendVarint(UInt64(lookalikes.count))
+        for form in lookalikes { appendLengthPrefixed(form) }
+    }
+}
+
+extension CommandReader {
+    mutating func lookalikes() throws(Malformed) -> [[UInt8]] {
+        let count = try varint()
+        guard count <= UniqueLimits.lookalikesMax else { throw Malformed() }
+        var forms: [[UInt8]] = []
+        for _ in 0..<count { forms.append(try bytes()) }
+        return forms
     }
 }

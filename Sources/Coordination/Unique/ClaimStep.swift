@@ -40,6 +40,8 @@ public struct ClaimStep: Hashable, Sendable {
     /// The token that the claim must have; 0 for any.
     public var token: Int64
     public var action: Action
+    /// The ``NameForms/lookalikes`` of the value that is claimed, blocked or unblocked. A step that has them has no other random codes.
+    public var lookalikes: [[UInt8]] = []
 
     public init(_ name: ClaimName, policy: UInt64, owner: [UInt8], token: Int64 = 0, _ action: Action) {
         self.name = name

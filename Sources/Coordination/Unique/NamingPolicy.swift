@@ -1,9 +1,11 @@
+internal import UnicodeNames
+
 /// How the values of a namespace are normalised, so that equal ones have equal bytes, and which of them are allowed.
 ///
 /// The member that proposes a claim applies the policy, and the entry contains the result: the state machine compares only bytes.
-/// Normalisation affects only ASCII characters. Other bytes are compared as they are, because Unicode tables differ between toolchains.
+/// Without the step `unicode`, characters beyond ASCII are compared as they are.
 public struct NamingPolicy: Hashable, Sendable {
-    /// The steps of the normalisation, in the order of these numbers.
+    /// The steps of the normalisation, in the order of these numbers, after ``unicode``.
     public struct Steps: OptionSet, Hashable, Sendable {
         public let rawValue: UInt8
 
@@ -19,12 +21,16 @@ public struct NamingPolicy: Hashable, Sendable {
         public static let withoutTag = Self(rawValue: 8)
         /// Removes dots from the part before the `@`.
         public static let withoutDots = Self(rawValue: 16)
-        static let all: UInt8 = 31
+        /// Applies NFKC case folding, and removes white space at both ends.
+        public static let unicode = Self(rawValue: 32)
+        /// Also compares values by their confusable skeletons. Requires ``unicode``.
+        public static let lookalike = Self(rawValue: 64)
+        static let all: UInt8 = 127
 
         /// The steps, with the names that clients use.
         public static let named: [(name: String, step: Self)] = [
             ("trim", .trim), ("ascii-lowercase", .lowercase), ("email", .email), ("email-without-tag", .withoutTag),
-            ("email-without-dots", .withoutDots),
+            ("email-without-dots", .withoutDots), ("unicode", .unicode), ("lookalike", .lookalike),
         ]
     }
 
@@ -34,13 +40,17 @@ public struct NamingPolicy: Hashable, Sendable {
     }
 
     public var steps: Steps
-    /// The bytes that a normalised value can contain, such as `a-z0-9._-`; empty for all.
+    /// The bytes that a normalised value can contain, such as `a-z0-9._-`; empty for all. With ``Steps/unicode`` it may name scripts.
     public var allowed: [UInt8]
     /// The minimum and maximum length of a normalised value in bytes.
     public var bytesMin: Int
     public var bytesMax: Int
     /// Normalized values that cannot be claimed, one per line.
     public var reserved: [UInt8]
+    /// With ``Steps/unicode``: the version of Unicode by which the claims are stored.
+    public internal(set) var unicodeVersion: [UInt8] = []
+    /// With ``Steps/unicode``: all forms in which the reserved values are compared, one per line.
+    var reservedForms: [UInt8] = []
 
     public init(
         steps: Steps = [], allowed: [UInt8] = [], bytesMin: Int = 1, bytesMax: Int = UniqueLimits.valueBytesMax,
@@ -51,11 +61,14 @@ public struct NamingPolicy: Hashable, Sendable {
         self.bytesMin = bytesMin
         self.bytesMax = bytesMax
         self.reserved = reserved
+        guard steps.contains(.unicode) else { return }
+        unicodeVersion = Array(UnicodeText.version.utf8)
+        reservedForms = formsOfReservedValues
     }
 
     /// Normalises a value, whether or not it can be claimed.
     public func normalised(_ value: [UInt8]) throws(Failure) -> [UInt8] {
-        var bytes = value[...]
+        var bytes = steps.contains(.unicode) ? try folded(value)[...] : value[...]
         if steps.contains(.trim) {
             bytes = bytes.drop(while: Self.isBlank)
             while let last = bytes.last, Self.isBlank(last) { bytes.removeLast() }
@@ -64,34 +77,37 @@ public struct NamingPolicy: Hashable, Sendable {
         return steps.contains(.email) ? try mailAddress(bytes) : Array(bytes)
     }
 
-    /// Normalises a value. Throws if it cannot be claimed.
-    public func admitted(_ value: [UInt8]) throws(Failure) -> [UInt8] {
+    /// All forms in which a value is compared, whether or not it can be claimed.
+    public func forms(of value: [UInt8]) throws(Failure) -> NameForms {
         let normalised = try normalised(value)
-        guard normalised.count >= bytesMin else { throw Failure(reason: "has fewer than \(bytesMin) bytes") }
-        guard normalised.count <= bytesMax else { throw Failure(reason: "has more than \(bytesMax) bytes") }
-        if !allowed.isEmpty, let odd = normalised.first(where: { !allows($0) }) {
-            let character = (0x21...0x7E).contains(odd) ? "'\(Character(Unicode.Scalar(odd)))'" : "byte \(odd)"
-            throw Failure(reason: "has \(character), and only \(String(decoding: allowed, as: UTF8.self)) is allowed")
-        }
-        if reserved.split(separator: UInt8(ascii: "\n")).contains(normalised[...]) {
-            throw Failure(reason: "is a reserved word")
-        }
-        return normalised
+        return NameForms(value: normalised, lookalikes: lookalikes(of: value, normalised))
     }
 
-    /// Whether ``allowed`` contains a byte. A `-` between two bytes stands for all bytes between them.
-    private func allows(_ byte: UInt8) -> Bool {
-        var rest = allowed[...]
-        while let first = rest.popFirst() {
-            guard rest.count >= 2, rest.first == UInt8(ascii: "-") else {
-                if byte == first { return true }
-                continue
-            }
-            let last = rest[rest.startIndex + 1]
-            if first <= byte, byte <= last { return true }
-            rest = rest.dropFirst(2)
+    /// Normalises a value. Throws if it cannot be claimed.
+    public func admitted(_ value: [UInt8]) throws(Failure) -> [UInt8] {
+        let forms = try forms(of: value)
+        try admit(forms)
+        return forms.value
+    }
+
+    /// Throws if a value with these forms cannot be claimed.
+    public func admit(_ forms: NameForms) throws(Failure) {
+        guard forms.value.count >= bytesMin else { throw Failure(reason: "has fewer than \(bytesMin) bytes") }
+        guard forms.value.count <= bytesMax else { throw Failure(reason: "has more than \(bytesMax) bytes") }
+        let characters = allowed.isEmpty ? nil : AllowedCharacters(allowed, hasScripts: steps.contains(.unicode))
+        if let other = characters?.firstOther(in: forms.value) {
+            throw Failure(reason: "has \(other), and only \(String(decoding: allowed, as: UTF8.self)) is allowed")
         }
-        return false
+        let words = (steps.contains(.unicode) ? reservedForms : reserved).split(separator: UInt8(ascii: "\n"))
+        if words.contains(forms.value[...]) || forms.lookalikes.contains(where: { words.contains($0[...]) }) {
+            let isSame =
+                !steps.contains(.lookalike)
+                || reserved.split(separator: UInt8(ascii: "\n")).contains {
+                    (try? normalised(Array($0))) == forms.value
+                }
+            throw Failure(reason: isSame ? "is a reserved word" : "looks like a reserved word")
+        }
+        try checkScripts(of: forms.value)
     }
 
     private static func isBlank(_ byte: UInt8) -> Bool { [0x20, 0x09, 0x0A, 0x0D].contains(byte) }

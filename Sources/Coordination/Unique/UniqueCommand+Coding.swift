@@ -4,7 +4,7 @@ internal import MVCC
 /// The format: one byte for the command, and its parameters.
 ///
 ///     1 · steps              2 · definition of a namespace           3 · name of a namespace · version
-///     4 · steps · topic      5 · name of a sequence · count
+///     4 · steps · topic      5 · name of a sequence · count          6 · name of a namespace · revision · forms
 extension UniqueCommand {
     private enum Kind: UInt8 {
         case change = 1
@@ -12,6 +12,7 @@ extension UniqueCommand {
         case standStill = 3
         case submit = 4
         case allocate = 5
+        case index = 6
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -43,6 +44,15 @@ extension UniqueCommand {
             bytes.append(Kind.standStill.rawValue)
             bytes.appendLengthPrefixed(namespace)
             bytes.appendVarint(version)
+        case .index(let namespace, let standstill, let names):
+            bytes.append(Kind.index.rawValue)
+            bytes.appendLengthPrefixed(namespace)
+            bytes.append(signed: standstill.number)
+            bytes.appendVarint(UInt64(names.count))
+            for name in names {
+                bytes.appendLengthPrefixed(name.value)
+                bytes.append(lookalikes: name.lookalikes)
+            }
         }
     }
 
@@ -60,6 +70,13 @@ extension UniqueCommand {
                     try reader.bytes(), try UniqueNamespace(&reader), standstill: Revision(try reader.signed()),
                     claims: try Self.moves(&reader), blocks: try Self.moves(&reader)))
         case .standStill: self = .standStill(namespace: try reader.bytes(), version: try reader.varint())
+        case .index:
+            let (namespace, standstill) = (try reader.bytes(), Revision(try reader.signed()))
+            var names: [NameForms] = []
+            for _ in 0..<(try reader.varint()) {
+                names.append(NameForms(value: try reader.bytes(), lookalikes: try reader.lookalikes()))
+            }
+            self = .index(namespace: namespace, standstill: standstill, names)
         case nil: throw CommandReader.Malformed()
         }
     }

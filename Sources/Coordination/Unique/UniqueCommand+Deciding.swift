@@ -13,6 +13,7 @@ extension UniqueCommand {
         case .allocate(let sequence, let count): Self.allocate(count, of: sequence, in: registry)
         case .define(let definition): definition.decide(in: registry)
         case .standStill(let name, let version): Self.standStill(name, version, in: registry)
+        case .index(let name, let standstill, let forms): Self.index(forms, of: name, since: standstill, in: registry)
         }
     }
 
@@ -45,7 +46,7 @@ extension UniqueCommand {
         if draft.hasEndings || registry.revision.number % 16 == 0 {
             for (place, step) in steps.enumerated()
             where place == 0 || steps[place - 1].name.namespace != step.name.namespace {
-                draft.clear(step.name.namespace, most: ClaimChanges.clearedAtOnce)
+                draft.clear(step.name.namespace, most: ClaimChanges.clearedAtOnce + draft.lookalikeBlocks)
             }
         }
         return .done(draft.operations, .unique(.claims(claims)))
@@ -111,6 +112,22 @@ extension UniqueCommand {
             return .rejected(error)
         }
     }
+
+    private static func index(
+        _ forms: [NameForms], of name: [UInt8], since standstill: Revision, in registry: RegistryView
+    ) -> RegistryDecision {
+        let key = ClaimName.namespaceKey(name)
+        guard let stored = registry[key], stored.modified == standstill,
+            case var namespace = UniqueNamespace(stored.value), namespace.standsStillUntil > registry.time
+        else { return .rejected(UniqueNamespace.changedSinceScan) }
+        var draft = ClaimChanges(registry)
+        for forms in forms { draft.index(ClaimName(name, forms.value), as: forms.lookalikes) }
+        // The key must change even if no time has passed, because its revision identifies the standstill.
+        namespace.standsStillUntil = max(
+            registry.time &+ UniqueLimits.standstillNanoseconds, namespace.standsStillUntil &+ 1)
+        draft[key] = ClaimChanges.Kept(value: namespace.encoded)
+        return .done(draft.operations, .unique(.namespace(version: namespace.version)))
+    }
 }
 
 extension UniqueDefinition {
@@ -133,9 +150,7 @@ extension UniqueDefinition {
                 if old.policy.steps == namespace.policy.steps {
                     guard old.standsStillUntil <= registry.time || isStill else { throw UniqueNamespace.beingChanged }
                 } else {
-                    guard isStill || !draft.isInUse(name) else {
-                        throw RegistryError(.stalePlan, "claims may have been made since they were looked through")
-                    }
+                    guard isStill || !draft.isInUse(name) else { throw UniqueNamespace.changedSinceScan }
                 }
                 try draft.move(claims, blocks, in: name)
             } else if namespace.version != 0 {

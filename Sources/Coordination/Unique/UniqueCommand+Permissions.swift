@@ -7,7 +7,7 @@ extension UniqueCommand {
         case .change(let steps), .submit(let steps, _): steps.first?.name.claimKey ?? ClaimName.root
         case .allocate(let sequence, _): ClaimName.sequenceKey(sequence)
         case .define(let definition): ClaimName.namespaceKey(definition.name)
-        case .standStill(let namespace, _): ClaimName.namespaceKey(namespace)
+        case .standStill(let namespace, _), .index(let namespace, _, _): ClaimName.namespaceKey(namespace)
         }
     }
 
@@ -17,7 +17,7 @@ extension UniqueCommand {
         case .change(let steps): steps.allSatisfy { $0.allEffects(permitted) }
         case .submit(let steps, let topic):
             steps.allSatisfy { $0.allEffects(permitted) } && permitted(.writes(KeyRange(key: topic.messages.key)))
-        case .define, .standStill, .allocate: permitted(.writes(KeyRange(key: subject)))
+        case .define, .standStill, .index, .allocate: permitted(.writes(KeyRange(key: subject)))
         }
     }
 }

@@ -12,6 +12,20 @@ public enum UniqueCommand: Hashable, Sendable {
     case define(UniqueDefinition)
     /// Stops new claims in the namespace for a while, so that a member can read all claims for a new policy.
     case standStill(namespace: [UInt8], version: UInt64)
+    /// Gives claims and blocks the look-alike forms of a new policy, and extends the standstill that began at that revision.
+    /// The forms of claims have no effect without the step `lookalike`, so any number of entries can precede the policy that adds it.
+    /// If that is not defined, the blocks stay extended.
+    case index(namespace: [UInt8], standstill: Revision, [NameForms])
+
+    /// Whether it needs ``NamingPolicy/unicodeLevel``.
+    var isOfUnicode: Bool {
+        switch self {
+        case .change(let steps), .submit(let steps, _): steps.contains { !$0.lookalikes.isEmpty }
+        case .define(let definition): !definition.namespace.policy.steps.isDisjoint(with: [.unicode, .lookalike])
+        case .index: true
+        case .allocate, .standStill: false
+        }
+    }
 }
 
 /// The new definition of a namespace.

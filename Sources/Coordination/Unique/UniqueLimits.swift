@@ -12,13 +12,17 @@ public enum UniqueLimits {
     public static let stepsMax = 32
     /// The highest limit for claims of one owner. When an owner reaches its limit, its claims are read.
     public static let claimsPerOwnerMax = 1_000
-    /// The number of a lease's keys from which on it cannot get another claim. A claim has up to three keys,
+    /// The number of a lease's keys from which on it cannot get another claim. A claim has up to five keys,
     /// and one entry deletes all keys when the lease ends.
     public static let keysPerLeaseMax = 16_384
     /// Bytes of the text that lists the allowed characters: enough for each of them.
     public static let allowedBytesMax = 256
     /// Bytes of all reserved values of a policy together.
     public static let reservedBytesMax = 16_384
+    /// Bytes of all forms in which they are compared.
+    public static let reservedFormsBytesMax = 4 * reservedBytesMax
+    /// The look-alike forms of one value.
+    static let lookalikesMax = 2
     /// The longest reservation or quarantine that has an end.
     public static let millisecondsMax: UInt64 = 10 * 365 * 86_400_000
     /// Random codes in one request. One of them is most probably free, unless nearly all codes are taken.

@@ -4,6 +4,9 @@ extension UniqueNamespace {
     static let beingChanged = RegistryError(
         .busy, "the namespace gets another policy, and nothing is claimed in it until that is done")
 
+    static let changedSinceScan = RegistryError(
+        .stalePlan, "claims may have been made since they were looked through")
+
     /// Throws if a request was prepared with another version of the policy.
     func check(_ version: UInt64) throws(RegistryError) {
         guard version != self.version else { return }

@@ -61,6 +61,9 @@ public struct UniqueNamespace: Hashable, Sendable {
         bytes.appendVarint(UInt64(policy.bytesMin))
         bytes.appendVarint(UInt64(policy.bytesMax))
         bytes.appendLengthPrefixed(policy.reserved)
+        guard policy.steps.contains(.unicode) else { return }
+        bytes.appendLengthPrefixed(policy.unicodeVersion)
+        bytes.appendLengthPrefixed(policy.reservedForms)
     }
 
     var encoded: [UInt8] {
@@ -80,7 +83,10 @@ public struct UniqueNamespace: Hashable, Sendable {
         let steps = NamingPolicy.Steps(rawValue: try reader.flags(NamingPolicy.Steps.all))
         let allowed = try reader.bytes()
         let (least, most) = (Int(try reader.uint32()), Int(try reader.uint32()))
-        policy = NamingPolicy(
-            steps: steps, allowed: allowed, bytesMin: least, bytesMax: most, reserved: try reader.bytes())
+        policy = NamingPolicy(allowed: allowed, bytesMin: least, bytesMax: most, reserved: try reader.bytes())
+        policy.steps = steps
+        guard steps.contains(.unicode) else { return }
+        policy.unicodeVersion = try reader.bytes()
+        policy.reservedForms = try reader.bytes()
     }
 }

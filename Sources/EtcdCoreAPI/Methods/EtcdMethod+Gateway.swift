@@ -99,6 +99,8 @@ extension EtcdMethod {
         case .partitionsTable: ["/holdfast/v1/partitions/table"]
         case .partitionsPlan: ["/holdfast/v1/partitions/plan"]
         case .partitionsFind: ["/holdfast/v1/partitions/find"]
+        case .partitionsReport: ["/holdfast/v1/partitions/report"]
+        case .partitionsLoads: ["/holdfast/v1/partitions/loads"]
         case .healthCheck, .healthWatch, .reflection, .reflectionAlpha: []
         }
     }

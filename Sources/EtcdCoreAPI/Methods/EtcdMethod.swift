@@ -109,6 +109,8 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case partitionsTable = "/holdfast.v1.Partitions/Table"
     case partitionsPlan = "/holdfast.v1.Partitions/Plan"
     case partitionsFind = "/holdfast.v1.Partitions/Find"
+    case partitionsReport = "/holdfast.v1.Partitions/Report"
+    case partitionsLoads = "/holdfast.v1.Partitions/Loads"
 
     // holdfast.v1.Migration
     case migrationStatus = "/holdfast.v1.Migration/Status"

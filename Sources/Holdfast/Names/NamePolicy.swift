@@ -3,9 +3,11 @@ internal import HoldfastAPI
 
 /// Which values a namespace allows, and when two of them are the same.
 public struct NamePolicy: Hashable, Sendable {
-    /// How values are normalized before they are compared: `trim`, `ascii-lowercase`, `email`, `email-without-tag`, `email-without-dots`.
+    /// How values are normalized before they are compared: `trim`, `ascii-lowercase`, `email`, `email-without-tag`, `email-without-dots`,
+    /// `unicode`, `lookalike`. Use the last two for user names.
     public var steps: [String]
     /// The ASCII characters that a value can contain, such as `a-z0-9._-`; if empty, all characters are allowed.
+    /// With the step `unicode` it may be a list with scripts, such as `Latin,Greek,0-9._-`.
     public var allowed: String
     /// The minimum and maximum length of a value in bytes. Without a maximum, the limit of the cluster applies.
     public var bytesMin = 1

@@ -2,6 +2,8 @@ internal import EtcdAPI
 internal import HoldfastAPI
 
 extension UniqueNames {
+    private static let unicodeChangeTimeout = Duration.seconds(120)
+
     /// Creates the namespace unless it exists. An existing one keeps its policy, so a program can call this at every start.
     ///
     /// - Returns: false if it existed. Calls at the same time with the same policy may all return true.
@@ -35,7 +37,10 @@ extension UniqueNames {
         request.dryRun = isRehearsal
         let response: DefineNamespaceResponse
         do throws(HoldfastError) {
-            response = try await client.write(.uniqueDefine, request, takesID: false)
+            // These steps may have to be applied to millions of claims.
+            let isLong = version != 0 && policy.steps.contains("unicode")
+            let timeout = isLong ? max(client.configuration.requestTimeout, Self.unicodeChangeTimeout) : nil
+            response = try await client.write(.uniqueDefine, request, within: timeout, takesID: false)
         } catch {
             guard version == 0, [.exists, .stalePolicy].contains(error.code), let known = try await definition() else {
                 throw error
@@ -50,7 +55,8 @@ extension UniqueNames {
         }
         return NamePolicyEffect(
             version: Int(clamping: response.version), moved: Int(clamping: response.moved),
-            conflicts: response.collisions.map(\.original))
+            conflicts: response.collisions.map(\.original), reasons: response.collisions.map(\.reason),
+            unlistedConflicts: Int(clamping: response.moreCollisions))
     }
 
     /// Returns the current definition of the namespace; nil if it does not exist.
@@ -82,8 +88,11 @@ public struct NamePolicyEffect: Hashable, Sendable {
     /// The number of claims whose normalized value changes.
     public var moved: Int
     /// Claims that prevent the change, because the new policy does not allow them or makes them equal to others.
-    /// They are written as their owners wrote them. At most 100, and only for a dry run.
+    /// They are written as their owners wrote them. At most 1,000, and only for a dry run.
     public var conflicts: [String]
+    /// For each of these, the reason: a sentence without its subject.
+    public var reasons: [String] = []
+    public var unlistedConflicts = 0
 }
 
 /// A namespace of ``UniqueNames``: its policy, and its number of claims.
@@ -94,11 +103,14 @@ public struct NamespaceDefinition: Hashable, Sendable {
     public var version: Int
     /// The number of claimed values.
     public var claims: Int
+    /// The version of Unicode by which values are compared; nil without the step `unicode`.
+    public var unicodeVersion: String?
 
     init(_ message: NamespaceMessage) {
         name = message.name
         policy = NamePolicy(message)
         version = Int(clamping: message.version)
         claims = Int(clamping: message.claims)
+        unicodeVersion = message.unicodeVersion.isEmpty ? nil : message.unicodeVersion
     }
 }

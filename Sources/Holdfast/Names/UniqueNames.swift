@@ -11,7 +11,7 @@ public struct UniqueNames: Sendable {
     /// Creates the namespace. To do this again with the same rules changes nothing.
     ///
     /// - Parameters:
-    ///   - steps: how values are normalized before they are compared: `trim`, `ascii-lowercase`, `email`, `email-without-tag`, `email-without-dots`.
+    ///   - steps: how values are normalized before they are compared: see ``NamePolicy/steps``.
     ///   - allowed: the ASCII characters that a value can contain, such as `a-z0-9._-`; if empty, all characters are allowed.
     public func define(comparing steps: [String] = [], allowed: String = "") async throws(HoldfastError) {
         try await define(NamePolicy(comparing: steps, allowed: allowed))
@@ -84,7 +84,7 @@ public struct UniqueNames: Sendable {
         return try await make(change)
     }
 
-    /// Returns the claim of a value; nil if it is not claimed.
+    /// Returns the claim of a value; nil if it is not claimed. With the step `lookalike` it may be that of a value which looks the same.
     public func find(_ value: String) async throws(HoldfastError) -> Claim? {
         var request = FindClaimsRequest()
         request.namespace = namespace
@@ -126,20 +126,52 @@ extension UniqueNames {
         case unfit(String)
     }
 
-    public func state(of value: String) async throws(HoldfastError) -> State {
+    public func state(of value: String) async throws(HoldfastError) -> State { try await check([value])[0].state }
+
+    /// What a claim of a value would find.
+    package struct Check: Sendable {
+        package var state: State
+        /// The normalized value, followed by its look-alike forms. Empty if it cannot be normalized.
+        package var forms: [String]
+        /// Whether its claim ends by itself.
+        package var isTemporary: Bool
+    }
+
+    /// Checks up to 1,000 values.
+    package func check(_ values: [String]) async throws(HoldfastError) -> [Check] {
         var request = FindClaimsRequest()
         request.namespace = namespace
-        request.values = [value]
+        request.values = values
         let response: ClaimsResponse = try await client.read(.uniqueFind, request)
-        guard let found = response.claims.first else {
+        guard response.claims.count == values.count else {
             throw HoldfastError(.failed, .notApplied, "invalid response from the member: the name is missing in it")
         }
-        return switch found.state {
-        case .taken: .taken(Claim(found))
-        case .blocked: .blocked
-        case .unfit: .unfit(found.reason)
-        default: .free
+        return response.claims.map { found in
+            let state: State =
+                switch found.state {
+                case .taken: .taken(Claim(found))
+                case .blocked: .blocked
+                case .unfit: .unfit(found.reason)
+                default: .free
+                }
+            let forms = found.compared.isEmpty && !found.value.isEmpty ? [found.value] : found.compared
+            return Check(state: state, forms: forms, isTemporary: found.lease != 0 || found.endsMilliseconds != 0)
         }
+    }
+
+    /// Claims up to 32 values permanently: all of them, or none. It waits for the rate of a quota.
+    package func claimAll(_ claims: [(value: String, owner: String)]) async throws(HoldfastError) {
+        var request = ChangeClaimsRequest()
+        request.changes = claims.map { change(.claim, $0.value, $0.owner) }
+        let failure: HoldfastError? = await HoldfastClient.$waitsForRate.withValue(true) {
+            do throws(HoldfastError) {
+                let _: ClaimsResponse = try await client.write(.uniqueChange, request)
+                return nil
+            } catch {
+                return error
+            }
+        }
+        if let failure { throw failure }
     }
 
     /// Returns claims, ordered by ``Claim/normalized``. Claims that are made or released during the call may be missing or included.

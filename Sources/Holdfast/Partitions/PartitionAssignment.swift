@@ -8,6 +8,9 @@ public struct PartitionAssignment: Hashable, Sendable {
     public var nextOwner: String?
     /// Whether the owner has been asked to release the partition. If it has not, a planned move waits for others, or the group is paused.
     public var isBeingRevoked: Bool
+    /// Whether it is split, or merged with a neighbour, when the owner has released it.
+    public var isBeingSplit = false
+    public var isBeingMerged = false
 
     public init(owner: String?, epoch: Int64 = 0, nextOwner: String? = nil, isBeingRevoked: Bool = false) {
         self.owner = owner

@@ -38,7 +38,7 @@ public struct PartitionPlan: Hashable, Sendable {
         /// The name of the current owner; nil if there is none.
         public var from: String?
         public var to: String
-        /// Why the partition should move: `unowned`, `draining`, `pin` or `balance`.
+        /// Why the partition should move: `unowned`, `draining`, `pin`, `balance`, `load`, `split` (a move for each part) or `merge`.
         public var reason: String
     }
 

@@ -14,6 +14,14 @@ public struct PartitionSettings: Hashable, Sendable {
         case manual = 3
     }
 
+    /// What is divided evenly among the members.
+    public enum Balance: CaseIterable, Sendable {
+        /// The number of partitions, as ``assignor`` does it.
+        case count
+        /// The load that members report with ``Partition/report(load:keys:)``. ``assignor`` has no effect then.
+        case load
+    }
+
     /// Which moves need approval.
     public enum Approval: Int32, CaseIterable, Sendable {
         case none = 0
@@ -33,7 +41,7 @@ public struct PartitionSettings: Hashable, Sendable {
         }
     }
 
-    /// The number of partitions. It cannot be changed later, and neither can the boundaries.
+    /// The number of partitions before any split. It cannot be changed later, and neither can the boundaries.
     public var partitions: Int
     /// The first key of the second partition, the third and so on, if partitions are key ranges. If empty, a hash of the key selects the partition.
     public var boundaries: [Key] = []
@@ -52,11 +60,19 @@ public struct PartitionSettings: Hashable, Sendable {
     public var standbys = 0
     /// The reason for the settings.
     public var note = ""
+    public var balance = Balance.count
+    /// With ``Balance/load``: whether hot partitions are split, and cold neighbours merged. The work must then use ``Partition/contains(_:)``.
+    public var splits = false
+    /// With ``Balance/load``: the time between two plans, in whole seconds up to an hour; nil for 30 seconds.
+    public var round: Duration?
+
+    static let defaultRound = Duration.seconds(30)
 
     public init(partitions: Int) { self.partitions = partitions }
 
     init(_ message: PartitionSettingsMessage) throws(HoldfastError) {
-        guard let assignor = Assignor(rawValue: message.assignor.rawValue),
+        balance = message.assignor == .load ? .load : .count
+        guard let assignor = balance == .load ? .sticky : Assignor(rawValue: message.assignor.rawValue),
             let approval = Approval(rawValue: message.approval.rawValue)
         else {
             throw HoldfastError(
@@ -72,13 +88,15 @@ public struct PartitionSettings: Hashable, Sendable {
         pins = message.pins.map { Pin(Int($0.first)...Int(max($0.first, $0.last)), to: $0.member) }
         standbys = Int(message.standbys)
         note = message.note
+        splits = message.splits
+        round = message.roundSeconds == 0 ? nil : .seconds(message.roundSeconds)
     }
 
     var message: PartitionSettingsMessage {
         var message = PartitionSettingsMessage()
         message.partitions = UInt32(clamping: partitions)
         message.boundaries = boundaries.map(\.bytes)
-        message.assignor = .init(rawValue: assignor.rawValue)
+        message.assignor = balance == .load ? .load : .init(rawValue: assignor.rawValue)
         message.approval = .init(rawValue: approval.rawValue)
         message.movesMax = UInt32(clamping: movesMax ?? 0)
         message.isPaused = isPaused
@@ -93,6 +111,8 @@ public struct PartitionSettings: Hashable, Sendable {
         }
         message.standbys = UInt32(clamping: standbys)
         message.note = note
+        message.splits = splits
+        message.roundSeconds = round.map { UInt32(clamping: max($0.components.seconds, 1)) } ?? 0
         return message
     }
 }

@@ -1,14 +1,23 @@
 internal import ClientCore
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 
 /// The owners of all partitions of a group, at one revision.
 public struct PartitionTable: Sendable {
     let routes: PartitionRoutes
     public let revision: Revision
 
-    /// The number of partitions.
+    /// The number of partitions. In a group that splits them it includes numbers that merges have left unused: see ``numbers``.
     public var count: Int { routes.count }
+
+    /// The numbers of the partitions that have keys.
+    public var numbers: [Int] { (0..<count).filter { routes.shape(of: $0)?.isUnused != true } }
+
+    /// The keys of a partition; nil if it has none.
+    public func range(of partition: Int) -> PartitionRange? {
+        let shape = routes.shape(of: partition)
+        return (0..<count).contains(partition) && shape?.isUnused != true ? PartitionRange(of: partition, shape) : nil
+    }
 
     /// The settings of the group. Throws ``HoldfastError/Code/unsupported`` if this client is too old for them.
     public var settings: PartitionSettings {
@@ -21,11 +30,13 @@ public struct PartitionTable: Sendable {
     /// The last decision of an operator about moves.
     public var decision: PartitionDecision? { routes.decision.flatMap(PartitionDecision.init) }
 
-    /// The partition to which a key belongs. It never changes.
+    /// The partition to which a key belongs. It changes only in a group that splits partitions.
     public func partition(of key: Key) -> Int { routes.partition(of: key.bytes) }
 
     /// The number by which requests name the owner of a partition; 0 if it has none.
     package func memberNumber(owning partition: Int) -> Int64 { routes[partition].owner }
+
+    package func shape(of partition: Int) -> PartitionShapeMessage? { routes.shape(of: partition) }
 
     /// The owner of a partition; nil if there is none.
     public func owner(of partition: Int) -> PartitionMember? { owner(routes[partition].owner) }
@@ -35,10 +46,14 @@ public struct PartitionTable: Sendable {
 
     /// The owner of a partition, and the member to which it moves.
     public subscript(partition: Int) -> PartitionAssignment {
-        let place = routes[partition]
-        return PartitionAssignment(
+        let (place, shape) = (routes[partition], routes.shape(of: partition))
+        var assignment = PartitionAssignment(
             owner: routes.member(place.owner)?.memberName, epoch: place.epoch,
-            nextOwner: routes.member(place.next)?.memberName, isBeingRevoked: place.isRecalled)
+            nextOwner: place.next == place.owner ? nil : routes.member(place.next)?.memberName,
+            isBeingRevoked: place.isRecalled)
+        assignment.isBeingSplit = shape?.splitAt.isEmpty == false
+        assignment.isBeingMerged = shape?.isMerging == true
+        return assignment
     }
 
     private func owner(_ number: Int64) -> PartitionMember? {

@@ -5,6 +5,7 @@
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Protobuf
 
 /// Runs the work of one member of a group. It starts the work on each partition that the member gets, cancels it when the partition is revoked,
 /// and then releases the partition.
@@ -13,6 +14,7 @@ struct PartitionWorker {
         case table(PartitionTable)
         case ended(Int)
         case failed(any Error)
+        case firstReport
     }
 
     private struct Task {
@@ -33,13 +35,17 @@ struct PartitionWorker {
     /// The epoch in which each partition was last released. The table shows that later.
     private var released: [Int: Int64] = [:]
     private var table: PartitionTable?
+    private var reports = LoadReports {}
+    private var hasDeclaredRanges = false
+    private let joining: JoinPartitionsRequest
 
     init(
-        group: PartitionGroup, member: Int64, client: HoldfastClient,
+        group: PartitionGroup, member: Int64, joining: JoinPartitionsRequest, client: HoldfastClient,
         work: @escaping @Sendable (Partition) async throws -> Void
     ) {
         self.group = group
         self.member = member
+        self.joining = joining
         self.client = client
         self.work = work
     }
@@ -47,6 +53,7 @@ struct PartitionWorker {
     /// Runs until the task is cancelled or something fails.
     mutating func run() async throws {
         let (events, reported) = AsyncStream.makeStream(of: Event.self)
+        reports = LoadReports { reported.yield(.firstReport) }
         try await withThrowingTaskGroup(of: Void.self) { children in
             let group = group
             children.addTask {
@@ -63,10 +70,14 @@ struct PartitionWorker {
                 switch event {
                 case .table(let table):
                     self.table = table
+                    reports.follow(table.routes.settings)
+                    declareRanges(table, &children, reported)
                     for partition in 0..<table.count { settle(partition, &children, reported) }
                 case .ended(let partition):
                     tasks[partition]?.hasEnded = true
                     settle(partition, &children, reported)
+                case .firstReport:
+                    children.addTask { [reports, member] in try? await reports.send(to: group, as: member) }
                 case .failed(let error): throw error
                 }
             }
@@ -74,11 +85,37 @@ struct PartitionWorker {
         }
     }
 
+    /// Tells a group that splits partitions that this member supports that. Other groups are not told, because an older cluster rejects it.
+    private mutating func declareRanges(
+        _ table: PartitionTable, _ children: inout ThrowingTaskGroup<Void, any Error>,
+        _ reported: AsyncStream<Event>.Continuation
+    ) {
+        guard table.routes.settings.splits, !hasDeclaredRanges, table.routes.member(member)?.knowsRanges == false
+        else { return }
+        hasDeclaredRanges = true
+        var (request, condition) = (joining, Transaction())
+        request.member?.knowsRanges = true
+        // A request that is delayed must not bring back a member that has left.
+        let key = table.routes.prefix + Array("member/".utf8) + withUnsafeBytes(of: member.bigEndian, Array.init)
+        condition.when(.exists(Key(key)))
+        request.transaction = condition.request.encoded()
+        children.addTask { [client, request] in
+            do {
+                try await Self.send(.partitionsJoin, request, by: client)
+            } catch let error as HoldfastError where error.code == .expired {
+                // The session has ended, which ends the work too.
+            } catch {
+                reported.yield(.failed(error))
+            }
+        }
+    }
+
     /// Starts or cancels the work on a partition, or releases the partition, as the table requires.
     private mutating func settle(
         _ number: Int, _ children: inout ThrowingTaskGroup<Void, any Error>, _ reported: AsyncStream<Event>.Continuation
     ) {
-        guard let place = table?.routes[number] else { return }
+        guard let routes = table?.routes else { return }
+        let place = routes[number]
         let isMine = place.owner == member
         if let task = tasks[number] {
             let isSame = isMine && place.epoch == task.partition.token.number
@@ -93,11 +130,15 @@ struct PartitionWorker {
             tasks[number]?.wasRecalled = true
             guard task.hasEnded else { return task.recall.finish() }
             tasks[number] = nil
+            reports.own(number, epoch: nil)
             if isSame { return release(task.partition, &children, reported) }
         }
         guard isMine, released[number] != place.epoch else { return }
         let token = FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
-        let partition = Partition(group: group.name, number: number, token: token)
+        let partition = Partition(
+            group: group.name, number: number, token: token,
+            range: PartitionRange(of: number, routes.shape(of: number)),
+            settings: routes.settings, reports: reports)
         guard !place.isRecalled else { return release(partition, &children, reported) }
         begin(partition, &children, reported)
     }
@@ -109,6 +150,7 @@ struct PartitionWorker {
         let (recalled, recall) = AsyncStream.makeStream(of: Never.self)
         let task = Task(partition: partition, recall: recall)
         tasks[partition.number] = task
+        reports.own(partition.number, epoch: partition.token.number)
         let (work, holding) = (work, task.holding)
         children.addTask {
             do {
@@ -157,19 +199,21 @@ struct PartitionWorker {
         let (client, sent) = (client, request)
         children.addTask {
             do {
-                try await Self.send(sent, by: client)
+                try await Self.send(.partitionsRelease, sent, by: client)
             } catch {
                 reported.yield(.failed(error))
             }
         }
     }
 
-    /// Repeats the release until the session ends. It names its epoch, so a second execution changes nothing.
-    private static func send(_ release: ReleasePartitionsRequest, by client: HoldfastClient) async throws {
+    /// Repeats a request until the session ends. A release names its epoch, so a second execution changes nothing.
+    private static func send(_ method: EtcdMethod, _ request: some ProtobufMessage, by client: HoldfastClient)
+        async throws
+    {
         var mayBeApplied = false
         while true {
             do throws(HoldfastError) {
-                let _: PartitionsResponse = try await client.write(.partitionsRelease, release)
+                let _: PartitionsResponse = try await client.write(method, request)
                 return
             } catch {
                 if mayBeApplied, error.code == .notOwner { return }

@@ -18,7 +18,7 @@ extension Session {
         of group: PartitionGroup, as owner: PartitionMember,
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
-        try await self.work(in: group, as: try await join(joining(group, owner), group), work)
+        try await self.work(in: group, as: owner, number: try await join(joining(group, owner), group), work)
     }
 
     /// After a crash the old session can last longer than its TTL, because a new leader extends leases.
@@ -33,10 +33,12 @@ extension Session {
     }
 
     fileprivate func work(
-        in group: PartitionGroup, as member: Int64, _ work: @escaping @Sendable (Partition) async throws -> Void
+        in group: PartitionGroup, as owner: PartitionMember, number member: Int64,
+        _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
         do {
-            var shift = PartitionWorker(group: group, member: member, client: client, work: work)
+            var shift = PartitionWorker(
+                group: group, member: member, joining: joining(group, owner), client: client, work: work)
             try await shift.run()
         } catch {
             await leave(group, member)
@@ -60,6 +62,7 @@ extension Session {
 
     private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup) async throws -> Int64 {
         let timeLimit = HoldfastClock().now + timeToLive
+        var request = request
         while true {
             do throws(HoldfastError) {
                 return try await ask(request, FencingContext.current, isFinal: false)
@@ -70,6 +73,10 @@ extension Session {
                     let joined = try? await ask(request, FencingContext(), isFinal: true)
                 {
                     await leave(group, joined)
+                }
+                if error.code == .policyRejected, request.member?.knowsRanges == false {
+                    request.member?.knowsRanges = true
+                    continue
                 }
                 // A member that lost its session and joins again may still be in the group until the old session has ended.
                 guard error.code == .taken, HoldfastClock().now < timeLimit else { throw error }
@@ -115,7 +122,9 @@ extension PartitionGroup {
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             var number: Int64?
             while number == nil { number = try await session.joinUnlessTaken(self, as: member) }
-            if let number { try await session.work(in: self, as: number) { try await work($0, session) } }
+            if let number {
+                try await session.work(in: self, as: member, number: number) { try await work($0, session) }
+            }
         }
     }
 }

@@ -11,7 +11,8 @@ public struct PartitionSettingsMessage: DescribedMessage {
         public init(rawValue: Int32) { self.rawValue = rawValue }
 
         public static let sticky = Self(rawValue: 0)
-        public static let definedNumbers: ClosedRange<Int32> = 0...3
+        public static let load = Self(rawValue: 4)
+        public static let definedNumbers: ClosedRange<Int32> = 0...4
     }
 
     public struct Approval: ProtobufEnum {
@@ -34,6 +35,8 @@ public struct PartitionSettingsMessage: DescribedMessage {
     public var pins: [PartitionPinMessage] = []
     public var standbys: UInt32 = 0
     public var note = ""
+    public var splits = false
+    public var roundSeconds: UInt32 = 0
 
     public init() {}
 
@@ -44,7 +47,7 @@ public struct PartitionSettingsMessage: DescribedMessage {
         .enumeration(4, "approval", "holdfast.v1.PartitionSettings.Approval", \.approval),
         .uint32(5, "moves_max", \.movesMax), .bool(6, "paused", \.isPaused), .strings(7, "cordoned", \.cordoned),
         .strings(8, "draining", \.draining), .messages(9, "pins", \.pins), .uint32(10, "standbys", \.standbys),
-        .string(11, "note", \.note),
+        .string(11, "note", \.note), .bool(12, "split", \.splits), .uint32(13, "round_seconds", \.roundSeconds),
     ]
 }
 
@@ -68,13 +71,14 @@ public struct PartitionMemberMessage: DescribedMessage {
     public var weight: UInt32 = 0
     public var zone = ""
     public var metadata: [UInt8] = []
+    public var knowsRanges = false
 
     public init() {}
 
     public static let name = "holdfast.v1.PartitionMember"
     public static let fields: MessageFields<Self> = [
         .string(1, "name", \.memberName), .uint32(2, "weight", \.weight), .string(3, "zone", \.zone),
-        .bytes(4, "metadata", \.metadata),
+        .bytes(4, "metadata", \.metadata), .bool(5, "knows_ranges", \.knowsRanges),
     ]
 }
 
@@ -87,6 +91,8 @@ public struct PartitionBlockMessage: DescribedMessage {
     public var next: [Int64] = []
     public var recalled: [Int64] = []
     public var standbys: [Int64] = []
+    public var shapes: [PartitionShapeMessage] = []
+    public var causes: [Int64] = []
 
     public init() {}
 
@@ -94,7 +100,30 @@ public struct PartitionBlockMessage: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .uint32(1, "first", \.first), .uint32(2, "count", \.count), .int64s(3, "owners", \.owners),
         .int64s(4, "epochs", \.epochs), .int64s(5, "next", \.next), .int64s(6, "recalled", \.recalled),
-        .int64s(7, "standbys", \.standbys),
+        .int64s(7, "standbys", \.standbys), .messages(8, "shapes", \.shapes), .int64s(9, "causes", \.causes),
+    ]
+}
+
+/// What splits and merges have made of a partition, or are about to.
+public struct PartitionShapeMessage: DescribedMessage {
+    public var partition: UInt32 = 0
+    public var base: UInt32 = 0
+    public var start: [UInt8] = []
+    public var end: [UInt8] = []
+    public var isUnused = false
+    public var splitAt: [[UInt8]] = []
+    public var splitNext: [Int64] = []
+    public var isMerging = false
+    public var mergesWith: UInt32 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionShape"
+    public static let fields: MessageFields<Self> = [
+        .uint32(1, "partition", \.partition), .uint32(2, "base", \.base), .bytes(3, "start", \.start),
+        .bytes(4, "end", \.end), .bool(5, "unused", \.isUnused), .byteStrings(6, "split_at", \.splitAt),
+        .int64s(7, "split_next", \.splitNext), .bool(8, "merging", \.isMerging),
+        .uint32(9, "merges_with", \.mergesWith),
     ]
 }
 

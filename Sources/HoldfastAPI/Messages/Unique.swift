@@ -98,6 +98,8 @@ public struct ClaimMessage: DescribedMessage {
     public var metadata: [UInt8] = []
     /// Why the value is invalid.
     public var reason = ""
+    /// In the response of Find: the normalized form of the requested value, followed by its look-alike forms.
+    public var compared: [String] = []
 
     public init() {}
 
@@ -106,7 +108,7 @@ public struct ClaimMessage: DescribedMessage {
         .enumeration(1, "state", "holdfast.v1.Claim.State", \.state), .string(2, "namespace", \.namespace),
         .string(3, "value", \.value), .string(4, "original", \.original), .string(5, "owner", \.owner),
         .int64(6, "token", \.token), .int64(7, "lease", \.lease), .uint64(8, "ends_milliseconds", \.endsMilliseconds),
-        .bytes(9, "metadata", \.metadata), .string(10, "reason", \.reason),
+        .bytes(9, "metadata", \.metadata), .string(10, "reason", \.reason), .strings(11, "compared", \.compared),
     ]
 }
 

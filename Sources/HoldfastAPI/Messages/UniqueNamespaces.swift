@@ -24,6 +24,8 @@ public struct NamespaceMessage: DescribedMessage {
     public var indexesOwners = false
     /// The number of claims. Only in responses.
     public var claims: UInt64 = 0
+    /// With the step `unicode`: the version of its tables. Only in responses.
+    public var unicodeVersion = ""
 
     public init() {}
 
@@ -35,7 +37,7 @@ public struct NamespaceMessage: DescribedMessage {
         .uint64(9, "claims_per_owner_max", \.claimsPerOwnerMax),
         .uint64(10, "quarantine_milliseconds", \.quarantineMilliseconds), .bool(11, "hides_owners", \.hidesOwners),
         .bool(12, "owners_are_users", \.ownersAreUsers), .bool(13, "indexes_owners", \.indexesOwners),
-        .uint64(14, "claims", \.claims),
+        .uint64(14, "claims", \.claims), .string(15, "unicode_version", \.unicodeVersion),
     ]
 }
 
@@ -60,13 +62,15 @@ public struct DefineNamespaceResponse: DescribedMessage {
     public var moved: UInt64 = 0
     /// Claims that conflict under the new policy. Only for a dry run, because otherwise a conflict is an error and nothing changes.
     public var collisions: [ClaimMessage] = []
+    /// The number of further conflicts, which are not listed.
+    public var moreCollisions: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.DefineNamespaceResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "version", \.version), .uint64(3, "moved", \.moved),
-        .messages(4, "collisions", \.collisions),
+        .messages(4, "collisions", \.collisions), .uint64(5, "more_collisions", \.moreCollisions),
     ]
 }
 

@@ -20,7 +20,8 @@ extension APISchema {
                 "holdfast.v1.ClaimChange.Action",
                 ["CLAIM", "CONFIRM", "RELEASE", "TRANSFER", "RENAME", "BLOCK", "UNBLOCK"]),
             EnumDescriptor("holdfast.v1.Claim.State", ["FREE", "TAKEN", "BLOCKED", "UNFIT"]),
-            EnumDescriptor("holdfast.v1.PartitionSettings.Assignor", ["STICKY", "RANGE", "RENDEZVOUS", "MANUAL"]),
+            EnumDescriptor(
+                "holdfast.v1.PartitionSettings.Assignor", ["STICKY", "RANGE", "RENDEZVOUS", "MANUAL", "LOAD"]),
             EnumDescriptor("holdfast.v1.PartitionSettings.Approval", ["NONE", "REBALANCING", "EVERYTHING"]),
             EnumDescriptor("holdfast.v1.PartitionDecision.Verdict", ["APPROVE", "REJECT", "ROLL_BACK"]),
             EnumDescriptor("holdfast.v1.MigrationResponse.State", ["NONE", "COPYING", "FINISHED"]),
@@ -90,6 +91,7 @@ extension APISchema {
         PartitionsRequest.descriptor, PartitionTableResponse.descriptor, PartitionPlanResponse.descriptor,
         PartitionMoveMessage.descriptor, FindPartitionsResponse.descriptor, PartitionPlaceMessage.descriptor,
         PartitionSettingsMessage.descriptor, PartitionPinMessage.descriptor, PartitionMemberMessage.descriptor,
-        PartitionBlockMessage.descriptor, PartitionDecisionMessage.descriptor,
+        PartitionBlockMessage.descriptor, PartitionDecisionMessage.descriptor, PartitionShapeMessage.descriptor,
+        ReportLoadsRequest.descriptor, PartitionLoadMessage.descriptor, PartitionLoadsResponse.descriptor,
     ]
 }

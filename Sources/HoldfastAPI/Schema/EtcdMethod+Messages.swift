@@ -114,6 +114,8 @@ extension EtcdMethod {
         case .partitionsTable: Messages(PartitionsRequest.name, PartitionTableResponse.name)
         case .partitionsPlan: Messages(PartitionsRequest.name, PartitionPlanResponse.name)
         case .partitionsFind: Messages(PartitionsRequest.name, FindPartitionsResponse.name)
+        case .partitionsReport: Messages(ReportLoadsRequest.name, PartitionsResponse.name)
+        case .partitionsLoads: Messages(PartitionsRequest.name, PartitionLoadsResponse.name)
         case .healthCheck, .healthWatch:
             Messages(
                 "grpc.health.v1.HealthCheckRequest", "grpc.health.v1.HealthCheckResponse")

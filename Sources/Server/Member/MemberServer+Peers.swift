@@ -13,6 +13,8 @@ internal import Transport
 extension MemberServer {
     /// The only kind of frame that replicas exchange. The first byte of its content identifies the message.
     static let replicaFrame = FrameKind(rawValue: 16)
+    /// A report of the load of partitions.
+    private static let loadFrame = FrameKind(rawValue: 20)
     /// The ID of the Raft group. This release runs only one.
     static let group: UInt32 = 0
     private static let restoreAdvice =
@@ -123,6 +125,15 @@ extension MemberServer {
         }
     }
 
+    func sendToPeers(loadReport: UnsafeRawBufferPointer) {
+        guard let links else { return }
+        for peer in links.peers {
+            links.send(kind: Self.loadFrame, group: Self.group, to: peer, .inOrder(bytes: loadReport.count)) {
+                $0 += loadReport
+            }
+        }
+    }
+
     /// The endpoints at which a member can be dialed. Host names are resolved when it is dialed.
     func places(of address: Configuration.Address) -> [PeerEndpoint] { address.peerURLs.compactMap(certificates.place) }
 }
@@ -149,6 +160,7 @@ extension MemberServer: PeerLinksHandler {
 
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
         if takeProbe(bytes, kind, from: sender.member) || takeReport(bytes, kind, from: sender.member) { return }
+        if kind == Self.loadFrame { return host.take(loadReport: bytes) }
         guard kind == Self.replicaFrame, group == Self.group, let message = PeerMessage(decoding: bytes) else {
             log.warn(
                 "ignored a message from a peer that this release cannot read",

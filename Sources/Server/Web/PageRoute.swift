@@ -17,7 +17,8 @@ enum PageRoute: Equatable {
     /// The methods that a page may subscribe to. None of them writes.
     static let reads: Set<EtcdMethod> = [
         .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups,
-        .topicsDescribe, .uniqueNamespaces, .uniqueList, .partitionsTable, .partitionsPlan, .auditRead, .quotasList,
+        .topicsDescribe, .uniqueNamespaces, .uniqueList, .partitionsTable, .partitionsPlan, .partitionsLoads,
+        .auditRead, .quotasList,
     ]
 
     /// Nil for a path that does not belong to the page.

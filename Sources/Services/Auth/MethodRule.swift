@@ -42,7 +42,7 @@ extension EtcdMethod {
         case .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueNamespaces, .uniqueAllocate:
             .byContents
         case .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
-            .partitionsTable, .partitionsPlan, .partitionsFind:
+            .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads:
             .byContents
         case .operationsOpen, .operationsClose, .operationsOutcome, .operationsTime: .anyUser
         // A finished migration has replaced the users, and `holdfast migrate` must still be able to learn that.

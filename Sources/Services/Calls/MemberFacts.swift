@@ -12,4 +12,7 @@ public protocol MemberFacts: AnyObject {
 
     /// The cluster as this member sees it, from the reports of its peers.
     func overview() -> ClusterOverview
+
+    /// Passes a client's report on to the ``ServiceHost/take(loadReport:)`` of each peer that is connected.
+    func sendToPeers(loadReport: UnsafeRawBufferPointer)
 }

@@ -96,7 +96,10 @@ public final class ServiceHost {
     }
 
     /// Ends the threads of the services.
-    public func stop() { services.auth.passwordThread?.stop() }
+    public func stop() {
+        services.auth.passwordThread?.stop()
+        services.partitions.loads.stop()
+    }
 
     /// Call this in each turn, after everything that the turn has applied.
     public func endTurn() {

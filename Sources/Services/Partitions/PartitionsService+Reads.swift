@@ -12,6 +12,7 @@ struct PartitionRead {
     enum Subject {
         case table
         case plan
+        case loads
         case partitions([UInt64])
         /// The partition to which a key belongs.
         case key([UInt8])
@@ -30,9 +31,10 @@ extension PartitionsService {
         switch read.subject {
         case .table: call.respond(try table(read.group, group).encoded())
         case .plan: call.respond(plan(group).encoded())
-        case .key(let key): call.respond(try places([group.settings.partition(of: key)], group).encoded())
+        case .loads: call.respond(response(loads.summary(of: read.group, group)).encoded())
+        case .key(let key): call.respond(try places([group.partition(of: key)], read.group, group).encoded())
         case .partitions(let numbers):
-            call.respond(try places(numbers.map { Int(clamping: $0) }, group).encoded())
+            call.respond(try places(numbers.map { Int(clamping: $0) }, read.group, group).encoded())
         }
     }
 
@@ -56,6 +58,20 @@ extension PartitionsService {
         return response
     }
 
+    private func response(_ summary: LoadSummary) -> PartitionLoadsResponse {
+        var response = PartitionLoadsResponse()
+        response.header = member.header()
+        response.partitions = summary.loads.map { UInt64($0.partition) }
+        response.loadsMilli = summary.loads.map { PartitionLoadMessage.milli($0.load) }
+        response.hot = summary.hotKeys.map { hot in
+            var message = PartitionLoadMessage()
+            (message.partition, message.loadMilli) = (UInt32(hot.partition), PartitionLoadMessage.milli(hot.load))
+            (message.keys, message.keyLoadsMilli) = ([hot.key], [message.loadMilli])
+            return message
+        }
+        return response
+    }
+
     private func plan(_ group: PartitionGroup) -> PartitionPlanResponse {
         let plan = group.plan
         var response = PartitionPlanResponse()
@@ -70,7 +86,9 @@ extension PartitionsService {
         return response
     }
 
-    private func places(_ partitions: [Int], _ group: PartitionGroup) throws(RequestError) -> FindPartitionsResponse {
+    private func places(_ partitions: [Int], _ name: [UInt8], _ group: PartitionGroup) throws(RequestError)
+        -> FindPartitionsResponse
+    {
         guard partitions.count <= PartitionRead.partitionsMax,
             partitions.allSatisfy(group.partitions.indices.contains)
         else {
@@ -81,14 +99,14 @@ extension PartitionsService {
         }
         var response = FindPartitionsResponse()
         response.header = member.header()
-        let plan = group.plan
+        let (plan, summary) = (group.plan, loads.summary(of: name, group))
         for partition in partitions {
             let place = group.partitions[partition]
             var message = PartitionPlaceMessage()
             (message.partition, message.epoch) = (UInt32(partition), place.epoch.number)
             message.owner = partitionMember(place.owner, of: group)
             message.standbys = place.standbys.compactMap { partitionMember($0, of: group) }
-            message.explanation = group.explanation(of: partition, by: plan)
+            message.explanation = group.explanation(of: partition, by: plan) + summary.explanation(of: partition)
             response.places.append(message)
         }
         return response

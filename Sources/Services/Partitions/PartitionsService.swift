@@ -9,12 +9,15 @@ internal import Protobuf
 final class PartitionsService: Service {
     static let methods: [EtcdMethod] = [
         .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
-        .partitionsTable, .partitionsPlan, .partitionsFind,
+        .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads,
     ]
 
     unowned let member: ServiceHost
+    let loads: LoadTracker
 
-    init(_ member: ServiceHost) { self.member = member }
+    init(_ member: ServiceHost) { (self.member, loads) = (member, LoadTracker(member)) }
+
+    func everySecond() { loads.everySecond() }
 
     func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         switch method {
@@ -23,7 +26,7 @@ final class PartitionsService: Service {
             guard let settings = PartitionSettings((request.settings ?? PartitionSettingsMessage()).encoded()) else {
                 throw RequestError(
                     .invalidArgument,
-                    "holdfast: a group must have 1 to \(PartitionLimits.partitionsMax) partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most \(PartitionLimits.pinnedMax) in total"
+                    "holdfast: a group must have 1 to \(PartitionLimits.partitionsMax) partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most \(PartitionLimits.pinnedMax) in total; split and round_seconds, up to \(PartitionLimits.roundSeconds.upperBound), require the assignor LOAD"
                 )
             }
             try change(request.group, .configure(settings), with: request.transaction, call)
@@ -50,6 +53,8 @@ final class PartitionsService: Service {
         case .partitionsRemove:
             let request: RemovePartitionsRequest = try member.decode(message)
             try change(request.group, .remove, with: request.transaction, call)
+        case .partitionsReport: try report(message, call)
+        case .partitionsLoads: try read(message, call) { _ in .loads }
         case .partitionsTable: try read(message, call) { _ in .table }
         case .partitionsPlan: try read(message, call) { _ in .plan }
         default:
@@ -64,6 +69,20 @@ final class PartitionsService: Service {
     ) throws(RequestError) {
         guard let command = PartitionCommand(Array(group.utf8), action) else { throw .partitionGroup }
         try member.write(.registry(.partitions(command), try member.attachedTransaction(transaction)), call)
+    }
+
+    private func report(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        let request: ReportLoadsRequest = try member.decode(message)
+        let group = Array(request.group.utf8)
+        guard PartitionLimits.isGroup(group) else { throw .partitionGroup }
+        try member.rejectConditions(of: call)
+        try member.checkReliable()
+        try member.requireWritable([PartitionGroup.range(of: group).key], call)
+        try loads.admit(request, bytes: message.count)
+        call.memberFacts.sendToPeers(loadReport: message)
+        var response = PartitionsResponse()
+        response.header = member.header()
+        call.respond(response.encoded())
     }
 
     private func release(_ request: ReleasePartitionsRequest) throws(RequestError) -> PartitionCommand.Action {

@@ -50,11 +50,11 @@ extension UniqueNamespace {
     }
 
     /// The value as the policy compares it. With `admitted`, a value that the policy lets no client claim is rejected.
-    func name(_ value: String, in namespace: String, admitted: Bool) throws(RegistryError) -> ClaimName {
+    func forms(of value: String, in namespace: String, admitted: Bool) throws(RegistryError) -> NameForms {
         do throws(NamingPolicy.Failure) {
-            let bytes = Array(value.utf8)
-            let normalised = try policy.normalised(bytes)
-            return ClaimName(Array(namespace.utf8), admitted ? try policy.admitted(bytes) : normalised)
+            let forms = try policy.forms(of: Array(value.utf8))
+            if admitted { try policy.admit(forms) }
+            return forms
         } catch {
             throw RegistryError(.policyRejected, "\(namespace)/\(value) \(error.reason)")
         }
@@ -101,41 +101,51 @@ extension ClaimChange {
 
     /// Several random codes that the policy allows. When the entry is applied, the first free one is claimed.
     private func drawnStep(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
-        var names: [ClaimName] = []
+        var names: [NameForms] = []
         var rejection = RegistryError(.policyRejected, "the policy of \(namespace) allows no random code")
         for _ in 0..<UniqueLimits.drawsMax {
             do throws(RegistryError) {
                 let code = value + RandomCode.draw(Int(drawnCharacters))
-                names.append(try policy.name(code, in: namespace, admitted: true))
+                names.append(try policy.forms(of: code, in: namespace, admitted: true))
             } catch {
                 rejection = error
             }
         }
-        guard let first = names.first else { throw rejection }
+        // Only the first code of a step can have look-alike forms.
+        let plain = names.filter(\.lookalikes.isEmpty)
+        guard let first = plain.first ?? names.first else { throw rejection }
         let terms = ClaimStep.Terms(lease: LeaseID(lease), milliseconds: milliseconds)
-        return ClaimStep(
-            first, policy: policy.version, owner: Array(owner.utf8), token: token,
-            .claimFree(others: names.dropFirst().map(\.value), terms, metadata: metadata))
+        return step(first, in: policy, .claimFree(others: plain.dropFirst().map(\.value), terms, metadata: metadata))
     }
 
     fileprivate func step(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
         guard drawnCharacters == 0 else { return try drawnStep(in: policy) }
-        let name = try policy.name(value, in: namespace, admitted: action == .claim)
+        var name = try policy.forms(of: value, in: namespace, admitted: action == .claim)
         let terms = ClaimStep.Terms(lease: LeaseID(lease), milliseconds: milliseconds)
-        let done: ClaimStep.Action =
-            switch action {
-            case .claim: .claim(original: Array(value.utf8), terms, metadata: metadata)
-            case .confirm: .confirm(terms)
-            case .release: .release
-            case .transfer: .transfer(to: Array(newOwner.utf8))
-            case .rename:
-                .rename(
-                    to: try policy.name(newValue, in: namespace, admitted: true).value, original: Array(newValue.utf8),
-                    terms, metadata: metadata)
-            case .block: .block(milliseconds: milliseconds)
-            default: .unblock
-            }
-        return ClaimStep(name, policy: policy.version, owner: Array(owner.utf8), token: token, done)
+        switch action {
+        case .claim: return step(name, in: policy, .claim(original: Array(value.utf8), terms, metadata: metadata))
+        case .block: return step(name, in: policy, .block(milliseconds: milliseconds))
+        case .unblock: return step(name, in: policy, .unblock)
+        case .rename:
+            let new = try policy.forms(of: newValue, in: namespace, admitted: true)
+            name.lookalikes = new.lookalikes
+            return step(
+                name, in: policy, .rename(to: new.value, original: Array(newValue.utf8), terms, metadata: metadata))
+        default:
+            name.lookalikes = []
+            let receiver = Array(newOwner.utf8)
+            return step(
+                name, in: policy,
+                action == .confirm ? .confirm(terms) : action == .release ? .release : .transfer(to: receiver))
+        }
+    }
+
+    private func step(_ name: NameForms, in policy: UniqueNamespace, _ action: ClaimStep.Action) -> ClaimStep {
+        var step = ClaimStep(
+            ClaimName(Array(namespace.utf8), name.value), policy: policy.version, owner: Array(owner.utf8),
+            token: token, action)
+        step.lookalikes = name.lookalikes
+        return step
     }
 }
 

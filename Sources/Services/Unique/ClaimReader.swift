@@ -46,28 +46,41 @@ struct ClaimReader {
     ) throws(RequestError) -> ClaimMessage {
         var state = ClaimMessage()
         state.namespace = name
-        let claim: ClaimName
         do throws(RegistryError) {
-            claim = try namespace.name(value, in: name, admitted: false)
+            let forms = try namespace.forms(of: value, in: name, admitted: false)
+            state.compared = forms.all.map { String(decoding: $0, as: UTF8.self) }
+            state.value = state.compared[0]
         } catch {
-            state.state = .unfit
-            state.reason = error.reason
+            (state.state, state.reason) = (.unfit, error.reason)
             return state
         }
-        if let kept = try get(claim.claimKey, at: revision).flatMap(Claim.init), !kept.record.isOver(at: time) {
-            return ClaimMessage(kept)
+        let forms = state.compared.map { ClaimName(Array(name.utf8), Array($0.utf8)) }
+        func taken(_ claim: Claim) -> ClaimMessage {
+            var taken = ClaimMessage(claim)
+            taken.compared = state.compared
+            return taken
         }
-        state.value = String(decoding: claim.value, as: UTF8.self)
-        if let block = try get(claim.blockKey, at: revision).map({ ClaimBlock($0.value) }), !block.isOver(at: time) {
-            state.state = .blocked
-            state.endsMilliseconds = block.until / 1_000_000
-            return state
+        if let kept = try get(forms[0].claimKey, at: revision).flatMap(Claim.init), !kept.record.isOver(at: time) {
+            return taken(kept)
         }
+        var admitted: NameForms?
         do throws(RegistryError) {
-            _ = try namespace.name(value, in: name, admitted: true)
+            admitted = try namespace.forms(of: value, in: name, admitted: true)
         } catch {
-            state.state = .unfit
-            state.reason = error.reason
+            (state.state, state.reason) = (.unfit, error.reason)
+        }
+        if namespace.policy.steps.contains(.lookalike) {
+            let other = admitted?.lookalike(in: forms[0].namespace, at: time) { key in
+                (try? get(key, at: revision)).map { ($0.value, $0.lease) }
+            }
+            if let other { return taken(other) }
+        }
+        for form in forms {
+            guard let block = try get(form.blockKey, at: revision).map({ ClaimBlock($0.value) }),
+                !block.isOver(at: time)
+            else { continue }
+            (state.state, state.reason, state.endsMilliseconds) = (.blocked, "", block.until / 1_000_000)
+            break
         }
         return state
     }

@@ -20,6 +20,7 @@ extension NamespaceMessage {
         hidesOwners = namespace.hidesOwners
         ownersAreUsers = namespace.ownersAreUsers
         indexesOwners = namespace.indexesOwners
+        unicodeVersion = String(decoding: namespace.policy.unicodeVersion, as: UTF8.self)
     }
 
     /// The stored form of the namespace. Rejects invalid settings.
@@ -36,7 +37,7 @@ extension NamespaceMessage {
             "bytes_min and bytes_max must be at most \(UniqueLimits.valueBytesMax), and bytes_min not above bytes_max")
         try requirePermission(
             allowed.utf8.allSatisfy { (0x20...0x7E).contains($0) },
-            "allowed can list only printable ASCII characters")
+            "allowed can list only printable ASCII characters; with the step unicode also scripts, as in Latin,0-9")
         try requirePermission(
             allowed.utf8.count <= UniqueLimits.allowedBytesMax,
             "allowed can have \(UniqueLimits.allowedBytesMax) characters; use ranges such as a-z")
@@ -52,14 +53,14 @@ extension NamespaceMessage {
             words.utf8.count <= UniqueLimits.reservedBytesMax && !reserved.contains { $0.isEmpty || $0.contains("\n") },
             "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
         )
-        let steps = try Self.steps(self.steps)
+        let policy = NamingPolicy(
+            steps: try Self.steps(steps), allowed: Array(allowed.utf8), bytesMin: max(Int(bytesMin), 1), bytesMax: most,
+            reserved: Array(words.utf8))
+        if let problem = policy.problem { throw RequestError(.invalidArgument, "holdfast: \(problem)") }
         return UniqueNamespace(
             version: version, claimsMax: claimsMax, claimsPerOwnerMax: claimsPerOwnerMax,
             quarantineMilliseconds: quarantineMilliseconds, hidesOwners: hidesOwners, ownersAreUsers: ownersAreUsers,
-            indexesOwners: indexesOwners,
-            policy: NamingPolicy(
-                steps: steps, allowed: Array(allowed.utf8), bytesMin: max(Int(bytesMin), 1), bytesMax: most,
-                reserved: Array(words.utf8)))
+            indexesOwners: indexesOwners, policy: policy)
     }
 
     private static func steps(_ names: [String]) throws(RequestError) -> NamingPolicy.Steps {

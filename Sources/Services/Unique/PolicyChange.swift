@@ -9,7 +9,9 @@ internal import MVCC
 /// first to report conflicts early, and again when the namespace is locked, to find the new normalized value of each.
 struct PolicyChange {
     /// Maximum number of collisions in a response.
-    private static let collisionsMax = 100
+    private static let collisionsMax = 1_000
+    /// Maximum number of values whose look-alike forms one entry stores.
+    private static let indexedAtOnce = 500
 
     let name: [UInt8]
     let old: UniqueNamespace
@@ -25,7 +27,20 @@ struct PolicyChange {
     private(set) var blocks: [UniqueDefinition.Move] = []
     private var moveBytes = 0
     private(set) var collisions: [ClaimMessage] = []
+    /// The number of collisions, including those that are not listed.
+    private(set) var collisionCount = 0
+    /// Whether look-alike forms that are in use would change. They cannot, because the change may be abandoned halfway.
+    private(set) var replacesLookalikes = false
+    private var tables = Tables()
     private var scan: Scan?
+
+    /// A class, because these may have millions of elements, and a change is copied for each entry.
+    private final class Tables {
+        /// Claims and blocks that lack their look-alike forms, by their present values.
+        var unindexed: [NameForms] = []
+        /// For each form that is not the present value of its claim: that value.
+        var claimsByForm: [[UInt8]: [UInt8]] = [:]
+    }
 
     private struct Scan {
         var view: StoreView
@@ -48,6 +63,7 @@ struct PolicyChange {
     /// Starts a scan of the claims in `view`.
     mutating func begin(_ view: StoreView, at time: UInt64) {
         (claims, blocks, collisions, moveBytes) = ([], [], [], 0)
+        (tables, collisionCount, replacesLookalikes) = (Tables(), 0, false)
         scan = Scan(view: view, time: time, cursor: RangeCursor(reading: .prefix(ClaimName.claims(in: name)), on: view))
     }
 
@@ -58,7 +74,7 @@ struct PolicyChange {
 
     /// Scans more keys. Returns true once all have been scanned.
     mutating func advance(keysMax: Int) -> Bool {
-        guard var scan, !hasTooManyMoves else { return true }
+        guard var scan, isDryRun || !hasTooManyMoves else { return true }
         let last = scan.cursor.advance(keysMax: keysMax)
         for entry in last?.keyValues ?? scan.cursor.takeKeyValues() { look(at: entry, in: scan) }
         guard last != nil else {
@@ -71,30 +87,76 @@ struct PolicyChange {
             self.scan = scan
             return false
         }
-        findCollisions(in: scan)
+        tables.claimsByForm = [:]
         self.scan = nil
         return true
+    }
+
+    /// Removes and returns the forms for the next entry; empty if all are stored.
+    func takeUnindexed() -> [NameForms] {
+        var (names, bytes) = ([NameForms](), 0)
+        while names.count < Self.indexedAtOnce, let next = tables.unindexed.last {
+            bytes += next.all.reduce(1) { $0 + $1.count + 2 }
+            guard names.isEmpty || bytes <= moveBytesMax else { break }
+            names.append(tables.unindexed.removeLast())
+        }
+        return names
     }
 
     private mutating func look(at entry: MVCC.KeyValue, in scan: Scan) {
         if scan.isOfBlocks {
             // For blocks only the normalized value is stored.
             let value = Array(entry.key.dropFirst(ClaimName.blocks(in: name).count))
-            if let next = try? new.policy.normalised(value), next != value {
-                add(.init(from: value, to: next), to: \.blocks)
-            }
+            guard let next = try? new.policy.forms(of: value) else { return }
+            if next.value != value { add(.init(from: value, to: next.value), to: \.blocks) }
+            // The entry also sets the forms of a claim of this value, which include those of the block.
+            let claim = scan.view.get(ClaimName(name, value).claimKey).flatMap(Claim.init)
+            let lookalikes = (claim.flatMap { try? new.policy.forms(of: $0.record.original) } ?? next).lookalikes
+            if !lookalikes.isEmpty { tables.unindexed.append(NameForms(value: value, lookalikes: lookalikes)) }
             return
         }
         guard let claim = Claim(entry), !claim.record.isOver(at: scan.time) else { return }
         do throws(NamingPolicy.Failure) {
-            let next = try new.policy.normalised(claim.record.original)
-            if next != claim.name.value { add(.init(from: claim.name.value, to: next), to: \.claims) }
+            let (value, next) = (claim.name.value, try new.policy.forms(of: claim.record.original))
+            if next.value != value { add(.init(from: value, to: next.value), to: \.claims) }
+            if new.policy.steps.contains(.lookalike), !isIndexed(claim, as: next.lookalikes, in: scan) {
+                tables.unindexed.append(NameForms(value: value, lookalikes: next.lookalikes))
+                replacesLookalikes = old.policy.steps.contains(.lookalike)
+            }
+            guard let other = rival(of: claim, next, in: scan) else { return }
+            var collision = ClaimMessage(claim)
+            collision.value = String(decoding: next.value, as: UTF8.self)
+            let isSame = (try? new.policy.normalised(other)) == next.value
+            collision.reason =
+                "\(isSame ? "would have the same normalized form as" : "looks like") \(String(decoding: other, as: UTF8.self))"
+            note(collision)
         } catch {
             var collision = ClaimMessage(claim)
             collision.state = .unfit
             collision.reason = error.reason
             note(collision)
         }
+    }
+
+    private func isIndexed(_ claim: Claim, as lookalikes: [[UInt8]], in scan: Scan) -> Bool {
+        claim.record.lookalikes == lookalikes
+            && lookalikes.allSatisfy { scan.view.get(claim.name.with($0).lookalikeKey)?.value == claim.name.value }
+    }
+
+    /// Another claim that would have one of the claim's new forms, as its owner wrote it.
+    private func rival(of claim: Claim, _ next: NameForms, in scan: Scan) -> [UInt8]? {
+        func record(_ value: [UInt8]) -> ClaimRecord? {
+            let record = scan.view.get(claim.name.with(value).claimKey).flatMap(Claim.init)?.record
+            return record?.isOver(at: scan.time) == false ? record : nil
+        }
+        for form in next.all where form != claim.name.value {
+            if let holder = record(form), (try? new.policy.forms(of: holder.original))?.all.contains(form) == true {
+                return holder.original
+            }
+            if let first = tables.claimsByForm[form].flatMap(record) { return first.original }
+            tables.claimsByForm[form] = claim.name.value
+        }
+        return nil
     }
 
     private mutating func add(
@@ -105,24 +167,8 @@ struct PolicyChange {
         moveBytes += move.from.count + move.to.count + 4
     }
 
-    /// Finds claims whose new value belongs to another claim.
-    private mutating func findCollisions(in scan: Scan) {
-        let leaving = Set(claims.map(\.from))
-        var taken: Set<[UInt8]> = []
-        for move in claims {
-            let name = ClaimName(self.name, move.to)
-            let holder = scan.view.get(name.claimKey).flatMap(Claim.init)
-            let isHeld = holder.map { !$0.record.isOver(at: scan.time) } ?? false
-            let isFree = taken.insert(move.to).inserted && (!isHeld || leaving.contains(move.to))
-            let source = ClaimName(self.name, move.from).claimKey
-            guard !isFree, let claim = scan.view.get(source).flatMap(Claim.init) else { continue }
-            var collision = ClaimMessage(claim)
-            collision.value = String(decoding: move.to, as: UTF8.self)
-            note(collision)
-        }
-    }
-
     private mutating func note(_ collision: ClaimMessage) {
+        collisionCount += 1
         if collisions.count < Self.collisionsMax { collisions.append(collision) }
     }
 }

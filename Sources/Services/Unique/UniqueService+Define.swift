@@ -12,6 +12,8 @@ internal import ServerConfiguration
 extension UniqueService {
     /// How many keys are read in one turn before other requests are served.
     private static let keysPerTurn = 4_096
+    /// The same for a policy with the step `unicode`.
+    private static let unicodeKeysPerTurn = 1_024
     private static let policyChangesMax = 8
     /// Bytes of the log entry that changes a policy, without the values that change.
     private static let definitionBytesMax = UniqueLimits.reservedBytesMax + 4_096
@@ -41,9 +43,19 @@ extension UniqueService {
         let old = view.get(key).map { UniqueNamespace($0.value) }
         if let old, old.version == next.version, old.policy.steps != next.policy.steps {
             try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
+            let isUnicode = next.policy.steps.contains(.unicode)
+            // Otherwise the namespace would be locked for a change that cannot be logged.
+            guard request.dryRun || !isUnicode || member.node?.state.featureLevel ?? 0 >= NamingPolicy.unicodeLevel
+            else {
+                throw RequestError(
+                    .failedPrecondition,
+                    "holdfast: the step unicode needs feature level \(NamingPolicy.unicodeLevel): run `holdfast upgrade finish`"
+                )
+            }
+            let definitionBytes = Self.definitionBytesMax + (isUnicode ? UniqueLimits.reservedFormsBytesMax : 0)
             let change = PolicyChange(
                 name, from: old, to: next, isDryRun: request.dryRun,
-                moveBytesMax: member.settings.requestBytesMax - Self.definitionBytesMax, call)
+                moveBytesMax: member.settings.requestBytesMax - definitionBytes, call)
             try scan(change)
         } else if request.dryRun {
             let version = old?.version ?? 0
@@ -76,15 +88,11 @@ extension UniqueService {
     }
 
     func endTurn() {
-        guard !policyChanges.isEmpty else { return }
-        if policyChanges[0].advance(keysMax: Self.keysPerTurn) {
+        guard let isUnicode = policyChanges.first?.new.policy.steps.contains(.unicode) else { return }
+        if policyChanges[0].advance(keysMax: isUnicode ? Self.unicodeKeysPerTurn : Self.keysPerTurn) {
             let change = policyChanges.removeFirst()
             do throws(RequestError) {
-                do throws(RequestError) {
-                    try goOn(change, change.call)
-                } catch {
-                    try giveUp(change, error, change.call)
-                }
+                try proceed(change)
             } catch {
                 change.call.fail(error)
             }
@@ -92,7 +100,15 @@ extension UniqueService {
         if !policyChanges.isEmpty { member.loop.requestTurn() }
     }
 
-    /// Continues after the scan of the claims: responds to a dry run, locks the namespace, or puts the new policy in force.
+    private func proceed(_ change: PolicyChange) throws(RequestError) {
+        do throws(RequestError) {
+            try goOn(change, change.call)
+        } catch {
+            try giveUp(change, error, change.call)
+        }
+    }
+
+    /// Continues after the scan of the claims: responds to a dry run, locks the namespace, stores look-alike forms, or puts the new policy in force.
     private func goOn(_ change: PolicyChange, _ call: Call) throws(RequestError) {
         if change.isDryRun {
             var received = DefineNamespaceResponse()
@@ -100,6 +116,7 @@ extension UniqueService {
             received.version = change.old.version
             received.moved = UInt64(change.claims.count)
             received.collisions = change.collisions
+            received.moreCollisions = UInt64(change.collisionCount - change.collisions.count)
             return call.respond(received.encoded())
         }
         if let rejection = change.rejection { throw RequestError(rejection) }
@@ -111,6 +128,17 @@ extension UniqueService {
                 var change = change
                 change.stoodStill(at: outcome.revision)
                 try scan(change)
+            }
+        }
+        let forms = change.takeUnindexed()
+        guard forms.isEmpty else {
+            let command = UniqueCommand.index(namespace: change.name, standstill: change.standstill, forms)
+            return try member.write(.registry(.unique(command), nil), call) {
+                [unowned self] outcome throws(RequestError) in
+                _ = try outcome.success()
+                var change = change
+                change.stoodStill(at: outcome.revision)
+                try proceed(change)
             }
         }
         let definition = UniqueDefinition(
@@ -147,12 +175,14 @@ extension PolicyChange {
                 "the new policy would change the normalized form of too many values at once (the limit is \(UniqueLimits.movesMax)), or of values that are too long",
                 current: Int64(UniqueLimits.movesMax))
         }
+        if replacesLookalikes {
+            return RegistryError(
+                .policyRejected,
+                "the look-alike forms of claims would change: first change the steps without lookalike, then add it again"
+            )
+        }
         guard let first = collisions.first else { return nil }
-        let fault =
-            first.state == .unfit
-            ? first.reason : "would have the same normalized form as another claim, \(first.value)"
         return RegistryError(
-            .exists, "\(first.original) \(fault); a dry run lists all conflicts",
-            current: Int64(collisions.count))
+            .exists, "\(first.original) \(first.reason); a dry run lists all conflicts", current: Int64(collisionCount))
     }
 }

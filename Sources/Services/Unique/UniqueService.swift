@@ -94,9 +94,11 @@ final class UniqueService: Service {
         switch try ClaimPlan(request.changes, in: view) {
         case .steps(let steps):
             let command = Command.registry(.unique(try command(steps, request)), transaction)
+            let hasOneCode = steps.contains { if case .claimFree = $0.action { !$0.lookalikes.isEmpty } else { false } }
             try member.write(command, requested: request, call) { [unowned self] outcome throws(RequestError) in
-                // The policy was replaced between the preparation and the entry.
-                if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .stalePolicy,
+                // The policy was replaced between the preparation and the entry, or the only random code is taken.
+                if case .success(.rejected(let rejection)) = outcome.result,
+                    rejection.code == .stalePolicy || rejection.code == .taken && hasOneCode,
                     attempts + 1 < Self.attemptsMax
                 {
                     return try changeClaims(request, attempts: attempts + 1, call)

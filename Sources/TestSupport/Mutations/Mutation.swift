@@ -221,6 +221,12 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case cacheIgnoresHistory = 363
     case batchIgnoresFences = 364
     case batchIgnoresRequestIDs = 365
+    case comparesOnlyFoldedSkeleton = 366
+    case oldClaimsLackLookalikes = 367
+    case splitKeepsKeysInBoth = 368
+    case mergesBeforeRelease = 369
+    case loadPlanIgnoresBudget = 370
+    case balancesNoise = 371
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -64,7 +64,9 @@ import TimeTestKit
                 request.serializable = isSerializable
                 let found: ClaimsResponse = try ask(.uniqueFind, request, &caller)
                 #expect(found.claims.map(\.state) == [.taken, .blocked, .free, .unfit])
-                #expect(found.claims[0] == made.claims[0])
+                var claim = made.claims[0]
+                claim.compared = ["ann"]
+                #expect(found.claims[0] == claim)
             }
             let rejection = try respond(.uniqueChange, claims(["ann"], "2"), &caller).status?.message ?? ""
             #expect(rejection.contains("names/ann belongs to another owner"))

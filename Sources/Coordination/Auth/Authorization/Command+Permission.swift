@@ -15,6 +15,7 @@ extension Command {
             .membership
         case .alarm(let change): change.isOwn ? .membership : .administration
         case .publish, .raiseFeatureLevel: .membership
+        case .registry(.partitions(let command), nil) where command.isOfLeader: .membership
         case .registry: .effects
         case .conditional(_, let command): command.requirement
         // These commands affect only the user's own requests.

@@ -6,6 +6,9 @@ internal import MVCC
 
 extension PartitionCommand {
     func decide(in registry: RegistryView) -> RegistryDecision {
+        if case .release(let member, let grants) = action, let changes = handOver(grants, of: member, in: registry) {
+            return .done(changes.map(MVCC.Operation.put), .partitions(.zero))
+        }
         let keys = PartitionKeys(group)
         var first: PartitionGroup? {
             if case .configure(let settings) = action { PartitionGroup(keys, settings) } else { nil }
@@ -21,7 +24,8 @@ extension PartitionCommand {
                     RegistryError(.taken, "the group has members", current: Int64(state.members.count)))
             }
             let ranges =
-                [KeyRange.prefix(keys.prefix)] + (registry[keys.rollback] == nil ? [] : [KeyRange(key: keys.rollback)])
+                [KeyRange.prefix(keys.prefix)]
+                + [keys.rollback, keys.proposal].filter { registry[$0] != nil }.map { KeyRange(key: $0) }
             return .done(ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .partitions(.zero))
         case .join(let member, let lease): return join(member, lease, &state, registry)
         case .release(let member, let grants):
@@ -38,6 +42,10 @@ extension PartitionCommand {
                 // A late retry must not release a newer grant.
                 if partition.owner == member, partition.epoch == grant.epoch {
                     state.partitions[grant.partition].free()
+                    // Otherwise its load would go to an arbitrary member.
+                    if state.settings.assignor == .load, partition.next == .zero {
+                        state.partitions[grant.partition].next = member
+                    }
                 }
             }
             return settle(&state, registry)
@@ -47,7 +55,46 @@ extension PartitionCommand {
             let deletion = DeleteRangeOperation(KeyRange(key: keys.member(member)))
             return settle(&state, registry, [.deleteRange(deletion)])
         case .decide(let decision): return decide(decision, &state, registry)
+        case .propose(let plan): return propose(plan, &state, registry)
         }
+    }
+
+    /// Gives released partitions to their next owners without reading the whole group: a plan causes up to thousands of releases.
+    /// Returns nil if more may follow from the release.
+    private func handOver(_ grants: [PartitionGrant], of member: Revision, in registry: RegistryView) -> [PutOperation]?
+    {
+        var blocks = PartitionBlocks(of: group, in: registry.store)
+        guard let settings = registry[blocks.keys.settings].flatMap({ PartitionSettings($0.value) }),
+            settings.assignor == .load, settings.standbys == 0, settings.movesMax == 0, blocks.has(member: member)
+        else { return nil }
+        for grant in grants {
+            guard var partition = blocks.partition(grant.partition), partition.owner == member,
+                partition.epoch == grant.epoch
+            else { continue }
+            guard partition.reshaping == nil, blocks.has(member: partition.next), partition.epoch < registry.revision
+            else { return nil }
+            partition.free()
+            partition.grant(at: registry.revision)
+            blocks.set(grant.partition, partition)
+        }
+        return blocks.changes
+    }
+
+    private func propose(_ plan: LoadPlan, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision
+    {
+        let plan = LoadPlan(state.settings.isPaused ? [] : state.possibleChanges(of: plan))
+        guard state.settings.approval != .none else {
+            state.start(plan)
+            return settle(&state, registry)
+        }
+        guard !plan.changes.isEmpty else { return .done(withdrawal(state, registry), .partitions(.zero)) }
+        return .done([.put(PutOperation(key: state.keys.proposal, value: plan.encoded))], .partitions(.zero))
+    }
+
+    /// Deletes the leader's plan, if one waits for approval.
+    private func withdrawal(_ state: PartitionGroup, _ registry: RegistryView) -> [MVCC.Operation] {
+        registry[state.keys.proposal] == nil
+            ? [] : [.deleteRange(DeleteRangeOperation(KeyRange(key: state.keys.proposal)))]
     }
 
     private func configure(
@@ -60,7 +107,12 @@ extension PartitionCommand {
                     current: Int64(state.settings.partitions)))
         }
         state.settings = settings
-        return settle(&state, registry, [.put(PutOperation(key: state.keys.settings, value: settings.encoded))])
+        for index in state.partitions.indices where !settings.splits && state.partitions[index].reshaping != nil {
+            if state.partitions[index].owner != .zero { state.partitions[index].stay() }
+        }
+        let put = MVCC.Operation.put(PutOperation(key: state.keys.settings, value: settings.encoded))
+        let isWaiting = settings.assignor == .load && settings.approval != .none
+        return settle(&state, registry, [put] + (isWaiting ? [] : withdrawal(state, registry)))
     }
 
     private func join(
@@ -68,6 +120,11 @@ extension PartitionCommand {
     ) -> RegistryDecision {
         guard registry.leases[lease] != nil else {
             return .rejected(RegistryError(.expired, "there is no such lease; a member is there as long as its lease"))
+        }
+        guard member.knowsRanges || !state.hasRanges else {
+            return .rejected(
+                RegistryError(
+                    .policyRejected, "the group has split partitions, and the member does not support key ranges"))
         }
         var member = member
         member.number = registry.revision
@@ -138,7 +195,7 @@ extension PartitionCommand {
                 return .rejected(RegistryError(.notFound, "this is not the plan that was approved last"))
             }
             let kept = registry[state.keys.rollback].flatMap {
-                PartitionRollback($0.value, partitions: state.partitions.count)
+                PartitionRollback($0.value, partitions: state.settings.partitions)
             }
             guard
                 let before = kept
@@ -152,7 +209,8 @@ extension PartitionCommand {
         if decision.verdict == .approve, registry.featureLevel >= PartitionRollback.featureLevel {
             puts.append(PutOperation(key: state.keys.rollback, value: PartitionRollback(state).encoded))
         }
-        return settle(&state, registry, puts.map(MVCC.Operation.put), isApproved: decision.verdict == .approve)
+        let changes = puts.map(MVCC.Operation.put) + withdrawal(state, registry)
+        return settle(&state, registry, changes, isApproved: decision.verdict == .approve)
     }
 }
 
@@ -160,7 +218,7 @@ extension PartitionGroup {
     /// Cancels the moves of all partitions that have an owner.
     fileprivate mutating func stay() {
         for index in partitions.indices where partitions[index].owner != .zero {
-            partitions[index].next = .zero
+            partitions[index].stay()
             partitions[index].isRecalled = false
         }
     }
@@ -169,8 +227,11 @@ extension PartitionGroup {
     fileprivate mutating func goBack(to before: PartitionRollback) {
         stay()
         let seats = seats
-        for (index, owner) in before.owners.enumerated() where seats[owner] != nil && owner != partitions[index].owner {
-            partitions[index].next = owner
+        for index in partitions.indices where !partitions[index].isUnused {
+            let owner = before.owner(of: range(of: index))
+            guard seats[owner] != nil, owner != partitions[index].owner else { continue }
+            partitions[index].stay()
+            (partitions[index].next, partitions[index].cause) = (owner, .none)
         }
     }
 }

@@ -2,7 +2,6 @@
     internal import Mutations
 #endif
 
-internal import Bytes
 internal import MVCC
 
 /// The entry that changes something also executes everything that follows from it.
@@ -13,6 +12,7 @@ extension PartitionGroup {
     mutating func settle(at revision: Revision, isApproved: Bool = false) {
         forgetTheGone()
         forgetTheClosed()
+        reshape()
         plan(isApproved: isApproved)
         grant(at: revision)
         recall()
@@ -24,16 +24,20 @@ extension PartitionGroup {
         let names = Set(settings.cordoned + settings.draining)
         let closed = Set(members.filter { names.contains($0.name) }.map(\.number))
         guard !closed.isEmpty else { return }
-        for index in partitions.indices where closed.contains(partitions[index].next) { partitions[index].next = .zero }
+        for index in partitions.indices where closed.contains(partitions[index].next) { partitions[index].stay() }
     }
 
     private mutating func plan(isApproved: Bool) {
-        for move in moves() where isApproved || !needsApproval(move) {
+        let moves = moves()
+        if isApproved { start(LoadPlan(proposedChanges(besides: moves))) }
+        for move in moves where isApproved || !needsApproval(move) {
+            partitions[move.partition].stay()
+            partitions[move.partition].cause = .none
             partitions[move.partition].next = move.to == partitions[move.partition].owner ? .zero : move.to
         }
+        cancelBrokenChanges(of: partitions.indices.filter { partitions[$0].reshaping != nil })
     }
 
-    /// Only this function assigns owners. The partition has no owner then, and its new epoch is higher than all earlier ones.
     private mutating func grant(at revision: Revision) {
         #if Mutations
             for index in partitions.indices where partitions[index].owner != .zero && partitions[index].next != .zero {
@@ -41,10 +45,8 @@ extension PartitionGroup {
             }
         #endif
         for index in partitions.indices where partitions[index].owner == .zero && partitions[index].next != .zero {
-            invariant(partitions[index].epoch < revision, "the epoch of a partition grows with each grant")
-            partitions[index].owner = partitions[index].next
-            partitions[index].epoch = revision
-            partitions[index].next = .zero
+            // It waits for its neighbour.
+            if partitions[index].reshaping == nil { partitions[index].grant(at: revision) }
         }
     }
 
@@ -56,7 +58,13 @@ extension PartitionGroup {
         var room = settings.movesMax == 0 ? Int.max : settings.movesMax
         for partition in partitions where partition.isRecalled { room -= 1 }
         for index in partitions.indices where room > 0 && partitions[index].next != .zero {
-            guard !partitions[index].isRecalled else { continue }
+            guard !partitions[index].isRecalled, partitions[index].owner != .zero else { continue }
+            if case .merge(let other) = partitions[index].reshaping, partitions[other].owner != .zero {
+                // A merge needs both, even with a limit of one.
+                guard room > 1 || settings.movesMax == 1 else { continue }
+                partitions[other].isRecalled = true
+                room -= 1
+            }
             partitions[index].isRecalled = true
             room -= 1
         }

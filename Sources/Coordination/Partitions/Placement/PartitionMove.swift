@@ -11,6 +11,12 @@ public struct PartitionMove: Hashable, Sendable {
         case pin = 2
         /// Its owner has more than its share, or the assignor prefers another member.
         case balance = 3
+        /// A ``LoadPlan`` moves it.
+        case load = 4
+        /// A ``LoadPlan`` splits it. There is one move for each part.
+        case split = 5
+        /// A ``LoadPlan`` merges it with a neighbour.
+        case merge = 6
     }
 
     public var partition: Int
@@ -18,4 +24,5 @@ public struct PartitionMove: Hashable, Sendable {
     public var from: Revision
     public var to: Revision
     public var reason: Reason
+    public var cause = LoadCause.none
 }

@@ -12,6 +12,8 @@ struct PartitionPlacement {
     private(set) var targets: [Int?]
     /// The partitions that a pin has placed.
     private(set) var pinned: Set<Int> = []
+    /// The partitions that have keys.
+    private let open: [Int]
 
     init(_ group: PartitionGroup) {
         self.group = group
@@ -20,12 +22,14 @@ struct PartitionPlacement {
         isReceiver = group.members.map { !closed.contains($0.name) }
         shares = PartitionShares(weights: zip(group.members, isReceiver).map { $1 ? $0.weight : 0 })
         targets = Array(repeating: nil, count: group.partitions.count)
+        open = group.partitions.indices.filter { !group.partitions[$0].isUnused }
         fix()
         switch group.settings.assignor {
         case .sticky: placeSticky()
         case .range: placeRange()
         case .rendezvous: placeRendezvous()
         case .manual: break
+        case .load: placeForLoad()
         }
     }
 
@@ -44,6 +48,11 @@ struct PartitionPlacement {
             guard let member = names[pin.member], isReceiver[member] else { continue }
             for partition in pin.first...pin.last { targets[partition] = member }
             pinned.formUnion(pin.first...pin.last)
+        }
+        for partition in open.dropFirst(group.settings.partitions)
+        where pinned.contains(group.range(of: partition).base) {
+            targets[partition] = targets[group.range(of: partition).base]
+            pinned.insert(partition)
         }
     }
 
@@ -65,10 +74,75 @@ struct PartitionPlacement {
             keep(index, partition.owner)
             for standby in partition.standbys { keep(index, standby) }
         }
-        // The rest is distributed in turn, so that the partitions of a member that left are divided among all others.
+        distribute(rooms)
+    }
+
+    /// Loads are not known here. So only partitions that cannot stay are placed, and a member without any gets its share by number.
+    private mutating func placeForLoad() {
+        var movable = group.members.map { _ in [Int]() }
+        // Those that are moving come last, and are taken first.
+        for isMoving in [false, true] {
+            for index in open where targets[index] == nil && (group.partitions[index].next != .zero) == isMoving {
+                let partition = group.partitions[index]
+                func seat(_ number: Revision) -> Int? { seats[number].flatMap { isReceiver[$0] ? $0 : nil } }
+                guard let member = seat(partition.meant) ?? partition.standbys.compactMap(seat).first else { continue }
+                targets[index] = member
+                if partition.reshaping == nil { movable[member].append(index) }
+            }
+        }
+        fillEmptyMembers(from: &movable)
+        let unplaced = open.filter { targets[$0] == nil }
+        guard let first = unplaced.first, !group.members.isEmpty else { return }
+        // The first members win ties, so each departure begins at another one.
+        var hash = StableHash()
+        hash.add(UInt64(first))
+        let (start, zeros) = (Int(hash.value % UInt64(group.members.count)), group.members.map { _ in 0 })
+        let rooms = PartitionShares(weights: Array(shares.weights[start...] + shares.weights[..<start]))
+            .rooms(for: unplaced.count, besides: zeros, holding: zeros)
+        distribute(Array(rooms.suffix(start) + rooms.dropLast(start)))
+    }
+
+    private mutating func fillEmptyMembers(from movable: inout [[Int]]) {
+        let weights = shares.weights
+        var counts = group.members.map { _ in 0 }
+        for case let member? in targets { counts[member] += 1 }
+        // The parts of a split are about to arrive.
+        for case .split(let parts)? in group.partitions.lazy.map(\.reshaping) {
+            for case let member? in parts.map({ seats[$0.next] }) { counts[member] += 1 }
+        }
+        var unplaced = open.filter { targets[$0] == nil }[...]
+        let (weight, total) = (weights.reduce(0, +), open.count)
+        func share(_ member: Int) -> Int { max(1, total * weights[member] / weight) }
+        let empty = counts.indices.filter { isReceiver[$0] && counts[$0] == 0 }
+        guard !empty.isEmpty else { return }
+        // The one with the most beyond its share comes last, and gives first.
+        var givers = counts.indices.filter { isReceiver[$0] }.sorted {
+            (counts[$0] - share($0), $0) < (counts[$1] - share($1), $1)
+        }
+        func spare() -> Int? {
+            while let giver = givers.last {
+                if counts[giver] > share(giver), let partition = movable[giver].popLast() {
+                    counts[giver] -= 1
+                    return partition
+                }
+                givers.removeLast()
+            }
+            return nil
+        }
+        for member in empty {
+            for _ in 0..<share(member) {
+                guard let partition = unplaced.popFirst() ?? spare() else { return }
+                targets[partition] = member
+            }
+        }
+    }
+
+    /// Distributes the rest in turn, so that the partitions of a member that left are divided among all others.
+    private mutating func distribute(_ rooms: [Int]) {
+        var rooms = rooms
         var receivers = rooms.indices.filter { rooms[$0] > 0 }
         var turn = 0
-        for index in targets.indices where targets[index] == nil && !receivers.isEmpty {
+        for index in open where targets[index] == nil && !receivers.isEmpty {
             let member = receivers[turn]
             targets[index] = member
             rooms[member] -= 1
@@ -82,12 +156,12 @@ struct PartitionPlacement {
         let names = group.members.map(\.name)
         var receivers = rooms.indices.sorted { names[$0].lexicographicallyPrecedes(names[$1]) }
             .flatMap { Array(repeating: $0, count: rooms[$0]) }[...]
-        for partition in targets.indices where targets[partition] == nil { targets[partition] = receivers.popFirst() }
+        for partition in open where targets[partition] == nil { targets[partition] = receivers.popFirst() }
     }
 
     private mutating func placeRendezvous() {
         let race = RendezvousHash(group.members, isReceiver)
-        for partition in targets.indices where targets[partition] == nil {
+        for partition in open where targets[partition] == nil {
             targets[partition] = race.winner(of: partition)
         }
     }
@@ -95,8 +169,8 @@ struct PartitionPlacement {
     private func rooms(holding held: [Int]) -> [Int] {
         var fixed = group.members.map { _ in 0 }
         var free = 0
-        for target in targets {
-            if let target { fixed[target] += 1 } else { free += 1 }
+        for partition in open {
+            if let target = targets[partition] { fixed[target] += 1 } else { free += 1 }
         }
         return shares.rooms(for: free, besides: fixed, holding: held)
     }

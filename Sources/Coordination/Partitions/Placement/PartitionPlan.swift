@@ -7,7 +7,7 @@ public struct PartitionPlan: Hashable, Sendable {
     /// A ``StableHash`` of the moves, so that an approval is valid for exactly these. 0 if there are none.
     public let id: UInt64
 
-    init(_ moves: [PartitionMove]) {
+    init(_ moves: [PartitionMove], _ proposed: [LoadPlan.Change]) {
         self.moves = moves
         var hash = StableHash()
         for move in moves {
@@ -15,13 +15,37 @@ public struct PartitionPlan: Hashable, Sendable {
             hash.add(UInt64(bitPattern: move.from.number))
             hash.add(UInt64(bitPattern: move.to.number))
         }
+        for part in proposed.lazy.flatMap(\.parts) { hash.add(part.start) }
         id = moves.isEmpty ? 0 : hash.value
     }
 }
 
 extension PartitionGroup {
     /// The moves that would start if all of them were approved now.
-    public var plan: PartitionPlan { PartitionPlan(moves()) }
+    public var plan: PartitionPlan {
+        var moves = moves()
+        let proposed = proposedChanges(besides: moves)
+        for change in proposed {
+            let numbers = [change.partition.partition] + (change.merged.map { [$0.partition] } ?? [])
+            let reason: PartitionMove.Reason = change.merged != nil ? .merge : change.parts.isEmpty ? .load : .split
+            for number in numbers {
+                moves += ([change.to] + change.parts.map(\.next)).map {
+                    PartitionMove(
+                        partition: number, from: partitions[number].owner, to: $0, reason: reason, cause: change.cause)
+                }
+            }
+        }
+        return PartitionPlan(moves, proposed)
+    }
+
+    /// The possible changes of the leader's plan, unless their partitions move for another reason.
+    func proposedChanges(besides moves: [PartitionMove]) -> [LoadPlan.Change] {
+        guard !proposal.changes.isEmpty else { return [] }
+        let moving = Set(moves.map(\.partition))
+        return possibleChanges(of: proposal).filter { change in
+            !moving.contains(change.partition.partition) && change.merged.map { moving.contains($0.partition) } != true
+        }
+    }
 
     func moves() -> [PartitionMove] {
         let placement = PartitionPlacement(self)

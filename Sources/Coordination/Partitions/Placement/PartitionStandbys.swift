@@ -32,7 +32,7 @@ struct PartitionStandbys {
             if let member = seats[standby] { held[member] += 1 }
         }
         rooms = PartitionShares(weights: weights)
-            .rooms(for: group.partitions.count * count, besides: members.map { _ in 0 }, holding: held)
+            .rooms(for: group.partitions.count { !$0.isUnused } * count, besides: members.map { _ in 0 }, holding: held)
         (self.weights, self.zones) = (weights, zones)
     }
 
@@ -82,7 +82,7 @@ extension PartitionGroup {
         guard settings.standbys > 0 || partitions.contains(where: { !$0.standbys.isEmpty }) else { return }
         var standbys = PartitionStandbys(self, mayShed: isApproved || settings.approval == .none)
         for index in partitions.indices { partitions[index].standbys = standbys.kept(of: partitions[index]) }
-        for index in partitions.indices {
+        for index in partitions.indices where !partitions[index].isUnused {
             partitions[index].standbys = standbys.filled(partitions[index].standbys, of: partitions[index])
         }
     }

@@ -1,3 +1,4 @@
+internal import Bytes
 public import MVCC
 
 /// The owner of a partition, and the member to which it moves.
@@ -13,7 +14,48 @@ public struct Partition: Hashable, Sendable {
     /// Members that keep a copy, and are the first to get the partition when the owner has left.
     public internal(set) var standbys: [Revision] = []
 
+    /// Why a ``LoadPlan`` moved it last.
+    public internal(set) var cause = LoadCause.none
+    private var storedShape = StoredShape.initial
+
+    /// Most partitions were never split, and stay cheap to copy and compare.
+    private enum StoredShape: Hashable {
+        case initial
+        indirect case changed(PartitionShape)
+    }
+
     init() {}
+
+    /// What splits and merges have made of it, or are about to.
+    public internal(set) var shape: PartitionShape {
+        get { if case .changed(let shape) = storedShape { shape } else { PartitionShape() } }
+        set { storedShape = newValue == PartitionShape() ? .initial : .changed(newValue) }
+    }
+
+    var hasInitialShape: Bool { if case .initial = storedShape { true } else { false } }
+
+    /// Whether a merge has left this number without keys. A later split uses it again.
+    public var isUnused: Bool { !hasInitialShape && shape.isUnused }
+
+    /// What happens to it when its owner has released it.
+    public var reshaping: PartitionShape.Change? { hasInitialShape ? nil : shape.change }
+
+    /// Its keys, if it has this number.
+    public func range(as number: Int) -> PartitionRange { shape.range ?? PartitionRange(base: number) }
+
+    /// Only this function assigns owners. The partition has no owner then, and its new epoch is higher than all earlier ones.
+    mutating func grant(at revision: Revision) {
+        invariant(owner == .zero, "a partition has one owner")
+        invariant(epoch < revision, "the epoch of a partition grows with each grant")
+        (owner, epoch, next) = (next, revision, .zero)
+    }
+
+    /// Cancels its move, split or merge.
+    mutating func stay() {
+        if next != .zero { cause = .none }
+        next = .zero
+        if !hasInitialShape { shape.change = nil }
+    }
 
     /// The member that should own the partition.
     var meant: Revision { next == .zero ? owner : next }
@@ -22,5 +64,26 @@ public struct Partition: Hashable, Sendable {
     mutating func free() {
         owner = .zero
         isRecalled = false
+    }
+}
+
+/// Why a ``LoadPlan`` changes a partition.
+public enum LoadCause: Hashable, Sendable {
+    case none
+    /// It is to be merged with a neighbour.
+    case merge
+    /// Its owner had this much of its share of the load.
+    case overload(percent: UInt16)
+
+    init(number: UInt64) {
+        self = number == 0 ? .none : number == 1 ? .merge : .overload(percent: UInt16(clamping: number))
+    }
+
+    var number: UInt64 {
+        switch self {
+        case .none: 0
+        case .merge: 1
+        case .overload(let percent): UInt64(max(percent, 2))
+        }
     }
 }

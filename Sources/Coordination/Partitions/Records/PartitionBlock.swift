@@ -6,11 +6,19 @@ internal import MVCC
 struct PartitionBlock {
     static let partitionsMax = 64
 
-    private(set) var partitions: [Partition] = []
+    /// The number of the first partition.
+    private(set) var first = 0
+    var partitions: [Partition] = []
+
+    var encoded: [UInt8] { Self.encoded(partitions[...], first: first) }
 
     static func encoded(_ partitions: ArraySlice<Partition>) -> [UInt8] {
+        encoded(partitions, first: partitions.startIndex)
+    }
+
+    private static func encoded(_ partitions: ArraySlice<Partition>, first: Int) -> [UInt8] {
         var bytes: [UInt8] = []
-        bytes.append(field: 1, UInt64(partitions.startIndex))
+        bytes.append(field: 1, UInt64(first))
         bytes.append(field: 2, UInt64(partitions.count))
         bytes.append(field: 3, packed: partitions.lazy.map { UInt64($0.owner.number) })
         bytes.append(field: 4, packed: partitions.lazy.map { UInt64($0.epoch.number) })
@@ -22,6 +30,10 @@ struct PartitionBlock {
             packed: partitions.lazy.flatMap { partition in
                 (0..<standbys).lazy.map { $0 < partition.standbys.count ? UInt64(partition.standbys[$0].number) : 0 }
             })
+        for (place, partition) in partitions.enumerated() where !partition.hasInitialShape {
+            bytes.append(element: partition.shape.encoded(of: first + place), of: 8)
+        }
+        bytes.append(field: 9, packed: partitions.lazy.map(\.cause.number))
         return bytes
     }
 
@@ -33,7 +45,7 @@ struct PartitionBlock {
     private mutating func read(_ reader: inout RecordReader) throws(CommandReader.Malformed) {
         while let (number, field) = try reader.next() {
             switch number {
-            case 1: _ = try field.integer(atMost: UInt64(PartitionLimits.partitionsMax))
+            case 1: first = Int(try field.integer(atMost: UInt64(PartitionLimits.partitionsMax)))
             case 2:
                 let count = Int(try field.integer(atMost: UInt64(Self.partitionsMax)))
                 partitions = Array(repeating: Partition(), count: count)
@@ -42,6 +54,11 @@ struct PartitionBlock {
             case 5: try each(field) { $0.next = $1 }
             case 6: try each(field) { $0.isRecalled = $1 != .zero }
             case 7: try each(field, atMost: PartitionLimits.standbysMax) { if $1 != .zero { $0.standbys.append($1) } }
+            case 8:
+                let (partition, shape) = try PartitionShape.read(field)
+                guard partitions.indices.contains(partition - first) else { throw CommandReader.Malformed() }
+                partitions[partition - first].shape = shape
+            case 9: try each(field) { $0.cause = LoadCause(number: UInt64($1.number)) }
             default: throw CommandReader.Malformed()
             }
         }
@@ -58,5 +75,37 @@ struct PartitionBlock {
             guard let number = Int64(exactly: integer) else { throw CommandReader.Malformed() }
             body(&partitions[index / elements], Revision(number))
         }
+    }
+}
+
+/// Reads the partitions of a group one by one, for requests that need only a few of them.
+struct PartitionBlocks {
+    let keys: PartitionKeys
+    private let store: StoreView
+    private var blocks: [Int: PartitionBlock?] = [:]
+    private var changed: Set<Int> = []
+
+    init(of group: [UInt8], in store: StoreView) { (keys, self.store) = (PartitionKeys(group), store) }
+
+    func has(member: Revision) -> Bool { member != .zero && store.get(keys.member(member)) != nil }
+
+    /// Nil if there is no such partition.
+    mutating func partition(_ number: Int) -> Partition? {
+        let (index, place) = number.quotientAndRemainder(dividingBy: PartitionBlock.partitionsMax)
+        if blocks[index] == nil { blocks[index] = store.get(keys.block(of: number)).map { PartitionBlock($0.value) } }
+        guard let block = blocks[index] ?? nil, block.partitions.indices.contains(place) else { return nil }
+        return block.partitions[place]
+    }
+
+    /// Replaces a partition that was read.
+    mutating func set(_ number: Int, _ partition: Partition) {
+        let (index, place) = number.quotientAndRemainder(dividingBy: PartitionBlock.partitionsMax)
+        blocks[index]??.partitions[place] = partition
+        changed.insert(index)
+    }
+
+    var changes: [PutOperation] {
+        changed.sorted().compactMap { blocks[$0] ?? nil }
+            .map { PutOperation(key: keys.block(of: $0.first), value: $0.encoded) }
     }
 }

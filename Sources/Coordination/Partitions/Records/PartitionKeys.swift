@@ -15,6 +15,11 @@ struct PartitionKeys {
         SystemKeyspace.prefix + Array("partition-rollback/".utf8) + prefix.dropFirst(Self.all.count)
     }
 
+    /// A ``LoadPlan`` that waits for approval. It is outside the prefix, because members and routers do not need it.
+    var proposal: [UInt8] {
+        SystemKeyspace.prefix + Array("partition-proposal/".utf8) + prefix.dropFirst(Self.all.count)
+    }
+
     /// A ``PartitionSettings``.
     var settings: [UInt8] { prefix + Array("settings".utf8) }
     /// The last ``PartitionDecision``.

@@ -12,6 +12,8 @@ public struct PartitionMember: Hashable, Sendable {
     public var zone: [UInt8] = []
     /// Information for clients that route requests, such as the member's address.
     public var metadata: [UInt8] = []
+    /// Whether it knows ``PartitionRange``s. A member of an earlier release would work on all keys of a partition that was split.
+    public var knowsRanges = false
 
     /// The revision at which the member joined, which identifies it. A later process with the same name gets another number,
     /// unless it has the same lease.
@@ -33,6 +35,7 @@ public struct PartitionMember: Hashable, Sendable {
             case 2: weight = Int(try field.integer(atMost: UInt64(PartitionLimits.weightMax)))
             case 3: zone = try field.text()
             case 4: metadata = try field.bytes(atMost: PartitionLimits.metadataBytesMax)
+            case 5: knowsRanges = try field.integer(atMost: 1) == 1
             default: throw CommandReader.Malformed()
             }
         }
@@ -44,6 +47,7 @@ public struct PartitionMember: Hashable, Sendable {
         bytes.append(field: 2, UInt64(weight))
         bytes.append(field: 3, zone)
         bytes.append(field: 4, metadata)
+        bytes.append(field: 5, knowsRanges ? 1 : 0)
         return bytes
     }
 }

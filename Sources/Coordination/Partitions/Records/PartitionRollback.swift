@@ -6,22 +6,65 @@ struct PartitionRollback {
     /// Older releases do not write this record.
     static let featureLevel: UInt32 = 4
 
-    let owners: [Revision]
+    /// Those of the initial partitions, or of their first ranges.
+    private var owners: [Revision] = []
+    /// Those of the further ranges of each initial partition, in the order of their keys.
+    private var further: [Int: [(start: [UInt8], owner: Revision)]] = [:]
 
-    init(_ group: PartitionGroup) { owners = group.partitions.map(\.owner) }
-
-    /// Nil for bytes that are not the owners of this many partitions.
-    init?(_ bytes: [UInt8], partitions: Int) {
-        owners = bytes.withUnsafeBytes { buffer in
-            var cursor = ByteCursor(buffer)
-            return (0..<partitions).compactMap { _ in cursor.readVarint().map { Revision(Int64(bitPattern: $0)) } }
+    init(_ group: PartitionGroup) {
+        owners = group.partitions.prefix(group.settings.partitions).map(\.owner)
+        for number in group.splitRanges.joined() where number >= owners.count {
+            let range = group.range(of: number)
+            further[range.base, default: []].append((range.start, group.partitions[number].owner))
         }
-        guard owners.count == partitions else { return nil }
+    }
+
+    /// Nil for bytes that are not the owners of this many initial partitions.
+    init?(_ bytes: [UInt8], partitions: Int) {
+        let isRead = bytes.withUnsafeBytes { buffer in
+            var reader = CommandReader(cursor: ByteCursor(buffer))
+            return (try? read(&reader, partitions: partitions)) != nil
+        }
+        guard isRead else { return nil }
+    }
+
+    private mutating func read(_ reader: inout CommandReader, partitions: Int) throws(CommandReader.Malformed) {
+        for _ in 0..<partitions { owners.append(Revision(try reader.signed())) }
+        while !reader.cursor.isAtEnd {
+            let base = Int(try reader.uint32())
+            further[base, default: []].append((try reader.bytes(), Revision(try reader.signed())))
+        }
     }
 
     var encoded: [UInt8] {
         var bytes: [UInt8] = []
         for owner in owners { bytes.append(signed: owner.number) }
+        for (base, ranges) in further.sorted(by: { $0.key < $1.key }) {
+            for range in ranges {
+                bytes.appendVarint(UInt64(base))
+                bytes.appendLengthPrefixed(range.start)
+                bytes.append(signed: range.owner.number)
+            }
+        }
         return bytes
+    }
+
+    /// The member that owned the first key of the range.
+    func owner(of range: PartitionRange) -> Revision {
+        let ranges = further[range.base] ?? []
+        let count = ranges.countOfPrefix { !range.start.lexicographicallyPrecedes($0.start) }
+        return count > 0 ? ranges[count - 1].owner : owners.indices.contains(range.base) ? owners[range.base] : .zero
+    }
+}
+
+extension Array {
+    /// How many elements at the start meet a condition that no later one meets.
+    fileprivate func countOfPrefix(while condition: (Element) -> Bool) -> Int {
+        var (low, high) = (0, count)
+        while low < high {
+            let middle = (low + high) / 2
+            if condition(self[middle]) { low = middle + 1 } else { high = middle }
+        }
+        return low
     }
 }

@@ -14,6 +14,8 @@ public struct PartitionSettings: Hashable, Sendable {
         case rendezvous = 2
         /// Uses pins only.
         case manual = 3
+        /// Moves partitions by the ``LoadPlan``s of the leader.
+        case load = 4
     }
 
     /// Which moves need the approval of an operator.
@@ -31,6 +33,7 @@ public struct PartitionSettings: Hashable, Sendable {
         public var member: [UInt8]
     }
 
+    /// The number of partitions before any split.
     public var partitions = 0
     /// The first key of the second partition, the third and so on, if partitions are key ranges. If empty, a hash of the key selects the partition.
     public var boundaries: [[UInt8]] = []
@@ -49,6 +52,13 @@ public struct PartitionSettings: Hashable, Sendable {
     public var standbys = 0
     /// The reason for the settings, for people.
     public var note: [UInt8] = []
+    /// With ``Assignor/load``: whether partitions are split and merged.
+    public var splits = false
+    /// With ``Assignor/load``: the time between two plans; 0 for the default.
+    public var roundSeconds = 0
+
+    /// The time between two plans.
+    public var effectiveRoundSeconds: Int { roundSeconds == 0 ? 30 : roundSeconds }
 
     public init(partitions: Int) { self.partitions = partitions }
 
@@ -57,6 +67,7 @@ public struct PartitionSettings: Hashable, Sendable {
         guard RecordReader.read(bytes, { try read(&$0) }) != nil else { return nil }
         let isOrdered = zip(boundaries, boundaries.dropFirst()).allSatisfy { $0.lexicographicallyPrecedes($1) }
         guard (1...PartitionLimits.partitionsMax).contains(partitions), isOrdered,
+            assignor == .load || !splits && roundSeconds == 0,
             boundaries.isEmpty || boundaries.count == partitions - 1 && boundaries[0] != [],
             pins.allSatisfy({ $0.first <= $0.last && $0.last < partitions && !$0.member.isEmpty }),
             pins.reduce(0, { $0 + $1.last - $1.first + 1 }) <= PartitionLimits.pinnedMax
@@ -77,6 +88,8 @@ public struct PartitionSettings: Hashable, Sendable {
             case 9: pins.append(try Pin(field))
             case 10: standbys = Int(try field.integer(atMost: UInt64(PartitionLimits.standbysMax)))
             case 11: note = try field.text()
+            case 12: splits = try field.integer(atMost: 1) == 1
+            case 13: roundSeconds = Int(try field.integer(atMost: UInt64(PartitionLimits.roundSeconds.upperBound)))
             default: throw CommandReader.Malformed()
             }
             guard boundaries.count < PartitionLimits.partitionsMax, cordoned.count <= PartitionLimits.membersMax,
@@ -103,6 +116,8 @@ public struct PartitionSettings: Hashable, Sendable {
         for pin in pins { bytes.append(element: pin.encoded, of: 9) }
         bytes.append(field: 10, UInt64(standbys))
         bytes.append(field: 11, note)
+        bytes.append(field: 12, splits ? 1 : 0)
+        bytes.append(field: 13, UInt64(roundSeconds))
         return bytes
     }
 }
@@ -132,7 +147,7 @@ extension PartitionSettings.Pin {
 
 /// Finds the partition of a key. All clients of a group must always find the same one, in every language.
 extension PartitionSettings {
-    /// The partition of a key: by ``boundaries`` if there are any, otherwise ``hash(of:)`` modulo the number of partitions.
+    /// The partition of a key before any split: by ``boundaries`` if there are any, otherwise ``hash(of:)`` modulo the number of partitions.
     public func partition(of key: [UInt8]) -> Int {
         guard boundaries.isEmpty else {
             var (low, high) = (0, boundaries.count)
@@ -143,6 +158,11 @@ extension PartitionSettings {
             return low
         }
         return Int(Self.hash(of: key) % UInt64(partitions))
+    }
+
+    /// The place of a key in a ``PartitionRange``: the key itself if there are ``boundaries``, otherwise the eight bytes of ``hash(of:)``.
+    public func position(of key: [UInt8]) -> [UInt8] {
+        boundaries.isEmpty ? PartitionRange.position(Self.hash(of: key)) : key
     }
 
     /// The first eight bytes of the key's SHA-256 hash, as a big-endian number. Every language has this function, and all implementations agree.

@@ -101,6 +101,8 @@ extension EtcdMethod {
         case .partitionsTable: [PartitionsRequest.self, PartitionTableResponse.self]
         case .partitionsPlan: [PartitionsRequest.self, PartitionPlanResponse.self]
         case .partitionsFind: [PartitionsRequest.self, FindPartitionsResponse.self]
+        case .partitionsReport: [ReportLoadsRequest.self, PartitionsResponse.self]
+        case .partitionsLoads: [PartitionsRequest.self, PartitionLoadsResponse.self]
         case .healthCheck, .healthWatch: [HealthCheckRequest.self, HealthCheckResponse.self]
         case .reflection: [ReflectionRequest.self, ReflectionResponse.self]
         case .reflectionAlpha: [ReflectionRequest.self, ReflectionResponse.self]

@@ -97,6 +97,12 @@ enum CommandSeeds {
         let name = ClaimName(namespace, text("ann@example.org"))
         let define = UniqueDefinition(
             namespace, UniqueNamespace(version: 0, policy: NamingPolicy(steps: [.trim], allowed: [], reserved: [])))
+        let people = UniqueNamespace(policy: NamingPolicy(steps: [.unicode, .lookalike], reserved: text("root")))
+        var lookalike = ClaimStep(
+            ClaimName(text("people"), text("a1")), policy: 1, owner: text("ann"),
+            .claim(original: text("A1"), .init(), metadata: []))
+        lookalike.lookalikes = [text("al")]
+        let forms = NameForms(value: text("a1"), lookalikes: lookalike.lookalikes)
         func change(_ action: ClaimStep.Action) -> Command {
             .registry(.unique(.change([ClaimStep(name, policy: 1, owner: text("ann"), action)])), nil)
         }
@@ -105,6 +111,9 @@ enum CommandSeeds {
             change(.confirm(.init())), change(.block(milliseconds: 10)), change(.release),
             .registry(.unique(.allocate(sequence: text("invoices"), count: 3)), nil),
             .registry(.unique(.standStill(namespace: namespace, version: 1)), nil),
+            .registry(.unique(.define(UniqueDefinition(text("people"), people))), nil),
+            .registry(.unique(.change([lookalike])), nil),
+            .registry(.unique(.index(namespace: text("people"), standstill: Revision(9), [forms])), nil),
         ]
     }()
 
@@ -112,12 +121,15 @@ enum CommandSeeds {
         func ask(_ action: PartitionCommand.Action) -> Command {
             PartitionCommand(text("workers"), action).map { .registry(.partitions($0), nil) } ?? .stamp
         }
+        var byLoad = PartitionSettings(partitions: 8)
+        (byLoad.assignor, byLoad.splits) = (.load, true)
         return [
             ask(.configure(PartitionSettings(partitions: 8))), .grantLease(LeaseID(1), second),
             ask(.join(PartitionMember(name: text("a")), LeaseID(1))), .grantLease(LeaseID(2), second),
             ask(.join(PartitionMember(name: text("b")), LeaseID(2))),
             ask(.release(member: Revision(3), [PartitionGrant(0, epoch: Revision(3))])),
             ask(.leave(member: Revision(3))), ask(.decide(PartitionDecision(.approve, plan: 1))), ask(.remove),
+            ask(.configure(byLoad)),
         ]
     }()
 

@@ -72,7 +72,7 @@ extension PartitionCommand.Action {
         case .release(let member, let grants):
             member == old.owner && grants.contains(PartitionGrant(partition, epoch: old.epoch))
         case .leave(let member): member == old.owner
-        case .configure, .remove, .join, .decide: false
+        case .configure, .remove, .join, .decide, .propose: false
         }
     }
 }

@@ -1,0 +1,71 @@
+internal import Glibc
+internal import Holdfast
+internal import LinuxSystem
+
+/// The files to which the programs of `partition join` write their loads, in a temporary directory.
+struct LoadFiles: Sendable {
+    /// A line with a number is the load of the partition. A line with a number and a key is that of the key.
+    struct Report: Equatable {
+        var load = 0.0
+        var keys: [Key: Double] = [:]
+
+        /// Nil if a line does not begin with a number that can be a load.
+        init?(_ bytes: [UInt8]) {
+            func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
+            let text = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? bytes.dropFirst(3) : bytes[...]
+            for line in text.split(whereSeparator: { $0 == 0x0A || $0 == 0x0D }) where !line.allSatisfy(isBlank) {
+                let digits = line.drop(while: isBlank).prefix { !isBlank($0) }
+                guard let number = Double(String(decoding: digits, as: UTF8.self)), number >= 0, number.isFinite else {
+                    return nil
+                }
+                let key = line[digits.endIndex...].drop(while: isBlank)
+                if key.isEmpty { load = number } else { keys[Key(Array(key)), default: 0] += number }
+            }
+            load = max(load, keys.values.reduce(0, +))
+        }
+    }
+
+    private static let bytesMax = 1 << 20
+
+    private let directory: String
+    private let context: CommandContext
+
+    init(_ context: CommandContext) throws(CommandError) {
+        let parent = context.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 }
+        let made = [parent, "/tmp"].lazy.compactMap { parent -> String? in
+            guard var template = parent.map({ Array("\($0)/holdfast-load-XXXXXX".utf8CString) }) else { return nil }
+            return template.withUnsafeMutableBufferPointer {
+                $0.baseAddress.flatMap { mkdtemp($0) }.map { String(cString: $0) }
+            }
+        }.first { _ in true }
+        guard let made else { throw CommandError("cannot create a temporary directory in \(parent ?? "/tmp")") }
+        (directory, self.context) = (made, context)
+    }
+
+    func remove() { rmdir(directory) }
+
+    func path(of partition: Partition) -> String { "\(directory)/\(partition.number)-\(partition.token.number)" }
+
+    /// Reports what the file contains, until the task is cancelled. Then deletes it.
+    func report(for partition: Partition) async {
+        let path = path(of: partition)
+        defer { unlink(path) }
+        var (last, hasWarned) = ([UInt8](), false)
+        while (try? await HoldfastClock().sleep(for: .milliseconds(500))) != nil {
+            var status = stat()
+            // Reading a pipe would block. An empty file is being written.
+            guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size > 0 else { continue }
+            let bytes = try? File.contents(of: path, bytesMax: Self.bytesMax)
+            guard bytes?.isEmpty != true, bytes != last else { continue }
+            last = bytes ?? []
+            if let report = bytes.flatMap(Report.init) {
+                partition.report(load: report.load, keys: report.keys)
+            } else if !hasWarned {
+                context.note(
+                    "partition \(partition.number): HOLDFAST_LOAD_FILE is ignored. It can have 1 MiB, and each line must begin with a number such as 12.5"
+                )
+                hasWarned = true
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+public import MVCC
+
+/// Makes the plans for one group, one in each round. Only the leader runs it, so its floating-point results need not be the same everywhere.
+///
+/// A member sheds load from ``trigger`` times its share on, until it is down to ``target``. The gap keeps noise from moving anything.
+public struct LoadBalancer: Sendable {
+    static let trigger = 1.08
+    static let target = 1.03
+    /// The part of all keys that one plan moves at most.
+    public static let movedShareMax = 0.09
+    /// A plan that waits for approval stays for this many rounds, so that an operator can read it.
+    private static let roundsOfProposal = 10
+
+    /// Members that had to stop shedding because too many keys moved.
+    private var shedding: Set<Revision> = []
+    /// Follows only large changes of the mean load.
+    private var meanLevel = 0.0
+    /// The revisions at the last two rounds.
+    private var revisions = [Revision.zero, .zero]
+    private var roundsWaited = 0
+
+    public init() {}
+
+    /// The plan of this round; nil if nothing is to be logged. An empty one withdraws the plan that waits for approval.
+    ///
+    /// - Parameter bytesMax: the size of the encoded plan.
+    public mutating func plan(
+        for group: PartitionGroup, _ loads: GroupLoads, at revision: Revision, bytesMax: Int
+    ) -> LoadPlan? {
+        defer { revisions = [revisions[1], revision] }
+        guard group.settings.assignor == .load, !group.settings.isPaused,
+            var draft = LoadDraft(group, loads, silentBefore: revisions[0])
+        else { return nil }
+        if abs(draft.mean - meanLevel) > 0.2 * meanLevel { meanLevel = draft.mean }
+        shedding = draft.balance(continuing: shedding)
+        let moves = draft.changes
+        let plan = LoadPlan(moves + draft.merges(besides: moves, meanLevel: meanLevel)).prefix(bytesMax: bytesMax)
+        let isWaiting = !group.possibleChanges(of: group.proposal).isEmpty
+        roundsWaited = isWaiting ? roundsWaited + 1 : 0
+        if plan.changes.isEmpty { return group.proposal.changes.isEmpty ? nil : plan }
+        guard !isWaiting || roundsWaited > Self.roundsOfProposal else { return nil }
+        roundsWaited = 0
+        return plan == group.proposal ? nil : plan
+    }
+}

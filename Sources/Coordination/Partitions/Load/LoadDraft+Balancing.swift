@@ -1,0 +1,177 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import MVCC
+
+/// Moves load from the hottest member to the one with the most room, the most load for each moved key first.
+extension LoadDraft {
+    /// Above this part of the mean load of a member, a partition or a key is hot.
+    static let hot = 0.25
+    /// The splits of one plan, and its merges. Each of their releases reads the whole group.
+    static let reshapedMax = 64
+    private static let depthMax = 8
+    /// By how much a move that needs further ones must lower the higher of two members' ratios.
+    private static let gainMin = 0.1
+
+    /// Returns the members that have to go on in the next round.
+    mutating func balance(continuing shedding: Set<Revision>) -> Set<Revision> {
+        #if Mutations
+            if unit > 0, hasMutation(.balancesNoise) {
+                unit /= LoadBalancer.target - 0.002
+                return Set(shed(Array(workers.indices)).map { workers[$0].number })
+            }
+        #endif
+        var unfinished = shed(
+            workers.indices.filter { ratio(of: $0) > LoadBalancer.trigger || shedding.contains(workers[$0].number) })
+        // Otherwise noise would take those that are close to the trigger over it later.
+        if budget < LoadBalancer.movedShareMax || !unfinished.isEmpty { unfinished = shed(Array(workers.indices)) }
+        return Set(unfinished.map { workers[$0].number })
+    }
+
+    /// Returns those that lacked budget.
+    private mutating func shed(_ candidates: [Int]) -> [Int] {
+        var (donors, unfinished) = (candidates.filter { room(of: $0) < 0 }, [Int]())
+        while let place = donors.indices.max(by: { ratio(of: donors[$0]) < ratio(of: donors[$1]) }) {
+            let donor = donors[place]
+            isOutOfBudget = false
+            if room(of: donor) < 0, relieve(donor, by: -room(of: donor)) || makeRoom(for: donor) { continue }
+            if isOutOfBudget { unfinished.append(donor) }
+            donors.remove(at: place)
+        }
+        return unfinished
+    }
+
+    /// Moves or splits one piece of a member. Returns false if none can be.
+    private mutating func relieve(_ donor: Int, by excess: Double, _ log: inout [(piece: Int, from: Int)]) -> Bool {
+        var (receiver, room) = (donor, 0.0)
+        for worker in workers.indices where worker != donor && self.room(of: worker) > room {
+            (receiver, room) = (worker, self.room(of: worker))
+        }
+        var best: (place: Int, score: Double, fits: Bool)?
+        for place in workers[donor].pieces where pieces[place].isMovable && pieces[place].load > 0 {
+            let (load, share) = (pieces[place].load, pieces[place].share)
+            // A whole partition is preferred, and a part over its unsplit siblings.
+            let whole = 1.5 * min(load, 3 * excess) / share
+            let part = load / share * (1 + Double(pieces[place].depth) / 100)
+            guard max(whole, part) > best?.score ?? 0 else { continue }
+            // A member without partitions would get others at once.
+            let fits = load <= room && workers[donor].pieces.count > 1 && isAffordable(place)
+            guard fits || maySplit(place), (fits ? whole : part) > best?.score ?? 0 else { continue }
+            best = (place, fits ? whole : part, fits)
+        }
+        guard let best else { return false }
+        if best.fits {
+            log.append((best.place, donor))
+            move(best.place, to: receiver)
+        } else {
+            split(best.place)
+        }
+        return true
+    }
+
+    private mutating func relieve(_ donor: Int, by excess: Double) -> Bool {
+        var log: [(piece: Int, from: Int)] = []
+        return relieve(donor, by: excess, &log)
+    }
+
+    /// A partition that cannot be split may move alone although it has more keys than the budget.
+    private mutating func isAffordable(_ place: Int) -> Bool {
+        #if Mutations
+            if pieces[place].share > budget, hasMutation(.loadPlanIgnoresBudget) { return true }
+        #endif
+        if pieces[place].share <= budget { return true }
+        if budget == LoadBalancer.movedShareMax, !maySplit(place) { return true }
+        isOutOfBudget = true
+        return false
+    }
+
+    private func maySplit(_ place: Int) -> Bool {
+        (pieces[place].depth > 0 || partCounts.count < Self.reshapedMax) && splitsLeft >= Self.blindParts
+            && pieces[place].depth < Self.depthMax
+            && partCounts[pieces[place].partition, default: 1] + Self.blindParts <= PartitionLimits.partsMax
+            && pieces[place].isDivisible(isHashed: isHashed)
+    }
+
+    private static let blindParts = 8
+
+    private mutating func split(_ place: Int) {
+        let piece = pieces[place]
+        // Far more load than its number of keys explains comes from a few keys that were not reported. The next round measures the parts.
+        let isBlind =
+            isHashed && piece.hotKey == nil && piece.rest > Self.hot * mean
+            && piece.rest > 4 * piece.share * mean * Double(workers.count)
+        let parts = isBlind ? piece.evenParts(UInt64(Self.blindParts)) : piece.halves(isHashed: isHashed)
+        remove(place)
+        for var part in parts {
+            part.isMovable = !isBlind
+            part.staysApart =
+                isBlind || piece.hotKey.map { $0.load > Self.hot * mean && part.range.contains($0.position) } == true
+            add(part)
+        }
+        partCounts[piece.partition, default: 1] += parts.count - 1
+        splitsLeft -= parts.count - 1
+    }
+
+    private mutating func remove(_ place: Int) {
+        let worker = pieces[place].worker
+        workers[worker].pieces.removeAll { $0 == place }
+        workers[worker].load -= pieces[place].load
+    }
+
+    /// A piece moves only once in a round.
+    mutating func move(_ place: Int, to worker: Int, isUndone: Bool = false) {
+        remove(place)
+        (pieces[place].worker, pieces[place].isMovable) = (worker, isUndone)
+        workers[worker].pieces.append(place)
+        workers[worker].load += pieces[place].load
+        budget -= pieces[place].share
+    }
+
+    // MARK: Pieces for which no member has room
+
+    /// Moves a large piece to a member that then gives away smaller ones.
+    private mutating func makeRoom(for donor: Int) -> Bool {
+        let excess = -room(of: donor)
+        let large = workers[donor].pieces.filter { pieces[$0].isMovable && pieces[$0].load > 0 }
+            .sorted { pieces[$0].load < pieces[$1].load }
+        guard !isOutOfBudget,
+            let place = large.first(where: { pieces[$0].load >= excess }) ?? large.dropLast().last ?? large.last
+        else { return false }
+        let others = workers.indices.filter { worker in
+            worker != donor
+                && pieces[place].load / (unit * workers[worker].weight) < ratio(of: donor) - Self.gainMin / 2
+        }
+        guard !others.isEmpty, isAffordable(place) else { return false }
+        let heaviest = others.map { workers[$0].pieces.reduce(0) { max($0, pieces[$1].load) } }
+        let byRoom = others.sorted { room(of: $0) > room(of: $1) }.prefix(2)
+        let byPieces = others.indices.sorted { heaviest[$0] < heaviest[$1] }.prefix(2).map { others[$0] }
+        return (byRoom + byPieces).contains { exchange(place, from: donor, to: $0) }
+    }
+
+    /// Tries the move without a budget. If it helps, keeps as many of the moves as the budget allows; the next round makes the others.
+    private mutating func exchange(_ place: Int, from donor: Int, to receiver: Int) -> Bool {
+        let (before, available, hasOthers) = (ratio(of: donor), budget, workers[donor].pieces.count > 1)
+        var log = [(piece: place, from: donor)]
+        budget = 2
+        move(place, to: receiver)
+        while room(of: receiver) < 0, relieve(receiver, by: -room(of: receiver), &log) {}
+        let after = max(ratio(of: donor), ratio(of: receiver))
+        var (kept, cost) = (0, 0.0)
+        // The donor must get something for its last piece in the same plan.
+        let needed = hasOthers ? 1 : log.firstIndex { pieces[$0.piece].worker == donor }.map { $0 + 1 }
+        if let needed, after <= LoadBalancer.target || after < before - Self.gainMin {
+            while kept < log.count, kept < needed || cost + pieces[log[kept].piece].share <= available {
+                cost += pieces[log[kept].piece].share
+                kept += 1
+            }
+            isOutOfBudget = kept < log.count
+            // The receiver would have too much until the next round, so that is worth a fresh budget.
+            if isOutOfBudget, available < LoadBalancer.movedShareMax / 2 { (kept, cost) = (0, 0) }
+            if cost > available, available < LoadBalancer.movedShareMax || maySplit(place) { (kept, cost) = (0, 0) }
+        }
+        for undone in log[kept...].reversed() { move(undone.piece, to: undone.from, isUndone: true) }
+        budget = available - cost
+        return kept > 0
+    }
+}

@@ -1,0 +1,114 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import UnicodeNames
+
+/// The forms in which a value is compared. Two claims of a namespace never have a form in common.
+public struct NameForms: Hashable, Sendable {
+    /// The normalised value, under which its claim is stored.
+    public var value: [UInt8]
+    /// The forms of the step `lookalike` that differ from it.
+    public var lookalikes: [[UInt8]]
+
+    public init(value: [UInt8], lookalikes: [[UInt8]]) { (self.value, self.lookalikes) = (value, lookalikes) }
+
+    public var all: [[UInt8]] { [value] + lookalikes }
+}
+
+/// The steps `unicode` and `lookalike`.
+extension NamingPolicy {
+    /// Older releases cannot read a namespace with these steps.
+    public static let unicodeLevel: UInt32 = 5
+
+    /// Why the policy cannot be stored, as a sentence; nil if it can.
+    public var problem: String? {
+        if steps.contains(.lookalike), !steps.contains(.unicode) {
+            return "the step lookalike requires the step unicode"
+        }
+        guard reservedForms.count <= UniqueLimits.reservedFormsBytesMax else {
+            return "the normalized reserved words can have \(UniqueLimits.reservedFormsBytesMax) bytes together"
+        }
+        return AllowedCharacters.problem(of: allowed, hasScripts: steps.contains(.unicode))
+    }
+
+    func folded(_ value: [UInt8]) throws(Failure) -> [UInt8] {
+        guard unicodeVersion.elementsEqual(UnicodeText.version.utf8) else {
+            throw Failure(reason: "cannot be compared: this release lacks the namespace's version of Unicode")
+        }
+        // Sorting marks takes quadratic time.
+        guard value.count <= UniqueLimits.valueBytesMax else {
+            throw Failure(reason: "has more than \(UniqueLimits.valueBytesMax) bytes")
+        }
+        // Programs put U+FFFD in place of bytes that they cannot decode.
+        guard let text = UnicodeText(utf8: value), text.first(where: { $0 == 0xFFFD }) == nil else {
+            throw Failure(reason: "is not valid UTF-8")
+        }
+        // Before folding, which drops some of them.
+        if let point = text.firstUnassigned {
+            throw Failure(reason: "has \(Self.notation(point)), which Unicode \(UnicodeText.version) has not assigned")
+        }
+        let folded = text.folded.trimmed
+        if let point = folded.firstControl {
+            throw Failure(reason: "has the control character \(Self.notation(point))")
+        }
+        guard !folded.isEmpty else { throw Failure(reason: "has only white space and invisible characters") }
+        let bytes = folded.utf8
+        guard bytes.count <= UniqueLimits.valueBytesMax else {
+            throw Failure(reason: "has more than \(UniqueLimits.valueBytesMax) bytes when it is normalized")
+        }
+        return bytes
+    }
+
+    /// A name is shown as it was typed, so both skeletons count: `PayPaI` folds to `paypai`, and looks like `PayPal`.
+    /// One form for both would also make `mail` and `mall` equal.
+    func lookalikes(of typed: [UInt8], _ normalised: [UInt8]) -> [[UInt8]] {
+        guard steps.contains(.lookalike) else { return [] }
+        var forms: [[UInt8]] = []
+        func add(_ bytes: [UInt8]) {
+            guard let form = UnicodeText(utf8: bytes)?.lookalike.utf8, form != normalised, !forms.contains(form) else {
+                return
+            }
+            if !form.isEmpty { forms.append(form) }
+        }
+        add(normalised)
+        #if Mutations
+            if typed != normalised, hasMutation(.comparesOnlyFoldedSkeleton) { return forms }
+        #endif
+        // In ASCII only the capital I has another prototype than its small letter.
+        let mayDiffer = steps.contains(.email) || typed.contains { $0 >= 0x80 || $0 == UInt8(ascii: "I") }
+        if mayDiffer, typed != normalised { add(typed) }
+        return forms
+    }
+
+    func checkScripts(of value: [UInt8]) throws(Failure) {
+        guard steps.contains(.lookalike), value.contains(where: { $0 >= 0x80 }),
+            let scripts = UnicodeText(utf8: value)?.mixedScripts, !scripts.isEmpty
+        else {
+            return
+        }
+        throw Failure(reason: "mixes the scripts \(scripts.joined(separator: " and "))")
+    }
+
+    /// A word that the policy rejects has none, because no client can claim it anyway.
+    var formsOfReservedValues: [UInt8] {
+        var all: [[UInt8]] = []
+        for word in reserved.split(separator: UInt8(ascii: "\n")) {
+            // `ADMlN` looks like `ADMIN`.
+            let upper = word.map { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) ? $0 - 0x20 : $0 }
+            let first = all.count
+            for spelling in [Array(word), upper, Array(upper.prefix(1)) + Array(word.dropFirst())] {
+                for form in (try? forms(of: spelling))?.all ?? [] where !all[first...].contains(form) {
+                    all.append(form)
+                }
+            }
+        }
+        return Array(all.joined(separator: [UInt8(ascii: "\n")]))
+    }
+
+    /// For example `U+200B`.
+    static func notation(_ point: UInt32) -> String {
+        let digits = String(point, radix: 16, uppercase: true)
+        return "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+    }
+}
