@@ -16,6 +16,9 @@ package struct WorkloadMix: Sendable {
         ComparisonWorkload.self, RemovalWorkload.self, InspectionWorkload.self,
     ]
 
+    /// These change their settings while they run, and so wait for their feature level.
+    package static let registryKinds: [any Workload.Type] = [SpellingWorkload.self, LoadWorkload.self]
+
     private let host: any WorkloadHost
     private let workloads: [any Workload]
 

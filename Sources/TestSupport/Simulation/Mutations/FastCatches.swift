@@ -175,5 +175,11 @@ public enum FastCatches {
         (ChosenMutation("Z363"), 64),
         (ChosenMutation("Z364"), 17),
         (ChosenMutation("Z365"), 17),
+        (ChosenMutation("Z366"), 7),
+        (ChosenMutation("Z367"), 7),
+        (ChosenMutation("Z368"), 7),
+        (ChosenMutation("Z369"), 7),
+        (ChosenMutation("Z370"), 22),
+        (ChosenMutation("Z371"), 7),
     ]
 }

@@ -1,0 +1,67 @@
+internal import Holdfast
+internal import HoldfastAPI
+
+/// Checks each table of a group that splits partitions, as a router sees it.
+struct LoadTableChecker {
+    private let host: any WorkloadHost
+
+    init(_ host: any WorkloadHost) { self.host = host }
+
+    func observe(_ group: PartitionGroup, _ keys: [Key]) async throws {
+        let sample = keys.prefix(12)
+        try await group.withTables { tables in
+            var known: PartitionTable?
+            for try await table in tables {
+                checkCoverage(table)
+                defer { known = table }
+                guard let known else { continue }
+                for key in sample { checkToken(of: key, known, table) }
+                // An observer that was late gets several revisions as one table.
+                guard Self.movedShare(known, table) > 0.09 + 1e-9,
+                    let before = try? await group.table(at: Revision(table.revision.number - 1)),
+                    case let share = Self.movedShare(before, table), share > 0.09 + 1e-9
+                else { continue }
+                host.violate(.fewMoves, "a plan moves \(Int(100 * share)) % of the keys in revision \(table.revision)")
+            }
+        }
+    }
+
+    private func checkCoverage(_ table: PartitionTable) {
+        let ranges = Dictionary(grouping: table.numbers.compactMap(table.range), by: \.base)
+        for base in 0..<((try? table.settings.partitions) ?? 0) {
+            let own = (ranges[base] ?? []).sorted { $0.start < $1.start }
+            guard own.map({ Optional($0.start) }) + [nil] != [Key([])] + own.map(\.end) else { continue }
+            host.violate(.onePartition, "the keys of partition \(base) are divided as \(own)")
+        }
+    }
+
+    private func checkToken(of key: Key, _ known: PartitionTable, _ table: PartitionTable) {
+        let (old, new) = (known[known.partition(of: key)], table[table.partition(of: key)])
+        guard old.owner != nil, new.owner != nil else { return }
+        if new.epoch < old.epoch || (new.epoch == old.epoch && new.owner != old.owner) {
+            host.violate(.risingEpochs, "key \(key) is in \(new) after \(old)")
+        }
+    }
+
+    /// The part of all keys that begins to move; 0 if members, settings or an operator may be the cause.
+    private static func movedShare(_ before: PartitionTable, _ table: PartitionTable) -> Double {
+        guard let settings = try? table.settings, settings == (try? before.settings), settings.balance == .load,
+            settings.boundaries.isEmpty, before.members == table.members, before.decision == table.decision,
+            before.count == table.count, (0..<table.count).allSatisfy({ before[$0].epoch == table[$0].epoch }),
+            Set(before.numbers.compactMap { before[$0].owner }).count == before.members.count
+        else { return 0 }
+        func fraction(_ position: [UInt8], ifEmpty: Double) -> Double {
+            position.isEmpty ? ifEmpty : Double(position.reduce(UInt64(0)) { $0 << 8 | UInt64($1) }) / 0x1p64
+        }
+        var share = 0.0
+        for number in table.numbers where before[number].nextOwner == nil && !before[number].isBeingSplit {
+            let shape = table.shape(of: number) ?? PartitionShapeMessage()
+            let moves =
+                [table[number].nextOwner != nil] + shape.splitNext.map { $0 != table.memberNumber(owning: number) }
+            let edges =
+                ([shape.start] + shape.splitAt).map { fraction($0, ifEmpty: 0) } + [fraction(shape.end, ifEmpty: 1)]
+            for part in moves.indices where moves[part] { share += edges[part + 1] - edges[part] }
+        }
+        return share / Double(settings.partitions)
+    }
+}

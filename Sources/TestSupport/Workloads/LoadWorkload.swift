@@ -1,0 +1,159 @@
+package import Holdfast
+
+/// Members of a group that follows load report Zipf loads with noise and a wandering hot spot, and restart now and then.
+/// In some runs an operator changes the settings and decides on plans.
+package final class LoadWorkload: Workload {
+    package static let survivesRecovery = true
+    private static let round = Duration.seconds(3)
+    private static let keys = (0..<240).map { Key("k\(100 + $0 * 77 % 240)") }
+    /// Their owners write, and are checked as holders are.
+    private static let heldKeys = [keys[0], keys[1], keys[30], keys[200]]
+    private static let membersPerClient = 3
+
+    /// What has happened since the faults.
+    private struct Ending {
+        var members: [PartitionMember] = []
+        var membersSince = Duration.zero
+        var epochs: [Int64] = []
+        var epochsSince = Duration.zero
+        var isBalanced = false
+    }
+
+    private let host: any WorkloadHost
+    private let holders: Holders
+    private let hasOperator: Bool
+    private let usual: PartitionSettings
+    private let zipf: [Double]
+    private let hotSpot = Guarded(0)
+    private let ending = Guarded(Ending())
+
+    package init(_ host: any WorkloadHost) {
+        (self.host, holders, hasOperator) = (host, Holders(host), host.choose(below: 3) == 0)
+        var settings = PartitionSettings(partitions: 24)
+        if host.choose(below: 4) == 0 { settings.boundaries = (1..<24).map { Key("k\(100 + 10 * $0)") } }
+        (settings.balance, settings.splits, settings.round) = (.load, true, Self.round)
+        usual = settings
+        let isSteep = host.choose(below: 2) == 0
+        zipf = Self.keys.indices.map { isSteep ? 100 / Double($0 + 1) : 20 / Double($0 + 1).squareRoot() }
+    }
+
+    /// The group begins by number, because a cluster of the previous release cannot follow load.
+    package func prepare(_ client: HoldfastClient) async throws {
+        var settings = usual
+        (settings.balance, settings.splits, settings.round) = (.count, false, nil)
+        try await client.partitions(of: "shop").configure(settings)
+    }
+
+    package func work(_ worker: Worker) async throws {
+        let group = worker.client.partitions(of: "shop")
+        var parts: [@Sendable () async throws -> Void] = [
+            { try await self.operate(group, worker) },
+            {
+                try await worker.keep("an observer of a group") {
+                    try await LoadTableChecker(self.host).observe(group, Self.keys)
+                }
+            },
+        ]
+        for number in 0..<Self.membersPerClient {
+            parts.append { try await self.takeShifts(as: "\(worker.name)-\(number)", in: group, worker) }
+        }
+        try await together(parts)
+    }
+
+    /// The load of a key without noise.
+    private func load(of key: Int) -> Double {
+        if !host.isStopping { hotSpot.change { $0 = Int(host.now / .seconds(12)) * 53 % Self.keys.count } }
+        return zipf[key] + (key == hotSpot.value ? 50 : 0)
+    }
+
+    private func takeShifts(as name: String, in group: PartitionGroup, _ worker: Worker) async throws {
+        while true {
+            try await worker.runShift(upTo: .seconds(120)) {
+                try await worker.keep("a member of a group") {
+                    try await group.joinWithSessions(as: PartitionMember(name), timeToLive: worker.timeToLive) {
+                        try await self.serve($0, in: $1, worker)
+                    }
+                }
+            }
+            try await worker.pause(upTo: .seconds(2))
+        }
+    }
+
+    private func serve(_ partition: Partition, in session: Session, _ worker: Worker) async throws {
+        let own = Self.keys.indices.filter { partition.contains(Self.keys[$0]) }
+        var parts: [@Sendable () async throws -> Void] = Self.heldKeys.filter(partition.contains).map { key in
+            { try await self.holders.hold("key-\(key)", partition.token, in: session, worker) }
+        }
+        parts.append { [self] in
+            while true {
+                let noise = 0.95 + Double(worker.draw(below: 101)) / 1_000
+                let keys = Dictionary(uniqueKeysWithValues: own.map { (Self.keys[$0], load(of: $0) * noise) })
+                partition.report(load: own.reduce(0) { $0 + load(of: $1) } * noise, keys: keys)
+                try await worker.client.clock.sleep(for: .seconds(1))
+            }
+        }
+        try await together(parts)
+    }
+
+    private func operate(_ group: PartitionGroup, _ worker: Worker) async throws {
+        try await worker.takeTurns(every: .seconds(5), expecting: [.conflict, .notFound, .invalid]) {
+            let table = try await group.table()
+            guard try table.settings.balance == .load else { return try await group.configure(usual) }
+            guard hasOperator else { return }
+            let plan = try await group.plan()
+            guard plan.moves.isEmpty else {
+                return try await group.decide(worker.pick([.approve, .approve, .reject]), on: plan.id)
+            }
+            if let decision = table.decision, decision.verdict == .approve, worker.draw(below: 3) == 0 {
+                return try await group.decide(.rollBack, on: decision.plan)
+            }
+            var settings = usual
+            settings.standbys = worker.draw(below: 2)
+            switch worker.draw(below: 10) {
+            case 0: settings.draining = ["\(worker.name)-0"]
+            case 1: settings.cordoned = ["\(worker.name)-1"]
+            case 2: settings.pins = [.init(0...3, to: "\(worker.name)-2")]
+            case 3: (settings.isPaused, settings.movesMax) = (worker.draw(below: 2) == 0, 1)
+            case 4: (settings.balance, settings.splits, settings.round) = (.count, false, nil)
+            case 5, 6: settings.approval = worker.pick([.rebalancing, .everything])
+            default: break
+            }
+            try await group.configure(settings, replacingThoseOf: table)
+        }
+    }
+
+    /// The load must be balanced within ten rounds after the last member has joined, and then stay for five rounds.
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        let (group, now) = (client.partitions(of: "shop"), host.now)
+        let table = try await group.table()
+        guard try table.settings == usual else {
+            try await group.configure(usual)
+            return (.goesOn, "the settings of the group still change")
+        }
+        var loads: [String: Double] = [:]
+        for key in Self.keys.indices {
+            loads[table[table.partition(of: Self.keys[key])].owner ?? "", default: 0] += load(of: key)
+        }
+        let all = Self.keys.indices.map(load)
+        let mean = all.reduce(0, +) / Double(max(table.members.count, 1))
+        let (hottest, bound) = (loads.values.max() ?? 0, max(1.1 * mean, (all.max() ?? 0) + 0.001))
+        let isBalanced = loads[""] == nil && hottest <= bound
+        let state = ending.change { state in
+            if state.members != table.members { state = Ending(members: table.members, membersSince: now) }
+            let epochs = (0..<table.count).map { table[$0].epoch }
+            if state.epochs != epochs { (state.epochs, state.epochsSince) = (epochs, now) }
+            if isBalanced, !state.isBalanced {
+                host.log("balanced after \(Int((now - state.membersSince) / Self.round + 0.99)) rounds")
+            }
+            state.isBalanced = state.isBalanced || isBalanced
+            return state
+        }
+        let finding =
+            "the hottest of \(table.members.count) members has \(Int(100 * hottest / mean)) % of the mean load"
+        if !state.isBalanced, now - state.membersSince > Self.round * 10 {
+            host.violate(.balance, "after 10 rounds \(finding)")
+        }
+        guard isBalanced else { return (.balance, finding) }
+        return now - state.epochsSince < Self.round * 5 ? (.fewMoves, "partitions still change under steady load") : nil
+    }
+}
