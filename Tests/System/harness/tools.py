@@ -22,8 +22,13 @@ DEBIAN = {
     "strace": "strace", "strip": "binutils", "systemd-analyze": "systemd", "valgrind": "valgrind", "zsh": "zsh",
     # It brings the sources of gRPC and protoc-gen-go, too.
     "clientv3": "golang-etcd-server-dev",
+    "unicode-data": "unicode-data", "icu": "libicu72", "bzcat": "bzip2",
 }
-PATHS = {"clientv3": GO_PACKAGES / "src/go.etcd.io/etcd/clientv3"}
+PATHS = {
+    "clientv3": GO_PACKAGES / "src/go.etcd.io/etcd/clientv3",
+    "unicode-data": Path("/usr/share/unicode/UnicodeData.txt"),
+    "icu": Path(f"/usr/lib/{os.uname().machine}-linux-gnu/libicui18n.so.72"),
+}
 
 CONDA = {
     "helm": ["kubernetes-helm=4.2.0"],

@@ -12,6 +12,8 @@ from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
 # A request of more than 8 MiB needs this feature level, and the flag.
 LONG_LEVEL, LONG_FLAGS, LONG_VALUE = 3, ["--max-request-bytes", "12000000"], "x" * 9_000_000
+NEW_SETTINGS = ["unique configure users --steps unicode,lookalike", "unique configure people --steps unicode",
+                "partition configure shop --partitions 4 --balance load"]
 
 
 def restart_each(step: str, cluster: Cluster, writer: Writer, server: Server, *flags: str) -> None:
@@ -43,6 +45,8 @@ def check_upgrade(lab: Lab, commit: str, level: int, too_old: str) -> None:
         if level < LONG_LEVEL:
             expect("a long value is rejected until the upgrade is finished",
                    "holdfast upgrade finish" in attempt(newer.path, "put", "long", *at, stdin=LONG_VALUE).stderr)
+        for words in NEW_SETTINGS:
+            expect(f"{words} waits", "upgrade finish" in attempt(newer.path, *words.split(), *at).stderr)
         restart_each("back", cluster, writer, older)
         restart_each("second upgrade", cluster, writer, newer, *LONG_FLAGS)
         baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
@@ -51,6 +55,10 @@ def check_upgrade(lab: Lab, commit: str, level: int, too_old: str) -> None:
     expect("the level has not risen by itself", run(newer.path, "upgrade", "status", *at)[:len(status)], status)
     run(newer.path, "upgrade", "finish", *at)
     run(newer.path, "put", "long", *at, stdin=LONG_VALUE)
+    for words in NEW_SETTINGS:
+        run(newer.path, *words.split(), *at)
+    expect("a client of the older release cannot undo them by accident",
+           attempt(older.path, "partition", "configure", "shop", "--pause", *at).returncode, 1)
     last = cluster[2]
     expect("a member stops cleanly after the upgrade is finished", last.stop(), 0)
     last.server = older
@@ -118,6 +126,14 @@ def test_mirror_to_abf8708(lab: Lab) -> None:
     expect("and the messages", messages.split(), ["early", "late"])
     expect("and the names", "ann" in holdfast(second, "unique list users"))
     expect("tokens rise", token(second) > last_token)
+
+
+def test_mirror_of_new_registries_to_abf8708(lab: Lab) -> None:
+    for words in NEW_SETTINGS[1:]:
+        first, second = lab.member().start(), second_site_of_abf8708(lab)
+        holdfast(first, words)
+        refused = mirror(lab, first, second)
+        expect(f"{words}: refused", (refused.exit_code(), "Upgrade the second site" in refused.output()), (1, True))
 
 
 def test_mirror_of_users_to_abf8708(lab: Lab) -> None:

@@ -1,6 +1,7 @@
 """Clicks through the web page of a cluster, and kills the member that serves it. Screenshots are in .build/screenshots."""
 
 import contextlib
+import hashlib
 import http.client
 import json
 import os
@@ -135,6 +136,13 @@ def check_registries(page, member, holdfast):
     holdfast("partition", "approve", "shards", plan)
     wait_until("moves are drawn", lambda: page.evaluate("document.querySelectorAll('svg.partitions circle').length") == 42)
     look(page, "partitions", "64 partitions")
+    table = member.call("/holdfast/v1/partitions/table", group="shards")
+    loads = [{"partition": number, "epoch": epoch, "load_milli": 900_000 // (number + 1) ** 2 + 5000}
+             for number, epoch in enumerate(table["blocks"][0]["epochs"])]
+    hot = hashlib.sha256(MARKUP.encode()).digest()[7] % 64
+    loads[hot] |= {"load_milli": 1_000_000, "keys": [encode(MARKUP)], "key_loads_milli": [1_000_000]}
+    member.call("/holdfast/v1/partitions/report", group="shards", member=table["numbers"][0], loads=loads)
+    look(page, "load", "Of its share", "300 %", MARKUP, "cannot be divided")
 
 
 def check_failover(page, cluster, holdfast):

@@ -16,7 +16,7 @@ struct Repository {
     var pages: [String: String]
     /// The other DocC pages, and the README, by path.
     var articles: [String: String] = [:]
-    /// The scripts of the system tests `compat` and `registries`, by their paths in the folders of these tests.
+    /// The scripts of the system tests `compat` and `registries` and of the applications, by their paths in the folders of these tests.
     var scripts: Set<String> = []
 
     var sources: [SourceFile] { files.filter { $0.module != nil } }
@@ -63,9 +63,10 @@ struct Repository {
         }
         files.sort { $0.path < $1.path }
         scripts = Set(
-            try ["Tests/System/etcd/compat", "Tests/System/applications/registries"].flatMap {
-                try manager.subpathsOfDirectory(atPath: root.appending(path: $0).path)
-            })
+            try ["Tests/System/etcd/compat", "Tests/System/applications/registries", "Tests/System/applications"]
+                .flatMap {
+                    try manager.subpathsOfDirectory(atPath: root.appending(path: $0).path)
+                })
     }
 
     /// The repository that contains this file.

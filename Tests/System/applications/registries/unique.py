@@ -50,7 +50,7 @@ def check(cluster, ledger):
     define(1, name="mail", steps=["trim", "email"], indexes_owners=True, quarantine_milliseconds=2_000)
     ledger.holds("a namespace has the first version of its policy", names.version == 1)
     unicode = define(0, name="other", steps=["nfkc"])
-    ledger.holds("what needs tables of Unicode is refused by its name", unicode.status == "UNIMPLEMENTED" and "nfkc" in unicode.text)
+    ledger.holds("an unknown step is refused by its name", unicode.status == "UNIMPLEMENTED" and "nfkc" in unicode.text)
 
     # A hundred clients and one name.
     with ThreadPoolExecutor(100) as clients:

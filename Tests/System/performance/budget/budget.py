@@ -13,7 +13,7 @@ import shutil
 
 from callgrind import Profile, module
 from harness import ROOT, Lab, Server, run, skip
-from rounds import BatchRounds, DeletionRounds, Rounds, field
+from rounds import BatchRounds, ClaimRounds, DeletionRounds, Rounds, field
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BUDGET = f"{HERE}/budget.json"
@@ -26,7 +26,7 @@ STAGES = {
     "replica": ["Replica"],
     "Raft and peers": ["Raft", "Transport"],
     "log": ["Storage"],
-    "state machine": ["Coordination", "MVCC"],
+    "state machine": ["Coordination", "MVCC", "UnicodeNames"],
 }
 COUNTED = {
     "allocations": r"malloc|calloc|realloc|posix_memalign|aligned_alloc",
@@ -49,6 +49,10 @@ def compare_and_put(key):
     return field(1, b"\x08\x01" + field(3, key) + b"\x20\x00") + field(2, field(2, put(key))) + field(3, field(1, field(1, key)))
 
 
+def claim(namespace, name):
+    return field(1, field(2, namespace) + field(3, name) + field(4, b"account-7"))
+
+
 LOADS = {
     "put": (Rounds, "KV/Put", MANY, put),
     "compare and put": (Rounds, "KV/Txn", MANY, compare_and_put),
@@ -56,6 +60,8 @@ LOADS = {
     # A message of an unoptimised module, with a known and an unknown field that are repeated.
     "2,000 fields": (Rounds, "Cluster/MemberList", (4, 4, 4), lambda key: b"\x08\x00\x70\x00" * 1000),
     "single put": (Rounds, "KV/Put", SINGLE, put),
+    "claim": (ClaimRounds, "Unique/Change", (64, 4, 4), lambda name: claim(b"plain", name)),
+    "claim with unicode and lookalike": (ClaimRounds, "Unique/Change", (64, 4, 4), lambda name: claim(b"people", name)),
     # Authentication, quotas and the audit log stay on for the later loads.
     "put with a user": (Rounds, "KV/Put", MANY, put),
     "deployed put": (BatchRounds, "KV/Put", BATCHED, put),
@@ -71,7 +77,7 @@ def stage(symbol):
 def count(cluster, members, name):
     """The number of requests, and a profile of each member while it serves them."""
     kind, method, (connections, streams, measured), request = LOADS[name]
-    rounds = kind(members["leader"], f"/etcdserverpb.{method}", request, connections, streams)
+    rounds = kind(members["leader"], f"/{'holdfast.v1' if kind is ClaimRounds else 'etcdserverpb'}.{method}", request, connections, streams)
     rounds.run(4)
     for member in members.values():
         run("callgrind_control", "--zero", str(member.process.pid))
@@ -117,6 +123,8 @@ def measure(lab):
         switch.write(b"\1")
     leader = cluster.leader()
     members = {"leader": leader, "follower": cluster[cluster.members.index(leader) - 1]}
+    for name, steps in [("plain", ["trim", "ascii-lowercase"]), ("people", ["unicode", "lookalike"])]:
+        leader.call("/holdfast/v1/unique/define", namespace={"name": name, "steps": steps})
     found = {}
     for name in LOADS:
         if name == "put with a user":
@@ -126,7 +134,8 @@ def measure(lab):
                 for words in [("audit", "configure", prefix), ("quota", "set", "prefix", prefix, "--keys", "100000")]:
                     run(lab.holdfast, *words, "--endpoints", leader.endpoint, "--user", "root:secret")
         requests, profiles = count(cluster, members, name)
-        for role in ["leader"] if name in ("range", "2,000 fields") else members:
+        # A follower may still be applying the last claims.
+        for role in ["leader"] if name in ("range", "2,000 fields") or LOADS[name][0] is ClaimRounds else members:
             sums = report(f"{name}, {role}", profiles[role], requests)
             # For a single put, the number of turns depends on the order in which the disk and the followers respond.
             if LOADS[name][2] is not SINGLE:

@@ -87,6 +87,23 @@ class DeletionRounds(Rounds):
         self.messages = [[self.request(key) for key in keys] for keys in self.left.pop()]
 
 
+class ClaimRounds(Rounds):
+    """Each round claims other names. A quarter has an accent, and about half have a 0 or a 1, which look like letters."""
+
+    NAMES = ["Maria.Schmidt", "jos\u00e9_garcia", "kenji", "Olivia-Brown"]
+
+    def __init__(self, member, path, request, connections, streams):
+        super().__init__(member, path, request, connections, streams)
+        self.request, self.count = request, 0
+
+    def prepare(self):
+        self.messages = [[self.request(self.name()) for _ in messages] for messages in self.messages]
+
+    def name(self):
+        self.count += 1
+        return f"{self.NAMES[self.count % 4]}{self.count // 4}".encode()
+
+
 class BatchRounds(Rounds):
     """As the Swift client sends writes: each connection has a client ID, and one batch with a request ID for each write."""
 
