@@ -53,6 +53,7 @@ package final class WholeRun: WorkloadHost {
         let always: any Workload.Type = plan.replacesCluster ? JournalWorkload.self : LeaseWorkload.self
         var choice = SplitMix64.stream(.features, of: ~world.options.seed)
         let light = choice.draw(below: 3) == 0 ? WorkloadMix.lightKinds.filter(fits) : []
+        // No stored seed of other workloads has these remainders, so their runs stay the same.
         let hasRegistries = world.options.seed % 14 == 10 || world.options.seed % 15 == 7
         return drawn.filter { $0 != always } + [always] + light + (hasRegistries ? WorkloadMix.registryKinds : [])
             + (plan.replacesCluster ? [SequenceWorkload.self] : [])
