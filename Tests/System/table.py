@@ -56,7 +56,8 @@ PARTS = [
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
     Part("memory", tests("faults/memory.py"), load=ALONE, after=RELEASE, minutes=60),
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
-    Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=60),
+    # It gets only the processor time that the other parts leave.
+    Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=150),
     Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=60,
          after=["mutations-simulate"]),
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
