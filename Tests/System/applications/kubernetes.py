@@ -49,7 +49,9 @@ def test_kubernetes_does_not_notice_killed_members(lab: Lab) -> None:
         wait_for_pods(replicas)
         member.start()
         wait_until(f"{member.name} is ready again", lambda member=member: member.fetch("/readyz")[0] == 200)
-    expect("the API server logs no error of the store",
-           re.findall(".*(?:watch chan error|etcdserver:).*", server.process.output()), [])
+    errors = re.findall(".*(?:watch chan error|etcdserver:).*", server.process.output())
+    # The outcome of a write that a leader has when it is killed is unknown. That is the right response.
+    expect("the API server logs no other error of the store",
+           [line for line in errors if "possibly due to previous leader failure" not in line], [])
     server.kubectl("delete", "namespace", "shop", f"--timeout={DEADLINE_SECONDS}s")
     wait_until("the members have the same hash", have_one_hash)
