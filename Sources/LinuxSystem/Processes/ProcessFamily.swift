@@ -70,21 +70,26 @@ public struct ProcessFamily: Sendable {
         }.map { ($0.key, $0.value.group) }
     }
 
-    /// Follows /proc/PID/task/TID/children (proc(5)): to read all processes for each of hundreds of programs would delay their signals.
     private static func groupsOfDescendants(of child: Int32) -> Set<Int32> {
-        var (groups, seen, next) = (Set<Int32>(), Set<Int32>(), [child])
+        Set(descendants(of: child).values.map(\.group)).subtracting([getpgrp()])
+    }
+
+    /// The child and its descendants, by their process IDs.
+    ///
+    /// Follows /proc/PID/task/TID/children (proc(5)): to read all processes for each of hundreds of programs would delay their signals.
+    public static func descendants(of child: Int32) -> [Int32: ProcessStatistics] {
+        var (found, next) = ([Int32: ProcessStatistics](), [child])
         while let pid = next.popLast() {
-            guard seen.insert(pid).inserted, let process = try? ProcessStatistics(pid: pid),
-                process.session == getsid(0)
+            guard found[pid] == nil, let process = try? ProcessStatistics(pid: pid), process.session == getsid(0)
             else { continue }
-            if process.group != getpgrp() { groups.insert(process.group) }
+            found[pid] = process
             for task in (try? Directory.open("/proc/\(pid)/task").items()) ?? [] {
                 let list =
                     (try? File.open("/proc/\(pid)/task/\(task.name)/children", .read).readAll(bytesMax: 1 << 20)) ?? []
                 next += String(decoding: list, as: UTF8.self).split(separator: " ").compactMap { Int32($0) }
             }
         }
-        return groups
+        return found
     }
 
     private static func allProcesses() -> [Int32: ProcessStatistics] {
