@@ -1,7 +1,7 @@
 internal import Determinism
 internal import LinuxSystem
 package import Observability
-public import ServerConfiguration
+package import ServerConfiguration
 internal import YAML
 
 /// A member as a program: `holdfast serve`. `cluster` and `chaos` start it as separate processes.
@@ -11,8 +11,9 @@ public enum ServeProgram {
     /// Returns the exit code of the process: 0 after a requested stop,
     /// 1 after a failed start or another failure, 2 for invalid settings, 74 after a disk failure.
     @_optimize(none)
-    public static func run(
-        arguments: [String], environment: [String: String], as dialect: ServeDialect = .holdfast
+    package static func run(
+        arguments: [String], environment: [String: String], as dialect: ServeDialect = .holdfast,
+        limits: MemberLimits = MemberLimits()
     ) -> Int32 {
         switch SettingsRequest.read(arguments: arguments, environment: environment) {
         case .usage:
@@ -35,7 +36,7 @@ public enum ServeProgram {
                     Terminal.write("holdfast: \(rejectionReason)\n", to: .error)
                     return 1
                 }
-                return serve(settings, notes)
+                return serve(settings, notes, limits)
             } catch {
                 return reject(error)
             }
@@ -63,7 +64,7 @@ public enum ServeProgram {
     }
 
     @_optimize(none)
-    private static func serve(_ settings: ServerSettings, _ notes: [SettingsNote]) -> Int32 {
+    private static func serve(_ settings: ServerSettings, _ notes: [SettingsNote], _ limits: MemberLimits) -> Int32 {
         Signal.ignoreBrokenPipe()
         let sinks: [LogSink]
         do throws(SystemError) {
@@ -82,7 +83,7 @@ public enum ServeProgram {
             case .warning: log.warn("settings", ["note": .text(note.text)])
             }
         }
-        guard let failure = serve(settings, log: log) else { return 0 }
+        guard let failure = serve(settings, log: log, limits: limits) else { return 0 }
         if !settings.logOutputs.contains(.standardError) {
             log.error("stopped by an error", ["error": .text(failure.message)])
         }

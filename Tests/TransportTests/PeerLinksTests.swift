@@ -29,6 +29,35 @@ import TimeTestKit
         #expect(counters.bytesSent == two.links.counters(of: MemberID(1)).bytesReceived)
     }
 
+    @Test("an injected cut loses the frames of both directions, and the peer notices when it ends")
+    func injectedCut() throws {
+        let loop = try EventLoop()
+        let (one, two) = try linkedPair(on: loop)
+        two.links.inject([MemberID(1): .cut])
+        #expect(one.links.send([1], kind: .test, group: 0, to: MemberID(2)))
+        #expect(!two.links.send([2], kind: .test, group: 0, to: MemberID(1)))
+        #expect(try loop.turn { two.links.counters(of: MemberID(1)).framesReceived == 1 })
+        two.links.inject([:])
+        #expect(try loop.turn { one.events == ["linked 2", "unlinked 2", "linked 2"] })
+        #expect(one.links.send([3], kind: .test, group: 0, to: MemberID(2)))
+        #expect(try loop.turn { !two.frames.isEmpty })
+        #expect(two.frames.map(\.bytes) == [[3]] && one.frames.isEmpty)
+    }
+
+    @Test("an injected delay keeps the order of frames, also when it changes")
+    func injectedDelay() throws {
+        let loop = try EventLoop()
+        let (one, two) = try linkedPair(on: loop)
+        two.links.inject([MemberID(1): .delay(.seconds(86_400))])
+        for number: UInt8 in [1, 2] { one.links.send([number], kind: .test, group: 0, to: MemberID(2)) }
+        #expect(try loop.turn { two.links.counters(of: MemberID(1)).framesReceived == 2 })
+        #expect(two.frames.isEmpty)
+        two.links.inject([MemberID(1): .delay(.milliseconds(5))])
+        one.links.send([3], kind: .test, group: 0, to: MemberID(2))
+        #expect(try loop.turn { two.frames.count == 3 })
+        #expect(two.frames.map(\.bytes) == [[1], [2], [3]])
+    }
+
     @Test("a frame to an unknown peer, or to a peer that is not linked yet, is dropped and counted")
     func unlinked() throws {
         let loop = try EventLoop()

@@ -15,6 +15,8 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
     public static let resume = Signal(rawValue: SIGCONT)
     public static let user1 = Signal(rawValue: SIGUSR1)
     public static let user2 = Signal(rawValue: SIGUSR2)
+    /// A process that does not handle it ignores it.
+    public static let urgent = Signal(rawValue: SIGURG)
 
     /// The signal's name as in a shell, or its number.
     public var description: String {
@@ -27,6 +29,7 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
         case .resume: "SIGCONT"
         case .user1: "SIGUSR1"
         case .user2: "SIGUSR2"
+        case .urgent: "SIGURG"
         default: "signal \(rawValue)"
         }
     }

@@ -10,6 +10,8 @@ package struct MemberLimits: Sendable {
     package var observeUsage: (@Sendable ([TableUsage]) -> Void)?
     /// Gets the services at the end of each turn.
     package var observeTurn: (@Sendable (ServiceHost) -> Void)?
+    /// Only `cluster` sets it. Called at the start, for each new configuration, and after ``LinuxSystem/Signal/urgent``.
+    package var readLinkFaults: (@Sendable () -> InjectedLinkFaults)?
 
     package init() {}
 }

@@ -60,6 +60,7 @@ extension MemberServer {
     @_optimize(none)
     func connectPeers(_ configuration: Configuration) {
         guard let links else { return }
+        applyLinkFaults(in: configuration)
         var wanted: Set<MemberID> = []
         for address in configuration.addresses where address.member != id {
             wanted.insert(address.member)

@@ -190,13 +190,17 @@ final class MemberServer {
                 ])
         }
         do throws(SystemError) {
+            var signals: [Signal] = [.terminate, .interrupt]
+            if limitChanges.readLinkFaults != nil { signals.append(.urgent) }
             #if Mutations
-                try loop.onSignals([.terminate, .interrupt, Self.changingSignal]) { [unowned self] signal in
-                    if signal == Self.changingSignal { changeByte() } else { leave(because: signal) }
-                }
-            #else
-                try loop.onSignals([.terminate, .interrupt]) { [unowned self] signal in leave(because: signal) }
+                signals.append(Self.changingSignal)
             #endif
+            try loop.onSignals(signals) { [unowned self] signal in
+                #if Mutations
+                    if signal == Self.changingSignal { return changeByte() }
+                #endif
+                if signal == .urgent { applyLinkFaults() } else { leave(because: signal) }
+            }
             loop.onEndOfTurn { [unowned self] in endTurn() }
             loop.scheduleRepeating(every: .nanoseconds(Int64(clamping: replicaOptions.tickNanoseconds))) {
                 [unowned self] in

@@ -16,10 +16,12 @@ struct ClusterHealth {
     /// The name of the leader; nil if the observer knows none.
     var leader: String?
     var alarms: [Alarm] = []
+    var injectedFaults: [String] = []
 
     /// Sets the members, the findings and the summary.
     func describe(in overview: inout ClusterOverview) {
-        let all = leadership + alarms.map(finding) + members.flatMap(findings) + versions
+        let injected = injectedFaults.map { Finding(.warning, "\($0). `cluster heal` ends this injected fault.") }
+        let all = injected + leadership + alarms.map(finding) + members.flatMap(findings) + versions
         overview.findings = all.filter { $0.severity == .critical } + all.filter { $0.severity != .critical }
         overview.severity = overview.findings.first?.severity ?? .ok
         overview.members = members.map(\.overview)

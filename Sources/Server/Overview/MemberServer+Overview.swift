@@ -16,6 +16,8 @@ struct OverviewState {
     var observer = ClusterObserver()
     /// The commit index of this member when the last report of each member arrived.
     var committedAtReport: [MemberID: UInt64] = [:]
+    /// See ``InjectedLinkFaults/descriptions``.
+    var injectedFaults: [String] = []
     var diskFreeBytes: Int?
     /// Measures it. A file system that hangs must not stop the event loop.
     var thread: WorkerThread?
@@ -76,7 +78,8 @@ extension MemberServer {
         let members = node.raft.configuration.members.map { describe($0, node) }
         ClusterHealth(
             observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
-            leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm)
+            leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm),
+            injectedFaults: overviewState.injectedFaults
         ).describe(in: &overview)
         return overview
     }

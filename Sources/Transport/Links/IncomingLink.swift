@@ -141,6 +141,9 @@ final class IncomingLink: ConnectionHandler {
     ) {
         record?.counters.framesReceived += 1
         record?.counters.bytesReceived += UInt64(payload.count)
+        if let fault = links.faults?[sender.member] {
+            return links.receive(payload, kind, group, from: sender, with: fault)
+        }
         links.handler?.received(payload, kind: kind, group: group, from: sender)
     }
 

@@ -32,6 +32,9 @@ public final class PeerLinks {
     /// The process of each peer that last accepted this member's own connection.
     private var acceptingProcesses: [MemberID: PeerIdentity] = [:]
     private var listeners: [Listener] = []
+    /// Nil while no link has an injected fault.
+    private(set) var faults: [MemberID: LinkFault]?
+    private var delayedFrames: [MemberID: DelayedFrames] = [:]
 
     /// `seed` is used for nonces and for random backoff delays.
     public init(
@@ -137,7 +140,38 @@ extension PeerLinks {
         encode: (inout [UInt8]) -> Void
     ) -> Bool {
         invariant(kind.isForUsers, "the transport's own frames are sent by it alone")
+        if let faults, faults[member] == .cut { return false }
         return outgoing[member]?.send(kind, group, precedence, encode) ?? false
+    }
+}
+
+// MARK: Injected faults
+
+extension PeerLinks {
+    /// Replaces the injected faults. Links to other peers have none.
+    package func inject(_ new: [MemberID: LinkFault]) {
+        let old = faults ?? [:]
+        faults = new.isEmpty ? nil : new
+        for member in old.keys.sorted() where old[member] != new[member] {
+            let waiting = delayedFrames.removeValue(forKey: member)
+            if new[member] != .cut { waiting?.deliver(all: true) }
+            // TCP loses no data without losing the connection, which tells the sender to repeat what it still needs.
+            if old[member] == .cut { dropIncoming(from: member) }
+        }
+    }
+
+    /// Takes a frame that has arrived over a link with a fault.
+    @_optimize(none)
+    func receive(
+        _ bytes: UnsafeRawBufferPointer, _ kind: FrameKind, _ group: UInt32, from sender: PeerIdentity,
+        with fault: LinkFault
+    ) {
+        guard case .delay(let delay) = fault else { return }
+        let (waiting, payload) = (delayedFrames[sender.member] ?? DelayedFrames(on: loop), Array(bytes))
+        delayedFrames[sender.member] = waiting
+        waiting.add(bytes: payload.count, after: delay) { [unowned self] in
+            payload.withUnsafeBytes { handler?.received($0, kind: kind, group: group, from: sender) }
+        }
     }
 }
 
