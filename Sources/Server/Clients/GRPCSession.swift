@@ -198,8 +198,13 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         guard let progress = transport.progress(of: call) else { return }
         let member = member
         if withMessage { member.metrics.calls.sentMessages(progress.method) }
-        member.metrics.calls.ended(
-            progress.method, code, after: member.loop.now.nanoseconds &- progress.begunAt)
+        member.metrics.calls.ended(progress.method, code, after: nanoseconds(since: progress.begunAt))
+    }
+
+    /// The loop's time does not advance within a turn, so the clock is read for a call that began in this one.
+    private func nanoseconds(since start: UInt64) -> UInt64 {
+        let loop = member.loop
+        return (loop.now.nanoseconds == start ? loop.readClock() : loop.now).nanoseconds &- start
     }
 
     func countBegin(ofPart method: Int) {
@@ -210,9 +215,9 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func countEnd(ofPart method: Int, _ code: StatusCode, in call: CallID) {
         let member = member
-        let now = member.loop.now.nanoseconds
+        let start = transport.progress(of: call)?.begunAt ?? member.loop.now.nanoseconds
         if code == .ok { member.metrics.calls.sentMessages(method) }
-        member.metrics.calls.ended(method, code, after: now &- (transport.progress(of: call)?.begunAt ?? now))
+        member.metrics.calls.ended(method, code, after: nanoseconds(since: start))
     }
 
     /// Sends the initial metadata at once, so that the client knows that the call has begun.
