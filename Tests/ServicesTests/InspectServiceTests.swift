@@ -96,6 +96,36 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         #expect(try all { ($0.leases($1).leases, $0.leases($1).next) }.map(\.id) == [1])
     }
 
+    private func queues() throws -> [String] {
+        try all { ($0.queues($1).queues, $0.queues($1).next) }.map {
+            "\(String(decoding: $0.name, as: UTF8.self)) \($0.waiting) \($0.taken) \($0.failed) \($0.idleWorkers)"
+        }.sorted()
+    }
+
+    @Test mutating func `each queue is listed once, also among many other keys`() throws {
+        func id(_ number: Int) -> String { "t1900000000000000000000000000\(1_000 + number)" }
+        put((0..<300).map { "mail/\(id($0))" } + (0..<6_000).map { "many/\($0)" })
+        put(["mail.taken/", "mail.attempts/", "mail/urgent/", "mail/t1/", "old.failed/"].map { $0 + id(1) })
+        put(["mail.failed/\(id(400))", "mail.taken/\(id(2))", "mail.attempts/failed/\(id(2))", "jobs.failed/x"])
+        grant(1...2)
+        try acquire("holdfast/queues/idle", lease: 1)
+        try acquire("holdfast/queues/old", lease: 2)
+        #expect(
+            try queues() == ["idle 0 0 0 1", "mail 298 1 2 0", "mail/t1 1 0 0 0", "mail/urgent 1 0 0 0", "old 0 0 1 1"])
+        logIn(reading: [.prefix(bytes("mail/urgent/")), .prefix(bytes("old"))])
+        #expect(try queues() == ["mail/urgent 1 0 0 0", "old 0 0 1 0"])
+    }
+
+    @Test mutating func `the messages of a topic are listed from the newest`() throws {
+        let topic = try #require(Topic(bytes("events")))
+        add(.registry(.topic(.configure(topic, TopicRetention(messages: 230))), nil))
+        for number in 1...250 { add(.registry(.topic(.publish(topic, [bytes("m\(number)")])), nil)) }
+        let listed = try all { ($0.messages(of: topic, $1).messages, $0.messages(of: topic, $1).next) }
+        let first = try #require(TopicStatus(of: topic, in: state.view)).first
+        #expect(first > 1 && listed.map(\.offset) == (first...250).reversed())
+        #expect(listed.allSatisfy { $0.payload?.valueStart == bytes("m\($0.offset)") })
+    }
+
     @Test mutating func `the history has every version and deletion that is not compacted`() throws {
         put(["j", "k"] + Array(repeating: "k", count: 248) + ["l"])
         add(.deleteRange(DeleteRangeOperation(.all)))

@@ -131,7 +131,8 @@ enum SampleRequests {
             .userList, .roleList, .operationsOpen, .operationsTime, .uniqueNamespaces, .migrationStatus,
             .migrationDigest, .migrationRules, .upgradeStatus, .upgradeFinish, .inspectCluster, .inspectKeys,
             .inspectLocks,
-            .inspectLeases, .inspectGroups, .auditRanges, .auditRead, .quotasList, .healthCheck, .healthWatch:
+            .inspectLeases, .inspectGroups, .inspectQueues, .inspectMessages, .auditRanges, .auditRead, .quotasList,
+            .healthCheck, .healthWatch:
             "{}"
         }
     }

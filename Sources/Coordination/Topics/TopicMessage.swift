@@ -20,7 +20,8 @@ public struct TopicMessage: Hashable, Sendable {
     /// The number of offsets between the previous message and this one that were never assigned.
     let leftOut: UInt64
 
-    init(_ keyValue: KeyValue, of topic: Topic) {
+    /// - Parameter keyValue: a key of ``Topic/messages``.
+    public init(_ keyValue: KeyValue, of topic: Topic) {
         self.topic = topic
         offset = Topic.offset(inKey: keyValue.key)
         revision = keyValue.modified

@@ -69,6 +69,8 @@ extension EtcdMethod {
         case .inspectLocks: ["/holdfast/v1/inspect/locks"]
         case .inspectLeases: ["/holdfast/v1/inspect/leases"]
         case .inspectGroups: ["/holdfast/v1/inspect/groups"]
+        case .inspectQueues: ["/holdfast/v1/inspect/queues"]
+        case .inspectMessages: ["/holdfast/v1/inspect/messages"]
         case .auditConfigure: ["/holdfast/v1/audit/configure"]
         case .auditRanges: ["/holdfast/v1/audit/ranges"]
         case .auditRead: ["/holdfast/v1/audit/read"]

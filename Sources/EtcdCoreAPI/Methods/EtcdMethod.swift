@@ -129,6 +129,8 @@ public enum EtcdMethod: String, CaseIterable, Hashable, Sendable {
     case inspectLocks = "/holdfast.v1.Inspect/Locks"
     case inspectLeases = "/holdfast.v1.Inspect/Leases"
     case inspectGroups = "/holdfast.v1.Inspect/Groups"
+    case inspectQueues = "/holdfast.v1.Inspect/Queues"
+    case inspectMessages = "/holdfast.v1.Inspect/Messages"
 
     // holdfast.v1.Audit
     case auditConfigure = "/holdfast.v1.Audit/Configure"

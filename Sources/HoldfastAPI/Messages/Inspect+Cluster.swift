@@ -23,12 +23,14 @@ public struct InspectRequest: DescribedMessage {
     public var from: [UInt8] = []
     /// For Locks: only the locks with exactly this name, with more of their queues.
     public var exact = false
+    /// For Keys: all keys below the prefix, instead of folders.
+    public var flat = false
 
     public init() {}
 
     public static let name = "holdfast.v1.InspectRequest"
     public static let fields: MessageFields<Self> = [
-        .bytes(1, "name", \.name), .bytes(2, "from", \.from), .bool(3, "exact", \.exact),
+        .bytes(1, "name", \.name), .bytes(2, "from", \.from), .bool(3, "exact", \.exact), .bool(4, "flat", \.flat),
     ]
 }
 

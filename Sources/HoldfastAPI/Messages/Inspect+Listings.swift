@@ -163,11 +163,97 @@ public struct GroupListing: DescribedMessage {
     public var groups: [String] = []
     /// Empty at the end of the list.
     public var next: [UInt8] = []
+    /// One for each group, in the same order.
+    public var balances: [GroupBalance] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.GroupListing"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .strings(2, "groups", \.groups), .bytes(3, "next", \.next),
+        .messages(4, "balances", \.balances),
+    ]
+}
+
+/// How the partitions of a group are divided among its members.
+public struct GroupBalance: DescribedMessage {
+    public var partitions: UInt64 = 0
+    public var members: UInt64 = 0
+    /// The fewest and the most partitions that a member owns.
+    public var fewest: UInt64 = 0
+    public var most: UInt64 = 0
+    public var unowned: UInt64 = 0
+    public var moving: UInt64 = 0
+    public var byLoad = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.GroupBalance"
+    public static let fields: MessageFields<Self> = [
+        .uint64(1, "partitions", \.partitions), .uint64(2, "members", \.members), .uint64(3, "fewest", \.fewest),
+        .uint64(4, "most", \.most), .uint64(5, "unowned", \.unowned), .uint64(6, "moving", \.moving),
+        .bool(7, "by_load", \.byLoad),
+    ]
+}
+
+public struct QueueListing: DescribedMessage {
+    public var header: ResponseHeader?
+    public var queues: [ListedQueue] = []
+    /// Empty at the end of the list. A response may contain no queue although more follow.
+    public var next: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.QueueListing"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .messages(2, "queues", \.queues), .bytes(3, "next", \.next),
+    ]
+}
+
+public struct ListedQueue: DescribedMessage {
+    public var name: [UInt8] = []
+    public var waiting: UInt64 = 0
+    public var taken: UInt64 = 0
+    public var failed: UInt64 = 0
+    public var idleWorkers: UInt64 = 0
+    /// When the oldest item that has not failed was added; 0 if there is none.
+    public var oldestUnixSeconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedQueue"
+    public static let fields: MessageFields<Self> = [
+        .bytes(1, "name", \.name), .uint64(2, "waiting", \.waiting), .uint64(3, "taken", \.taken),
+        .uint64(4, "failed", \.failed), .uint64(5, "idle_workers", \.idleWorkers),
+        .uint64(6, "oldest_unix_seconds", \.oldestUnixSeconds),
+    ]
+}
+
+public struct MessageListing: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Newest first.
+    public var messages: [ListedMessage] = []
+    /// Empty at the end of the list.
+    public var next: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MessageListing"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .messages(2, "messages", \.messages), .bytes(3, "next", \.next),
+    ]
+}
+
+public struct ListedMessage: DescribedMessage {
+    public var offset: Int64 = 0
+    /// The payload, as the value of a key.
+    public var payload: ListedVersion?
+    public var user = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ListedMessage"
+    public static let fields: MessageFields<Self> = [
+        .int64(1, "offset", \.offset), .message(2, "payload", \.payload), .string(3, "user", \.user),
     ]
 }

@@ -59,7 +59,8 @@ extension APISchema {
         MemberReport.descriptor, TrafficSample.descriptor, ClusterEvent.descriptor, KeyListing.descriptor,
         ListedKey.descriptor, ListedVersion.descriptor, KeyHistory.descriptor, LockListing.descriptor,
         ListedLock.descriptor, ListedLockEntry.descriptor, LeaseListing.descriptor, ListedLease.descriptor,
-        GroupListing.descriptor,
+        GroupListing.descriptor, GroupBalance.descriptor, QueueListing.descriptor, ListedQueue.descriptor,
+        MessageListing.descriptor, ListedMessage.descriptor,
     ]
 
     private static let messagesOfPolicies = [

@@ -85,6 +85,8 @@ extension EtcdMethod {
         case .inspectLocks: Messages(InspectRequest.name, LockListing.name)
         case .inspectLeases: Messages(InspectRequest.name, LeaseListing.name)
         case .inspectGroups: Messages(InspectRequest.name, GroupListing.name)
+        case .inspectQueues: Messages(InspectRequest.name, QueueListing.name)
+        case .inspectMessages: Messages(InspectRequest.name, MessageListing.name)
         case .auditConfigure: Messages(AuditedRange.name, PolicyResponse.name)
         case .auditRanges: Messages(PolicyListRequest.name, AuditedRanges.name)
         case .auditRead: Messages(ReadAuditRequest.name, ReadAuditResponse.name)

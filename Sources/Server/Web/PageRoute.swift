@@ -16,7 +16,8 @@ enum PageRoute: Equatable {
 
     /// The methods that a page may subscribe to. None of them writes.
     static let reads: Set<EtcdMethod> = [
-        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups,
+        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
+        .inspectMessages,
         .topicsDescribe, .uniqueNamespaces, .uniqueList, .partitionsTable, .partitionsPlan, .partitionsLoads,
         .auditRead, .quotasList,
     ]

@@ -50,7 +50,9 @@ extension EtcdMethod {
         case .migrationApply, .migrationDigest, .migrationRules, .upgradeFinish: .root
         case .upgradeStatus: .anyUser
         // Lists leave out what the user may not read.
-        case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups: .anyUser
+        case .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups,
+            .inspectQueues, .inspectMessages:
+            .anyUser
         case .auditConfigure, .auditRanges, .auditRead, .quotasSet, .quotasClear: .root
         case .quotasList: .anyUser
         // Each of its calls is checked as if it had come alone.

@@ -11,7 +11,8 @@ internal import Replica
 /// holdfast.v1.Inspect: what the web page and `holdfast top` show. It reads only this member's state, so it works without a leader.
 final class InspectService: Service {
     static let methods: [EtcdMethod] = [
-        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups,
+        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
+        .inspectMessages,
     ]
 
     private unowned let member: ServiceHost
@@ -48,6 +49,11 @@ final class InspectService: Service {
             call.respond(listings.history(request).encoded())
         case .inspectLocks: call.respond(listings.locks(request).encoded())
         case .inspectLeases: call.respond(listings.leases(request).encoded())
+        case .inspectQueues: call.respond(listings.queues(request).encoded())
+        case .inspectMessages:
+            let topic = try Topic(named: String(decoding: request.name, as: UTF8.self))
+            try member.requireReadable(topic.messages, call)
+            call.respond(listings.messages(of: topic, request).encoded())
         default: call.respond(listings.groups(request).encoded())
         }
     }

@@ -8,8 +8,8 @@ internal import MVCC
 struct Listings {
     static let rowsMax = 100
     /// A page of keys ends early when its keys have this many bytes.
-    private static let keyBytesMax = 256 << 10
-    private static let valueStartBytes = 120
+    static let keyBytesMax = 256 << 10
+    static let valueStartBytes = 120
     /// The most leases or groups that one page examines, whether the user may read them or not.
     static let examinedMax = 1_000
     /// The keys of a lease with more than these are not examined.
@@ -48,7 +48,7 @@ struct Listings {
                 break
             }
             var entry = ListedKey()
-            if let slash = found.key[request.name.count...].firstIndex(of: UInt8(ascii: "/")) {
+            if !request.flat, let slash = found.key[request.name.count...].firstIndex(of: UInt8(ascii: "/")) {
                 entry.key = Array(found.key[...slash])
                 let folder = KeyRange.prefix(entry.key)
                 entry.count = UInt64(readableParts(of: folder).reduce(0) { $0 + view.count($1) })
@@ -64,7 +64,7 @@ struct Listings {
     }
 
     /// A range that begins among the keys of the registries would read them, so it begins after them instead.
-    private func readableParts(of range: KeyRange) -> [KeyRange] {
+    func readableParts(of range: KeyRange) -> [KeyRange] {
         readable.compactMap { range.overlap($0) }.compactMap { part in
             SystemKeyspace.contains(part.key) ? part.overlap(.from(KeyRange.prefix(SystemKeyspace.prefix).end)) : part
         }
@@ -129,14 +129,6 @@ struct Listings {
 
     // MARK: Registries
 
-    func groups(_ request: InspectRequest) -> GroupListing {
-        var listing = GroupListing()
-        let page = names(below: PartitionGroup.prefix, endingWith: UInt8(ascii: "/"), request)
-        (listing.header, listing.next) = (header, page.next)
-        listing.groups = page.names.map { String(decoding: $0, as: UTF8.self) }
-        return listing
-    }
-
     /// The names of a registry whose keys are `prefix`, a name, `end` and more.
     func names(below prefix: [UInt8], endingWith end: UInt8, _ request: InspectRequest) -> (
         names: [[UInt8]], next: [UInt8]
@@ -156,15 +148,15 @@ struct Listings {
 }
 
 extension InspectRequest {
-    fileprivate var start: KeyRange { from.isEmpty ? .all : .from(from) }
+    var start: KeyRange { from.isEmpty ? .all : .from(from) }
 
     /// `from` for lists that continue at a number.
-    fileprivate var number: UInt64? { from.count == 8 ? from.reduce(0) { $0 << 8 | UInt64($1) } : nil }
+    var number: UInt64? { from.count == 8 ? from.reduce(0) { $0 << 8 | UInt64($1) } : nil }
 }
 
 extension KeyRange {
     /// The keys that are in both ranges; nil if there are none. Neither range may be a single key.
-    fileprivate func overlap(_ other: KeyRange) -> KeyRange? {
+    func overlap(_ other: KeyRange) -> KeyRange? {
         let start = Self.precedes(key, other.key) ? other.key : key
         let endsFirst = other.isOpenEnded || (!isOpenEnded && Self.precedes(end, other.end))
         let both = KeyRange(key: start, end: endsFirst ? end : other.end)

@@ -72,6 +72,8 @@ extension EtcdMethod {
         case .inspectLocks: [InspectRequest.self, LockListing.self]
         case .inspectLeases: [InspectRequest.self, LeaseListing.self]
         case .inspectGroups: [InspectRequest.self, GroupListing.self]
+        case .inspectQueues: [InspectRequest.self, QueueListing.self]
+        case .inspectMessages: [InspectRequest.self, MessageListing.self]
         case .auditConfigure: [AuditedRange.self, PolicyResponse.self]
         case .auditRanges: [PolicyListRequest.self, AuditedRanges.self]
         case .auditRead: [ReadAuditRequest.self, ReadAuditResponse.self]
