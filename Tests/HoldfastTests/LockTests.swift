@@ -10,6 +10,25 @@ import TimeTestKit
         let inside = Atomic(0)
     }
 
+    @Test func `an election takes strings that are not literals`() async throws {
+        try await withTestServer { client in
+            let (election, address) = ("scheduler", "10.0.0.7:8080")
+            try await client.withLeadership(of: election, announcing: address) { leadership in
+                #expect(try await client.leader(of: election)?.value.text == address)
+                try await leadership.announce(address.uppercased() + "/api")
+                #expect(try await client.leader(of: election)?.value == "10.0.0.7:8080/api")
+            }
+        }
+    }
+
+    @Test func `an error of a registry names its code once`() async throws {
+        try await withTestServer { client in
+            let error = await #expect(throws: HoldfastError.self) { try await client.topic("none").publish("x") }
+            #expect(error?.description.hasPrefix("NOT_FOUND: ") == true)
+            #expect(error?.description.ranges(of: "NOT_FOUND").count == 1)
+        }
+    }
+
     @Test func `one at a time holds a lock, each with a higher token`() async throws {
         try await withTestServer { client in
             let ledger = Ledger()

@@ -6,10 +6,7 @@ struct ErrorText: CustomStringConvertible {
 
     /// - Parameter changesData: false for reads, whose errors need no statement about the data.
     init(_ error: HoldfastError, changesData: Bool) {
-        // Messages of registries already begin with the code.
-        let prefix = "holdfast: \(error.code): "
-        let message = error.message.hasPrefix(prefix) ? String(error.message.dropFirst(prefix.count)) : error.message
-        var text = "\(error.code): \(message)"
+        var text = error.codeAndMessage
         if let revision = error.restartAt { text += "\nThe oldest revision that is kept is \(revision)." }
         // The message of that code says what happened.
         if changesData || error.outcome == .unknown, error.code != .applied {

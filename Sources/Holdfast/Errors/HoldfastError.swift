@@ -34,7 +34,13 @@ public struct HoldfastError: Error, Sendable {
 extension HoldfastError: CustomStringConvertible {
     public var description: String {
         let meaning = outcome == .notApplied ? "" : " (the write may have been applied)"
-        return "\(code): \(message)\(meaning)"
+        return codeAndMessage + meaning
+    }
+
+    /// The code appears once, although the messages of registries begin with it.
+    package var codeAndMessage: String {
+        let prefix = "holdfast: \(code): "
+        return "\(code): \(message.hasPrefix(prefix) ? String(message.dropFirst(prefix.count)) : message)"
     }
 }
 

@@ -64,6 +64,58 @@ extension HoldfastClient {
     @_disfavoredOverload public func queue(_ name: some KeyConvertible) -> WorkQueue { queue(name.asKey) }
 }
 
+extension HoldfastClient {
+    @discardableResult @_disfavoredOverload
+    public func withLeadership<Success>(
+        of election: some KeyConvertible, announcing value: some ValueConvertible, timeToLive: Duration = .seconds(10),
+        isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
+    ) async throws -> Success {
+        try await withLeadership(of: election.asKey, announcing: value.asValue, timeToLive: timeToLive, body)
+    }
+
+    @discardableResult @_disfavoredOverload
+    public func campaign<Success>(
+        in election: some KeyConvertible, announcing value: some ValueConvertible, timeToLive: Duration = .seconds(10),
+        isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
+    ) async throws -> Success {
+        try await campaign(in: election.asKey, announcing: value.asValue, timeToLive: timeToLive, body)
+    }
+
+    @_disfavoredOverload
+    public func leader(of election: some KeyConvertible) async throws(HoldfastError) -> Leader? {
+        try await leader(of: election.asKey)
+    }
+
+    @discardableResult @_disfavoredOverload
+    public func withLeaders<Result>(
+        of election: some KeyConvertible, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Leaders) async throws -> Result
+    ) async throws -> Result { try await withLeaders(of: election.asKey, body) }
+
+    @discardableResult @_disfavoredOverload
+    public func withRegistration<Success: Sendable>(
+        of key: some KeyConvertible, as value: some ValueConvertible, timeToLive: Duration = .seconds(10),
+        _ body: @escaping @Sendable () async throws -> Success
+    ) async throws -> Success {
+        try await withRegistration(of: key.asKey, as: value.asValue, timeToLive: timeToLive, body)
+    }
+}
+
+extension Session {
+    @discardableResult @_disfavoredOverload
+    public func withLeadership<Result>(
+        of election: some KeyConvertible, announcing value: some ValueConvertible,
+        isolation: isolated (any Actor)? = #isolation, _ body: (Leadership) async throws -> Result
+    ) async throws -> Result { try await withLeadership(of: election.asKey, announcing: value.asValue, body) }
+}
+
+extension Leadership {
+    @_disfavoredOverload
+    public func announce(_ value: some ValueConvertible) async throws(HoldfastError) {
+        try await announce(value.asValue)
+    }
+}
+
 extension KeyRange {
     @_disfavoredOverload public static func key(_ key: some KeyConvertible) -> Self { .key(key.asKey) }
     @_disfavoredOverload public static func prefix(_ prefix: some KeyConvertible) -> Self { .prefix(prefix.asKey) }
