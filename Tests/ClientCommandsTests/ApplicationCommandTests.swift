@@ -40,6 +40,8 @@ extension ServedCommands {
                 #expect(work.code == 0 && work.errors.contains("grep exited with code 1"))
                 let status = await shell.run("queue", "status", "jobs").output
                 #expect(status.hasPrefix("0 waiting, 0 taken, 1 failed\n") && status.contains("| bad "))
+                let list = await shell.run("queue", "list", "-w", "json").output
+                #expect(list.contains(#"[{"name":"jobs","waiting":0,"taken":0,"failed":1,"idle_workers":0}]"#))
                 _ = await shell.run("queue", "retry", "jobs")
                 #expect(
                     await shell.run("queue", "status", "jobs", "-w", "json").output.contains(

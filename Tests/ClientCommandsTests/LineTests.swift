@@ -11,7 +11,9 @@ import Testing
 @Suite struct LineTests {
     @Test(arguments: [
         (["gte", "k"], "holdfast: unknown command gte: did you mean get?"),
-        (["snaphsot"], "did you mean snapshot?"),
+        (["snaphsot"], "did you mean snapshot?"), (["status"], "did you mean check?"),
+        (["set", "k", "v"], "did you mean put?"), (["topic", "create"], "did you mean configure?"),
+        (["lock"], "missing NAME"), (["lock", "--list", "--", "true"], "runs no program"),
         (["xyz"], "unknown command xyz: use get, put"),
         (["get", "k", "--prefx"], "holdfast get: unknown flag --prefx: did you mean --prefix?"),
         (["get", "k", "-x9"], "unknown flag -x9; put -- before a word that begins with -"),

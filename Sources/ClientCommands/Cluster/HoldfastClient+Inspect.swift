@@ -14,4 +14,34 @@ extension HoldfastClient {
                 "a member at these endpoints runs an older release, or etcd: upgrade it, or ask another member")
         }
     }
+
+    /// Passes the pages of a list to `take`, which returns their `next`.
+    func inspectAll<Response: ProtobufMessage>(
+        _ method: EtcdMethod, beginningWith start: String, _ take: (Response) -> [UInt8]
+    ) async throws {
+        var request = InspectRequest()
+        request.name = Array(start.utf8)
+        repeat { request.from = take(try await inspect(method, request)) } while !request.from.isEmpty
+    }
+
+    /// Adds, removes or changes a member. The error of an unhealthy cluster has etcd's text, which does not say what is wrong.
+    func changeMembers<Response: ProtobufMessage>(_ method: EtcdMethod, _ request: some ProtobufMessage) async throws
+        -> Response
+    {
+        do throws(HoldfastError) {
+            return try await change(method, request)
+        } catch {
+            let causes = [EtcdError.unhealthy.message, EtcdError.memberNotEnoughStarted.message]
+            guard causes.contains(where: { error.message.contains($0) }) else { throw error }
+            let members = (try? await TopCommand.overview(self))?.members ?? []
+            let absent = members.filter { ["unreachable", "not started"].contains($0.role) }
+                .map { "\(VisibleText.cell($0.name)) is \($0.role)" }
+            let cause = absent.isEmpty ? "A member does not respond to the leader" : absent.joined(separator: ", ")
+            let remedy =
+                method == .memberAdd
+                ? "A member can be added only while all voters run. Start the missing one; if it is lost, remove it first."
+                : "Too few of the remaining voters would run. Start the missing one, or remove that one instead."
+            throw CommandError("\(ErrorText(error, changesData: true))\n\(cause). \(remedy)")
+        }
+    }
 }

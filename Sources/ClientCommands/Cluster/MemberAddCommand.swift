@@ -36,7 +36,9 @@ struct MemberAddCommand: ResponseCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let request = MemberAddRequest(peerURLs: peerURLs.split(separator: ",").map(String.init), isLearner: isLearner)
-        let response: MemberAddResponse = try await context.withClient { try await $0.change(.memberAdd, request) }
+        let response: MemberAddResponse = try await context.withClient {
+            try await $0.changeMembers(.memberAdd, request)
+        }
         guard let added = response.member else {
             throw CommandError("invalid response from the member: the new member is missing in it")
         }

@@ -46,15 +46,15 @@ struct MemberChangeCommand: ResponseCommand {
             let id = try Self.find(member, among: try await client.members())
             switch change {
             case .remove:
-                let response: MemberRemoveResponse = try await client.change(
+                let response: MemberRemoveResponse = try await client.changeMembers(
                     .memberRemove, MemberRemoveRequest(id: id.number))
                 try show(response, id, "removed from", context)
             case .promote:
-                let response: MemberPromoteResponse = try await client.change(
+                let response: MemberPromoteResponse = try await client.changeMembers(
                     .memberPromote, MemberPromoteRequest(id: id.number))
                 try show(response, id, "promoted in", context)
             case .update(let urls):
-                let response: MemberUpdateResponse = try await client.change(
+                let response: MemberUpdateResponse = try await client.changeMembers(
                     .memberUpdate, MemberUpdateRequest(id: id.number, peerURLs: urls))
                 try show(response, id, "updated in", context)
             }

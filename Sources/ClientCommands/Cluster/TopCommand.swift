@@ -11,7 +11,7 @@ struct TopCommand: ClientCommand {
     static let entry = CommandEntry(
         "top", [], "show health, members and traffic, and update them every second",
         details:
-            "Ends with Ctrl-C. If a member stops responding, it continues with another one of --endpoints. The web page at a member's client URL shows the same, and the data too.",
+            "Ends with q or Ctrl-C. If a member stops responding, it continues with another one of --endpoints. The web page at a member's client URL shows the same, and the data too.",
         flags: [isOnce],
         examples: [.init("top --once", "print the overview")]
     ) { line throws(UsageError) in TopCommand(isOnce: try line.has(isOnce)) }
@@ -30,18 +30,34 @@ struct TopCommand: ClientCommand {
             return .done
         }
         return try await context.interruption.cancelling {
-            try await context.withClient { client in
-                while true {
-                    let lines: Lines
-                    do {
-                        lines = Self.lines(try await Self.overview(client))
-                    } catch let error as HoldfastError where [.unavailable, .timedOut].contains(error.code) {
-                        lines = Lines("No connection: \(error.message)")
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { try await Self.showRepeatedly(in: context) }
+                if context.console.isInputTyped, let keys = KeyPresses() {
+                    group.addTask {
+                        while !keys.take().contains(where: "qQ".utf8.contains) {
+                            try await Task.sleep(for: .milliseconds(50))
+                        }
                     }
-                    guard context.console.write(Self.clearScreen, .output) else { throw OutputClosed() }
-                    try context.write(lines)
-                    try await Task.sleep(for: .seconds(1))
                 }
+                defer { group.cancelAll() }
+                try await group.next()
+                return .done
+            }
+        }
+    }
+
+    private static func showRepeatedly(in context: CommandContext) async throws {
+        try await context.withClient { client in
+            while true {
+                let text: Lines
+                do {
+                    text = lines(try await overview(client))
+                } catch let error as HoldfastError where [.unavailable, .timedOut].contains(error.code) {
+                    text = Lines("No connection: \(error.message)")
+                }
+                guard context.console.write(clearScreen, .output) else { throw OutputClosed() }
+                try context.write(text)
+                try await Task.sleep(for: .seconds(1))
             }
         }
     }

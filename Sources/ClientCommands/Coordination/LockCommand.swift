@@ -15,9 +15,10 @@ struct LockCommand: ClientCommand {
     private static let isCompatible = Flag(
         "etcd", "use the lock of `etcdctl lock`, so that both exclude each other")
     private static let showsHolders = Flag("who", "show who holds the lock and who waits, instead of taking it")
+    private static let showsAll = Flag("list", "list all locks and elections, or those that begin with NAME")
 
     static let entry = CommandEntry(
-        "lock", ["NAME"], child: .words, "hold a lock while a program runs",
+        "lock", ["[NAME]"], child: .words, "hold a lock while a program runs",
         details: """
             Waiting processes get the lock in the order in which they came. The program's environment has
               HOLDFAST_LOCK_NAME    NAME
@@ -35,15 +36,22 @@ struct LockCommand: ClientCommand {
             """,
         flags: [
             isShared, permits, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag, timeLimit, label,
-            isCompatible, showsHolders,
+            isCompatible, showsHolders, showsAll,
         ],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
             .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
             .init("lock downloads --permits 3 -- ./fetch.sh", "up to three at a time"),
             .init("lock --who jobs/nightly", "show the holder and the queue"),
+            .init("lock --list", "show every lock that is held"),
         ]
     ) { line throws(UsageError) in
+        try line.reject([showsAll, showsHolders])
+        if try line.has(showsAll) {
+            guard line.child.isEmpty else { throw line.problem("--list takes no lock, so it runs no program") }
+            return LockListCommand(prefix: line.word(0) ?? "")
+        }
+        guard !line.words.isEmpty else { throw line.problem("missing NAME") }
         let command = try LockCommand(line)
         guard try line.has(showsHolders) else { return command }
         guard line.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }

@@ -17,6 +17,13 @@ struct ArgumentParser: Sendable {
         repetition: .rejected, switchesTakeValues: true, acceptsEmptyValues: true,
         unknownFlagHint: "; put -- before a word that begins with -")
 
+    /// Commands of other programs, and ours that do the same. The first that exists at that place is suggested.
+    private static let synonyms = [
+        "status": ["check", "list"], "health": ["check"], "set": ["put", "configure"], "create": ["add", "configure"],
+        "delete": ["del", "remove"], "remove": ["del", "delete"], "rm": ["del", "delete", "remove"],
+        "ls": ["list", "get"], "list": ["get"],
+    ]
+
     let commands: [CommandEntry]
     /// Variables that set the common flags if these are not given.
     let environment: [String: String]
@@ -75,7 +82,8 @@ struct ArgumentParser: Sendable {
         let candidates = path.last?.commands ?? commands
         if let found = candidates.first(where: { $0.name == name }) { return found }
         let names = candidates.map(\.name)
-        let suggestion = Suggestion.text(for: name, among: names)
+        let meant = Self.synonyms[name]?.first(where: names.contains) ?? name
+        let suggestion = Suggestion.text(for: meant, among: names)
         let rest = suggestion.isEmpty ? ": use \(names.joined(separator: ", "))" : suggestion
         throw UsageError(
             path.map(\.name).joined(separator: " "), "unknown command \(UsageError.quoted(name))\(rest)")

@@ -47,7 +47,7 @@ struct HelpText {
         add("\n`holdfast help COMMAND` explains a command, with examples.")
     }
 
-    private static let exitCodes = [
+    static let exitCodes = [
         ("0", "success"),
         (
             "1",
@@ -56,7 +56,7 @@ struct HelpText {
         ("2", "invalid command line, nothing was changed. `check`: critical problems"),
         ("75", "`lock --wait`: another process holds the lock"),
         ("128 + N", "ended by signal N"),
-        ("others", "exit code of the program that `lock`, `elect` or `watch` ran"),
+        ("others", "exit code of the program that the command ran"),
     ]
 
     private static let notes = """
@@ -83,7 +83,7 @@ struct HelpText {
         for example in entry.examples { add("  # \(example.meaning)\n  holdfast \(example.line)") }
     }
 
-    private static func usage(_ entry: CommandEntry) -> String {
+    static func usage(_ entry: CommandEntry) -> String {
         let words = entry.commands.isEmpty ? entry.words : ["COMMAND"]
         return ([entry.name] + words + (entry.child != .never ? ["[-- PROGRAM…]"] : [])).joined(separator: " ")
     }

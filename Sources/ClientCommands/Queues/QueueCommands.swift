@@ -14,7 +14,7 @@ enum QueueCommands {
                 QueuePutCommand(
                     queue: try name(line), item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)))
             },
-            QueueWorkCommand.entry,
+            QueueWorkCommand.entry, QueueListCommand.entry,
             CommandEntry(
                 "status", ["QUEUE"], "count the items, and list the failed ones",
                 examples: [.init("queue status mail", "with the first 100 failed items")]

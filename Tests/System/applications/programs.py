@@ -3,9 +3,12 @@
 import fcntl
 import functools
 import json
+import os
+import pty
 import signal
 import subprocess
 import sys
+import termios
 from pathlib import Path
 
 from harness import Lab, attempt, expect, run, wait_until
@@ -195,3 +198,18 @@ def test_revoked_member(lab: Lab) -> None:
     wait_until("the program runs", Path("job.runs").exists)
     member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
     wait_until("a partition that is lost gets no grace period", lambda: is_free("job"))
+
+
+def test_q_ends_top(lab: Lab) -> None:
+    member = lab.member().start()
+    keyboard, terminal = pty.openpty()
+    before = termios.tcgetattr(terminal)
+    words = ["setsid", "--ctty", "--wait", *command(member, "top")]
+    with subprocess.Popen(words, stdin=terminal, stdout=terminal, stderr=terminal) as top:
+        try:
+            wait_until("top reads single keys", lambda: termios.tcgetattr(terminal) != before)
+            os.write(keyboard, b"q")
+            wait_until("top has ended", lambda: top.poll() is not None)
+        finally:
+            top.kill()
+    expect("it succeeds, and restores the terminal", (top.returncode, termios.tcgetattr(terminal)), (0, before))

@@ -1,0 +1,54 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import HoldfastAPI
+internal import JSON
+internal import LinuxSystem
+
+/// `lock --list`: shows the locks and elections, each with its first holder.
+struct LockListCommand: ClientCommand {
+    let prefix: String
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let (locks, isIncomplete) = try await context.withClient { client in
+            var (locks, isIncomplete) = ([ListedLock](), false)
+            try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
+                locks += page.locks
+                isIncomplete = isIncomplete || page.incomplete
+                return page.next
+            }
+            return (locks, isIncomplete)
+        }
+        if isIncomplete {
+            context.note("there are too many leases to find all locks of etcd's API; --who NAME finds each")
+        }
+        let now = Clocks.realtime() / 1_000_000_000
+        let rows = locks.map { lock in
+            let holder = lock.entries.first(where: \.held)
+            let since = holder?.sinceUnixSeconds ?? 0
+            return [
+                context.notation.text(key: lock.name), Self.mode(of: lock), "\(lock.length)",
+                holder.map { "\($0.token)" } ?? "-", since == 0 ? "-" : TopCommand.age(of: since, at: now),
+                String(decoding: VisibleText.key(holder?.label ?? []), as: UTF8.self),
+            ]
+        }
+        let table = TextTable(["name", "mode", "in queue", "token", "held for", "holder"], rows)
+        let objects: [JSONValue] = locks.map { lock in
+            let holder = lock.entries.first(where: \.held)
+            return .members([
+                "name": .text(String(decoding: lock.name, as: UTF8.self)), "mode": .text(Self.mode(of: lock)),
+                "length": .unsigned(lock.length), "token": holder.map { .number($0.token) },
+                "label": holder.map { .text(String(decoding: $0.label, as: UTF8.self)) },
+            ])
+        }
+        try context.show(
+            locks.isEmpty ? Lines("no lock is held") : table.lines, json: .members(["locks": .array(objects)]),
+            table: table)
+        return .done
+    }
+
+    /// The candidates of an election have values, and the keys of etcd's locks have none.
+    private static func mode(of lock: ListedLock) -> String {
+        guard lock.etcd else { return lock.entries.first?.mode ?? "-" }
+        return lock.entries.contains { !$0.label.isEmpty } ? "election" : "etcd"
+    }
+}
