@@ -41,6 +41,9 @@ static const unsigned char registries_js[] = {
 static const unsigned char policies_js[] = {
 #embed "Files/policies.js"
 };
+static const unsigned char work_js[] = {
+#embed "Files/work.js"
+};
 
 static const cwebpage_file files[] = {
     {"index.html", index_html, sizeof index_html},
@@ -56,6 +59,7 @@ static const cwebpage_file files[] = {
     {"coordination.js", coordination_js, sizeof coordination_js},
     {"registries.js", registries_js, sizeof registries_js},
     {"policies.js", policies_js, sizeof policies_js},
+    {"work.js", work_js, sizeof work_js},
 };
 
 const cwebpage_file *cwebpage_file_at(size_t index) {

@@ -1,6 +1,7 @@
 // Shows the view that the address names, keeps it current, and handles logins and lost connections.
 //
 // A view has a title, `calls(parameters)` with the calls that it subscribes to, and `show(results, parameters, context)`.
+// It may have `forward(results, parameters)`, which returns other parameters to show instead.
 
 import { leases, locks } from "./coordination.js";
 import { address, h, notice, parseAddress, update } from "./dom.js";
@@ -10,10 +11,11 @@ import { clusterPath, overview, severityClass } from "./overview.js";
 import { quotas } from "./policies.js";
 import { names, partitions, topics } from "./registries.js";
 import { call, firstRunning, subscribe } from "./stream.js";
+import { feeds, queues, services } from "./work.js";
 
-const tabs = { overview, keys, locks, leases, topics, names, partitions, quotas };
+const tabs = { overview, keys, locks, leases, services, queues, feeds, topics, names, partitions, quotas };
 const views = new Map(Object.entries({ ...tabs, key }));
-const [navigation, session, status, content] = ["navigation", "session", "status", "content"].map((id) => document.getElementById(id));
+const [navigation, menu, session, status, content] = ["navigation", "menu", "session", "status", "content"].map((id) => document.getElementById(id));
 
 // The token stays in this variable: it is in no storage, cookie or address.
 let token = null;
@@ -62,6 +64,9 @@ function render() {
   const selected = view.tab ?? name;
   document.title = `${cluster?.severity || problem ? "(!) " : ""}${view.title} – Holdfast`;
   update(navigation, Object.entries(tabs).map(([tab, { title }]) => h("a", { href: address(tab), "aria-current": tab === selected && "page" }, title)));
+  update(menu, Object.entries(tabs).map(([tab, { title }]) => h("option", { value: tab }, title)));
+  // An update must not disturb a menu that is open.
+  if (menu.dataset.shown !== selected) menu.dataset.shown = menu.value = selected;
   update(session, [member && `Connected to ${format.visible(member.name)}`, token && [` as ${format.visible(cluster?.user ?? "")} `, h("button", { "data-action": "logout" }, "Log out")]]);
   update(status, [
     problem ? h("p", { class: "critical" }, `No connection: ${problem}. What you see may be outdated. Trying again…`)
@@ -85,6 +90,9 @@ function receive(path, result) {
   const needsLogin = result.error?.code === 16 || /user name is empty|revision of auth store is old/.test(result.error?.message);
   if (needsLogin) return askForLogin(token ? "The login has ended. Log in again." : "");
   results[path] = result;
+  const { name, view, parameters } = current();
+  const further = view.forward?.(results, parameters);
+  if (further) return location.replace(address(name, further));
   if (path === clusterPath) [cluster, problem] = [result.response ?? cluster, result.error?.message ?? null];
   render();
 }
@@ -154,6 +162,7 @@ addEventListener("click", ({ target }) => {
   if (action === "logout") askForLogin("");
   if (action === "download") key.download(results, current().parameters, { once });
 });
+menu.addEventListener("change", () => (location.hash = address(menu.value)));
 addEventListener("hashchange", () => {
   open();
   content.focus({ preventScroll: true });

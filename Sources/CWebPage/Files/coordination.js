@@ -10,16 +10,20 @@ function lock({ name: encoded, etcd, length, entries = [] }, now) {
   const name = format.bytes(encoded);
   const holders = entries.filter((entry) => entry.held).length;
   const since = (time) => (time ? `${format.time(time)} (${format.duration(1000 * Math.max(now - time, 0))})` : "unknown");
-  return section([link("locks", { name, exact: 1 }, h("code", {}, format.name(name))), h("span", { class: "muted" }, etcd ? " lock or election of etcd's API" : " fenced lock")],
-    table(`Queue of ${format.name(name)}`, ["State", "Label", "Since", "#Token", "Mode", "Lease"], entries.map((entry, index) => [
-      entry.held ? badge("ok", "holds") : `waits (${index - holders + 1})`, h("code", {}, format.name(format.bytes(entry.label), true)),
-      since(entry.since_unix_seconds), entry.token, entry.mode, h("code", {}, format.hex(entry.lease)),
+  // The candidates of an election have values, and the keys of etcd's locks have none.
+  const isElection = etcd && entries.some((entry) => entry.label);
+  const kind = isElection ? "election" : etcd ? "lock of etcd's API" : "fenced lock";
+  return section([link("locks", { name, exact: 1 }, h("code", {}, format.name(name))), h("span", { class: "muted" }, ` ${kind}`)],
+    table(`Queue of ${format.name(name)}`, ["State", isElection ? "Announces" : "Process", "Since", "#Token", "Lease", !etcd && "Mode"].filter(Boolean), entries.map((entry, index) => [
+      entry.held ? badge("ok", isElection ? "leader" : "holds") : `${isElection ? "candidate" : "waits"} (${index - holders + 1})`,
+      entry.label ? h("code", {}, format.name(format.bytes(entry.label), true)) : "unknown",
+      since(entry.since_unix_seconds), entry.token, h("code", {}, format.hex(entry.lease)), ...(etcd ? [] : [entry.mode]),
     ]), "The queue is too long to be sorted here."),
     length > entries.length && hint(link("locks", { name, exact: 1 }, `${format.number(length)} in the queue`)));
 }
 
 export const locks = {
-  title: "Locks and elections",
+  title: "Locks",
   calls: ({ name, from, exact }) => ({ [locksPath]: { name: format.base64(name), from: format.base64(from), exact: Boolean(exact) } }),
   show: (results, parameters, { cluster }) => [
     h("h1", {}, "Locks and elections"),

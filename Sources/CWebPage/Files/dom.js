@@ -58,7 +58,7 @@ export function table(label, titles, rows, whenEmpty) {
   return h("div", { class: "scroll", role: "region", "aria-label": label, tabindex: 0 },
     h("table", {},
       h("thead", {}, h("tr", {}, titles.map((title, column) => h("th", { scope: "col", class: kind(column) }, title.replace("#", ""))))),
-      h("tbody", {}, rows.map((row) => h("tr", {}, row.map((cell, column) => h("td", { class: kind(column) }, cell)))))));
+      h("tbody", {}, rows.map((row) => h("tr", {}, row.map((cell, column) => h("td", { class: kind(column), "data-title": titles[column].replace("#", "") }, cell !== "" && h("div", {}, cell))))))));
 }
 
 // A form that opens the view with the typed text as a parameter.

@@ -5,7 +5,7 @@ import * as format from "./format.js";
 import { auditCall, auditPath, auditRecords } from "./policies.js";
 import { download, showDifference, showValue } from "./values.js";
 
-const keysPath = "/holdfast/v1/inspect/keys";
+export const keysPath = "/holdfast/v1/inspect/keys";
 const historyPath = "/holdfast/v1/inspect/history";
 const nameLengthMax = 300;
 
@@ -18,7 +18,7 @@ function trail(prefix) {
   }))];
 }
 
-function start({ value_start: value, value_bytes: length }) {
+export function start({ value_start: value, value_bytes: length }) {
   const characters = [...format.name(format.bytes(value), true)];
   return h("code", { class: "muted" }, characters.slice(0, 44).join(""), (characters.length > 44 || length > 120) && "…");
 }

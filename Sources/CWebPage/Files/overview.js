@@ -53,7 +53,7 @@ export const overview = {
         ["Name", "Role", "#Term", "#Entries behind", "#Store", "#Disk free", "#Memory", "#Watchers", "Last backup", "Version", "ID"], members.map(memberRow))),
       h("div", { class: "columns" },
         chart("Requests per second", traffic, now, [["all", "requests"], ["failed", "failures"]], format.number),
-        chart("Latency", traffic, now, [["median", "p50_microseconds"], ["p99", "p99_microseconds"]], format.latency)),
+        chart("Latency", traffic, now, [["median", "p50_microseconds"], ["p99", "p99_microseconds"]], (value) => (value ? format.latency(value) : "–"))),
       section("Events", events.length
         ? h("ul", { class: "events" }, [...events].reverse().map(({ unix_milliseconds: at, text }) => h("li", {}, h("time", {}, format.time(at / 1000)), format.visible(text))))
         : hint("None since this member started.")),

@@ -2,11 +2,12 @@
 
 import { badge, h, hint, link, notice, pages, search, section, table, when } from "./dom.js";
 import * as format from "./format.js";
+import { start } from "./keys.js";
 
 const paths = {
   topics: "/holdfast/v1/topics/describe", namespaces: "/holdfast/v1/unique/namespaces", claims: "/holdfast/v1/unique/list",
   groups: "/holdfast/v1/inspect/groups", table: "/holdfast/v1/partitions/table", plan: "/holdfast/v1/partitions/plan",
-  loads: "/holdfast/v1/partitions/loads",
+  loads: "/holdfast/v1/partitions/loads", messages: "/holdfast/v1/inspect/messages",
 };
 const movesMax = 100;
 const cellsMax = 4096;
@@ -29,9 +30,20 @@ function consumers({ first = 0, next = 0, consumers = [] }) {
   }), "No consumer has committed an offset."));
 }
 
+function messages(result, parameters) {
+  return section("Messages", when(result, ({ messages = [], next }) => [
+    table("Messages", ["#Offset", "Message", "#Size", "Published", "User"], messages.map(({ offset = 0, payload, user }) => [
+      offset, start(payload), format.size(payload.value_bytes), format.time(payload.unix_seconds), user ? code(user) : "",
+    ]), "No messages."),
+    pages("topics", parameters, format.bytes(next)),
+  ]));
+}
+
 export const topics = {
   title: "Topics",
-  calls: ({ topic, from }) => ({ [paths.topics]: { topic: text(topic), after: text(from) } }),
+  calls: ({ topic, from }) => (topic
+    ? { [paths.topics]: { topic: text(topic) }, [paths.messages]: { name: format.base64(topic), from: format.base64(from) } }
+    : { [paths.topics]: { after: text(from) } }),
   show: (results, parameters) => [
     heading("topics", "Topics", parameters.topic),
     when(results[paths.topics], ({ topics = [], more }) => [
@@ -39,9 +51,10 @@ export const topics = {
         table("Topics", ["Topic", "#Messages", "#Size", "#First offset", "#Next offset", "Keeps"], topics.map((topic) => [
           nameLink("topics", "topic", topic.topic), format.number(topic.messages), format.size(topic.bytes), topic.first ?? 0, topic.next ?? 0, retention(topic.retention),
         ]), "No topics."),
-        pages("topics", parameters, more && format.fromText(topics.at(-1).topic))),
+        !parameters.topic && pages("topics", parameters, more && format.fromText(topics.at(-1).topic))),
       parameters.topic && topics.map(consumers),
     ]),
+    parameters.topic && messages(results[paths.messages], parameters),
   ],
 };
 
@@ -174,6 +187,14 @@ function plan({ plan: id, moves = [] }) {
     table("Planned moves", ["#Partition", "From", "To", "Reason"], moves.slice(0, movesMax).map((move) => [move.partition ?? 0, code(move.from), code(move.to), move.reason])));
 }
 
+function groupRow(name, { partitions, members, fewest = 0, most = 0, unowned, moving, by_load: byLoad } = {}) {
+  return [
+    nameLink("partitions", "group", name), format.number(partitions), format.number(members),
+    members ? [fewest === most ? format.number(most) : `${format.number(fewest)} to ${format.number(most)}`, " each", byLoad && ", by load"] : "–",
+    unowned ? badge("warning", format.number(unowned)) : "0", format.number(moving),
+  ];
+}
+
 export const partitions = {
   title: "Partitions",
   calls: ({ group, from }) => (group ? { [paths.table]: { group: text(group) }, [paths.plan]: { group: text(group) }, [paths.loads]: { group: text(group) } } : { [paths.groups]: { from: format.base64(from) } }),
@@ -181,8 +202,8 @@ export const partitions = {
     heading("partitions", "Partitions", parameters.group),
     parameters.group
       ? [when(results[paths.table], (response) => group(response, results[paths.loads]?.response)), results[paths.plan]?.response && plan(results[paths.plan].response)]
-      : section(null, when(results[paths.groups], ({ groups = [], next }) => [
-        table("Groups", ["Group"], groups.map((name) => [nameLink("partitions", "group", name)]), "No partition groups."),
+      : section(null, when(results[paths.groups], ({ groups = [], balances = [], next }) => [
+        table("Groups", ["Group", "#Partitions", "#Members", "Balance", "#Without owner", "#Moving"], groups.map((name, index) => groupRow(name, balances[index])), "No partition groups."),
         pages("partitions", parameters, format.bytes(next)),
       ])),
   ],

@@ -37,6 +37,10 @@ def fill(lab, cluster):
     holdfast("topic", "configure", "orders")
     offset = int(member.call("/holdfast/v1/topics/publish", topic="orders", payloads=[encode("order")] * 50)["offset"])
     member.call("/holdfast/v1/topics/commit", topic="orders", consumer="billing", offset=offset + 13)
+    for _ in range(3):
+        holdfast("queue", "put", "work/mail", "hello")
+    member.call("kv/put", key=encode("services/web/10.0.0.7:8080"), value=encode(MARKUP), lease=4)
+    member.put("holdfast/feeds/search/eu", f"2 {b'config/'.hex()} {b'config0'.hex()}")
     holdfast("unique", "configure", "users")
     holdfast("unique", "claim", "users", "ann", "account-1")
     holdfast("partition", "configure", "shards", "--partitions", "64", "--approval", "rebalancing")
@@ -69,7 +73,7 @@ def look(page, name, *words):
     """Waits for the words, and takes screenshots at the smallest and at a usual width."""
     page.wait_for(*words)
     page.resize(360, "dark")
-    too_wide = page.evaluate("document.documentElement.scrollWidth > innerWidth")
+    too_wide = page.evaluate("document.documentElement.scrollWidth > innerWidth || [...document.querySelectorAll('.scroll')].some((table) => table.scrollWidth > table.clientWidth)")
     page.screenshot(f"{name}-360-dark")
     page.resize(1280)
     page.screenshot(name)
@@ -115,21 +119,31 @@ def check_keys(page, member):
 
 
 def check_registries(page, member, holdfast):
-    page.click("Locks and elections")
-    look(page, "locks", "backup.sh on db1", "waits (1)", MARKUP, "node-7")
+    page.click("Locks")
+    look(page, "locks", "backup.sh on db1", "waits (1)", MARKUP, "node-7", "election", "leader")
     who = json.loads(holdfast("lock", "--who", "jobs/nightly", "-w", "json"))["entries"]
     expect("lock --who", [(entry["held"], entry["label"]) for entry in who], [(True, "backup.sh on db1"), (False, MARKUP)])
     page.click("Leases")
     look(page, "leases", "lock jobs/nightly", "scheduler/3", "member of shards")
+    page.click("Services")
+    look(page, "services", "10.0.0.7:8080", MARKUP)
+    # The page has to search past these keys.
+    for first in range(0, 6000, 100):
+        member.put_all((f"plenty/{number}", "") for number in range(first, first + 100))
+    page.click("Queues")
+    look(page, "queues", "work/mail")
+    page.click("Feeds")
+    look(page, "feeds", "search/eu", "config/")
     page.click("Topics")
     page.click("orders")
-    look(page, "topic", "billing", "37")
+    look(page, "topic", "billing", "37", "Published")
     page.click("Unique names")
     page.click("users")
     look(page, "names", "account-1")
     page.click("Quotas")
     look(page, "quotas", "250 of 300")
     page.click("Partitions")
+    look(page, "groups", "0 to 64 each")
     page.click("shards")
     plan = f"{int(member.call('/holdfast/v1/partitions/plan', group='shards')['plan']):016x}"
     look(page, "plan", f"Plan {plan} waits for approval", "worker-3")
@@ -185,7 +199,7 @@ def check_login(page, member, holdfast):
     page.wait_for("as ann", "10 keys")
     expect("a user sees only what the user may read", "config/" in page.text(), False)
     expect("the token is stored nowhere", page.evaluate("[localStorage.length, sessionStorage.length, document.cookie, location.hash]"), [0, 0, "", "#keys"])
-    page.click("Locks and elections")
+    page.click("Locks")
     page.wait_for("No lock is held")
     holdfast("user", "delete", "ann", "--user", "root:secret")
     page.wait_for("The login has ended")
