@@ -248,10 +248,11 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
 let programs: [Target] = [
     program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"]).selfContained,
     program(
-        "cluster", ["LocalCluster", "Server", "LinuxSystem"], path: "cluster",
+        "cluster", ["Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "Transport"],
+        path: "cluster",
         exclude: ["helm", "monitoring", "package"]
     )
-    .selfContained,
+    .unoptimised.selfContained,
     program(
         "SimulateCLI",
         [

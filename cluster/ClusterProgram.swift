@@ -2,6 +2,8 @@ internal import Glibc
 internal import LinuxSystem
 internal import LocalCluster
 internal import Server
+internal import ServerConfiguration
+internal import Transport
 
 /// `cluster`: runs a Holdfast cluster on this machine with one command.
 ///
@@ -21,19 +23,35 @@ enum ClusterProgram {
     }
 
     private static func run(_ command: ClusterCommand) throws(CommandError) -> Int32 {
+        let credentials = Credentials(ProgramEnvironment.read())
         switch command {
         case .up(let options): return try UpCommand.run(options, environment: ProgramEnvironment.read())
         case .status(let data): emit(try ControlCommand.status(data: data))
         case .change(let change, let member, let data): emit(try ControlCommand.change(change, member, data: data))
+        case .network(let change, let data): emit(try ControlCommand.change(change, data: data))
+        case .add(let data): emit(try MembershipCommand.add(data: data, credentials, progress: emit))
+        case .remove(let member, let data): emit(try MembershipCommand.remove(member, data: data, credentials))
+        case .demo(let data): return try Demo.run(on: try ControlCommand.layout(data: data), as: credentials)
         case .stop(let data): emit(try ControlCommand.stop(data: data))
         case .help: emit(ClusterCommand.helpText)
-        case .serve(let arguments):
-            return ChildEntry.run(arguments) {
-                ServeProgram.run(arguments: $0, environment: ProgramEnvironment.read())
-            }
+        case .serve(let arguments): return ChildEntry.run(arguments, serve)
         }
         return 0
     }
 
-    private static func emit(_ text: String) { Terminal.write("\(text)\n", to: .output) }
+    private static func serve(_ arguments: [String]) -> Int32 {
+        var (arguments, limits) = (arguments, MemberLimits())
+        if let links = MemberLinks(taking: &arguments) {
+            limits.readLinkFaults = {
+                let faults = links.read()
+                return InjectedLinkFaults(descriptions: faults.descriptions) { urls in
+                    guard let delay = faults.delay(toPeerAt: urls) else { return .cut }
+                    return delay == .zero ? nil : .delay(delay)
+                }
+            }
+        }
+        return ServeProgram.run(arguments: arguments, environment: ProgramEnvironment.read(), limits: limits)
+    }
+
+    static func emit(_ text: String) { Terminal.write("\(text)\n", to: .output) }
 }

@@ -40,7 +40,7 @@ import TimeTestKit
             directory, lock: lock,
             state: ClusterState(layout: layout, supervisor: ProcessIdentity(of: ThisProcess.id)),
             signals: SignalDescriptor([.user2]), screen: Screen()
-        ) { member in
+        ) { member, _ in
             .init(
                 program: "/bin/sh", arguments: ["-c", script], environment: ["PATH": "/bin:/usr/bin"],
                 logPath: "\(path)/\(member.logName)")

@@ -160,14 +160,12 @@ import TimeTestKit
     @Test("a watcher reports its member's status, and when the member stops responding")
     func watching() throws {
         let layout = try ClusterLayout(memberCount: 1)
-        let query = try MemberRequest(layout.members[0], timeout: .milliseconds(100))
+        let query = try MemberRequest("m1", at: layout.members[0].clientAddress, timeout: .milliseconds(100))
         #expect(query.wait().name == "m1")
         try withServer { method, _ in
             method == "Status" ? .respond(StatusResponse(leader: 1).encoded()) : .respond([])
         } _: { server, _ in
-            let port = server.address.port
-            let member = MemberSpec(number: 1, clientPort: port, peerPort: 1)
-            let watcher = try MemberWatcher(member)
+            let watcher = try MemberWatcher("m1", at: server.address)
             #expect(waitUntil { watcher.report.map { $0.servesReads && $0.status?.leader == 1 } ?? false })
             server.stop()
             #expect(waitUntil { watcher.report.map { $0.status == nil && $0.failure != nil } ?? false })

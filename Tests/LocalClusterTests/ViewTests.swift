@@ -13,7 +13,7 @@ import Testing
             status: StatusResponse(
                 header: ResponseHeader(memberID: number, revision: 7), leader: leader, raftTerm: term,
                 raftAppliedIndex: 12),
-            memberNames: names, servesReads: servesReads)
+            members: names.map { Member(id: $0, name: $1) }, servesReads: servesReads)
     }
 
     @Test("of two leaders the one with the higher term counts, even if members follow the other")

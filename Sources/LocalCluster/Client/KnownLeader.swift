@@ -23,7 +23,7 @@ public struct KnownLeader: Hashable, Sendable {
         term = found.term
         name =
             reports.first { $0.memberID == found.id }?.name ?? names[found.id]
-            ?? reports.lazy.compactMap { $0.memberNames[found.id] }.first { !$0.isEmpty }
+            ?? reports.lazy.compactMap { $0.members.first { $0.id == found.id }?.name }.first { !$0.isEmpty }
     }
 
     /// Whether all of these members respond, follow the same leader in the same term, and serve linearizable reads.

@@ -4,14 +4,15 @@ internal import LinuxSystem
 
 /// Requests the status of one member repeatedly. Must be used on one thread only.
 final class MemberProbe {
-    private let member: MemberSpec
+    private let name: String
     private let client: UnaryClient
-    private var memberNames: [UInt64: String] = [:]
+    /// The members as this one knows them, and its applied index when it listed them.
+    private var list: (members: [Member], index: UInt64)?
     private var servesReads = false
 
-    init(_ member: MemberSpec) {
-        self.member = member
-        client = UnaryClient(address: member.clientAddress)
+    init(_ name: String, at address: SocketAddress) {
+        self.name = name
+        client = UnaryClient(address: address)
     }
 
     /// Requests the member's status. The timeout applies to each of up to three calls.
@@ -20,17 +21,16 @@ final class MemberProbe {
     func ask(timeout: Duration, withRead: Bool) -> MemberReport {
         do throws(CallError) {
             let status = try client.status(timeout: timeout)
-            if memberNames[status.leader] == nil, let list = try? client.memberList(timeout: timeout) {
-                memberNames = Dictionary(list.members.map { ($0.id, $0.name) }) { first, _ in first }
+            if list?.index != status.raftAppliedIndex, let response = try? client.memberList(timeout: timeout) {
+                list = (response.members, status.raftAppliedIndex)
             }
             if withRead, !servesReads, status.leader != 0 {
-                servesReads = readSucceeds(timeout: timeout)
+                servesReads = status.isLearner || readSucceeds(timeout: timeout)
             }
-            return MemberReport(
-                name: member.name, status: status, memberNames: memberNames, servesReads: servesReads)
+            return MemberReport(name: name, status: status, members: list?.members ?? [], servesReads: servesReads)
         } catch {
             servesReads = false
-            return MemberReport(name: member.name, failure: "\(error)")
+            return MemberReport(name: name, failure: "\(error)")
         }
     }
 

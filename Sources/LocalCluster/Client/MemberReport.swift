@@ -7,19 +7,19 @@ public struct MemberReport: Sendable, Equatable {
     public var status: StatusResponse?
     /// Why the member did not respond.
     public var failure: String?
-    /// Member names by ID, as this member knows them.
-    public var memberNames: [UInt64: String]
+    /// The members of the cluster, as this member knows them.
+    public var members: [Member]
     /// Whether the member has served a linearizable read since it last started to respond.
     public var servesReads: Bool
 
     public init(
-        name: String, status: StatusResponse? = nil, failure: String? = nil, memberNames: [UInt64: String] = [:],
+        name: String, status: StatusResponse? = nil, failure: String? = nil, members: [Member] = [],
         servesReads: Bool = false
     ) {
         self.name = name
         self.status = status
         self.failure = failure
-        self.memberNames = memberNames
+        self.members = members
         self.servesReads = servesReads
     }
 

@@ -7,15 +7,15 @@ final class MemberRequest {
         let report = Mutex<MemberReport?>(nil)
     }
 
-    private let member: MemberSpec
+    private let name: String
     private let response = Response()
     private var thread: SystemThread?
 
-    init(_ member: MemberSpec, timeout: Duration) throws(SystemError) {
-        self.member = member
+    init(_ name: String, at address: SocketAddress, timeout: Duration) throws(SystemError) {
+        self.name = name
         let response = self.response
-        thread = try SystemThread(name: "ask \(member.name)") {
-            let report = MemberProbe(member).ask(timeout: timeout, withRead: false)
+        thread = try SystemThread(name: "ask status") {
+            let report = MemberProbe(name, at: address).ask(timeout: timeout, withRead: false)
             response.report.withLock { $0 = report }
         }
     }
@@ -23,6 +23,6 @@ final class MemberRequest {
     /// Blocks until the member has responded or the request has timed out.
     func wait() -> MemberReport {
         if let thread = thread.take() { thread.join() }
-        return response.report.withLock { $0 } ?? MemberReport(name: member.name)
+        return response.report.withLock { $0 } ?? MemberReport(name: name)
     }
 }

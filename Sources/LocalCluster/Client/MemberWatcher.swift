@@ -19,10 +19,10 @@ final class MemberWatcher {
     private let shared = Shared()
     private var thread: SystemThread?
 
-    init(_ member: MemberSpec) throws(SystemError) {
+    init(_ name: String, at address: SocketAddress) throws(SystemError) {
         let shared = shared
-        thread = try SystemThread(name: "ask \(member.name)") {
-            let probe = MemberProbe(member)
+        thread = try SystemThread(name: "watch status") {
+            let probe = MemberProbe(name, at: address)
             while !shared.state.withLock({ $0.isStopped }) {
                 let report = probe.ask(timeout: Self.timeout, withRead: true)
                 shared.state.withLock { $0.report = report }

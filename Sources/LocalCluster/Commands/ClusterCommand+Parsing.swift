@@ -44,23 +44,25 @@ extension ClusterCommand {
         case "up": return .up(try upOptions(rest))
         case "status": return .status(data: try dataOnly(rest, command: first))
         case "stop": return .stop(data: try dataOnly(rest, command: first))
+        case "add": return .add(data: try dataOnly(rest, command: first))
+        case "demo": return .demo(data: try dataOnly(rest, command: first))
         default:
-            guard let change = MemberChange(rawValue: first) else {
-                throw UsageError(program, "unknown command \(UsageError.quoted(first)): use \(allCommands)")
+            guard commands.contains(first) else {
+                throw UsageError(
+                    program, "unknown command \(UsageError.quoted(first)): use \(commands.joined(separator: ", "))")
             }
             let given = try split(rest, flags: [Flags.data], command: first)
-            guard given.words.count == 1, let member = MemberSelector(given.words[0]) else {
-                let words = given.words.map(UsageError.quoted).joined(separator: " ")
-                let found = words.isEmpty ? "missing MEMBER" : "invalid MEMBER \(words)"
-                throw given.problem("\(found): use m1 to m\(ClusterLayout.membersMax), or leader")
-            }
-            return .change(change, member, data: try given.value(of: Flags.data) ?? defaultData)
+            let data = try given.value(of: Flags.data) ?? defaultData
+            if NetworkChange.commands.contains(first) { return .network(try NetworkChange(first, given), data: data) }
+            let member = try MemberSelector(given.words, given)
+            return MemberChange(rawValue: first).map { .change($0, member, data: data) } ?? .remove(member, data: data)
         }
     }
 
-    private static var allCommands: String {
-        (["up", "status"] + MemberChange.allCases.map(\.rawValue) + ["stop", "help"]).joined(separator: ", ")
-    }
+    private static let commands =
+        ["up", "status"] + MemberChange.allCases.map(\.rawValue) + NetworkChange.commands + [
+            "add", "remove", "demo", "stop", "help",
+        ]
 
     private static func upOptions(_ arguments: [String]) throws(UsageError) -> UpOptions {
         let given = try split(arguments, flags: flags, command: "up")

@@ -5,6 +5,10 @@ public enum ClusterCommand: Hashable, Sendable {
     case up(UpOptions)
     case status(data: String)
     case change(MemberChange, MemberSelector, data: String)
+    case network(NetworkChange, data: String)
+    case add(data: String)
+    case remove(MemberSelector, data: String)
+    case demo(data: String)
     case stop(data: String)
     case help
     /// The hidden command that runs a member. See ``ChildEntry``.
@@ -25,16 +29,27 @@ extension ClusterCommand {
     public static let helpText = """
         cluster runs a Holdfast cluster on this machine, for development and tests. Its data is durable.
 
-          cluster [up] [FLAG…]    start the members, and run them until Ctrl-C; the next start continues with their data
-          cluster status          print whether the cluster works, its leader, and the state of each member
-          cluster kill MEMBER     kill a member (SIGKILL), as in a crash; `cluster start` starts it again
-          cluster pause MEMBER    suspend a member (SIGSTOP), as if its machine hung
-          cluster resume MEMBER   resume a paused member
-          cluster start MEMBER    start a member that is down
-          cluster stop            stop the cluster, as Ctrl-C does
-          cluster help            print this text
+          cluster [up] [FLAG…]       start the members, and run them until Ctrl-C; the next start continues with their data
+          cluster status             print whether the cluster works, its leader, and the state of each member
+          cluster demo               run workers with locks, an election, partitions and a queue until Ctrl-C
+          cluster stop               stop the cluster, as Ctrl-C does
+          cluster help               print this text
+        Processes:
+          cluster kill MEMBER        kill a member (SIGKILL), as in a crash; `cluster start` starts it again
+          cluster pause MEMBER       suspend a member (SIGSTOP), as if its machine hung
+          cluster resume MEMBER      resume a paused member
+          cluster start MEMBER       start a member that is down
+        The network between members; clients still reach every member:
+          cluster isolate MEMBER     cut a member off from all others
+          cluster partition GROUP…   split the members into groups, such as m1 m2,m3; those not named form one more
+          cluster slow MEMBER TIME   delay the messages from and to a member, such as by 200ms
+          cluster heal               end all network faults
+        Membership:
+          cluster add                start a new member as a learner, and make it a voter when it has caught up
+          cluster remove MEMBER      remove a member from the cluster, and delete its data
 
         MEMBER is m1, m2, … or leader. While `cluster up` runs, use the other commands in another terminal. With the default ports, `holdfast put greeting hello` works there without flags.
+        With authentication, add, remove and demo log in as HOLDFAST_USER, with HOLDFAST_PASSWORD.
 
         Flags of all commands:
           --data DIR                directory of the cluster (default: \(defaultData))

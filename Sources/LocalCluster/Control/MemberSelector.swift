@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// The member that a command applies to: a name, or the leader at the time when the command is executed.
 public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
     case leader
@@ -14,6 +16,16 @@ public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
+    /// Parses the words of a command line that stand for one member.
+    init(_ words: [String], _ given: GivenArguments) throws(UsageError) {
+        guard words.count == 1, let member = MemberSelector(words[0]) else {
+            let text = words.map(UsageError.quoted).joined(separator: " ")
+            let found = text.isEmpty ? "missing MEMBER" : "invalid MEMBER \(text)"
+            throw given.problem("\(found): use m1 to m\(ClusterLayout.membersMax), or leader")
+        }
+        self = member
+    }
+
     public var description: String {
         switch self {
         case .leader: "leader"
@@ -27,7 +39,7 @@ public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
         case .named(let name):
             guard let member = layout.member(named: name) else {
                 let names = layout.members.map(\.name).joined(separator: ", ")
-                throw CommandError("member \(name) does not exist: use \(names)")
+                throw CommandError("this program runs no member \(name): use \(names)")
             }
             return member
         case .leader:

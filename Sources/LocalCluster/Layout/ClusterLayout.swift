@@ -12,7 +12,10 @@ public struct ClusterLayout: Hashable, Sendable {
     /// The default distance from the client port base to the peer port base.
     public static let peerPortDistance = 100
 
+    /// In the order of their numbers.
     public let members: [MemberSpec]
+    /// Whether members were added or removed since the cluster was created. The numbers may have gaps then.
+    let hasChanged: Bool
 
     /// - Parameters:
     ///   - peerPortBase: nil for the client base plus ``peerPortDistance``.
@@ -43,6 +46,7 @@ public struct ClusterLayout: Hashable, Sendable {
                 "--client-port \(clientPortBase) and --peer-port \(peerBase) use the same ports: they must be at least"
                     + " \(memberCount) apart")
         }
+        hasChanged = false
         members = (1...memberCount).map { number in
             MemberSpec(
                 number: number, clientPort: UInt16(clamping: clientPortBase + number),
@@ -57,6 +61,8 @@ public struct ClusterLayout: Hashable, Sendable {
 
     /// The member with this name; nil if there is none.
     public func member(named name: String) -> MemberSpec? { members.first { $0.name == name } }
+
+    func member(atPeerURLs urls: [String]) -> MemberSpec? { members.first { urls.contains($0.proxyURL) } }
 
     /// The value of `--initial-cluster`.
     public var initialCluster: String { members.map { "\($0.name)=\($0.proxyURL)" }.joined(separator: ",") }
@@ -79,7 +85,7 @@ extension ClusterLayout {
             "--listen-peer-urls=\(member.peerURL)",
             "--initial-advertise-peer-urls=\(member.proxyURL)",
             "--initial-cluster=\(initialCluster)",
-            "--initial-cluster-state=new",
+            "--initial-cluster-state=\(hasChanged ? "existing" : "new")",
             "--initial-cluster-token=holdfast-local",
         ]
         if let milliseconds = timing.heartbeatInterval { flags.append("--heartbeat-interval=\(milliseconds)") }

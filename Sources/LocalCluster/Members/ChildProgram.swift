@@ -46,7 +46,8 @@ public final class ChildProgram {
     /// The size of the log file when the process was started.
     private let logStart: Int
 
-    public init(name: String, _ launch: Launch) throws(SystemError) {
+    /// - Parameter stream: a descriptor for the child's output, if the caller writes the log.
+    public init(name: String, _ launch: Launch, writingTo stream: Int32? = nil) throws(SystemError) {
         self.name = name
         logPath = launch.logPath
         let log = try File.open(launch.logPath, .append)
@@ -57,7 +58,7 @@ public final class ChildProgram {
             try log.withRaw { (output) throws(SystemError) in
                 try ChildProcess(
                     path: launch.program, arguments: ["holdfast-\(name)"] + launch.arguments, environment: environment,
-                    streams: .init(input: input, output: output, error: output), ownGroup: true)
+                    streams: .init(input: input, output: stream ?? output, error: stream ?? output), ownGroup: true)
             }
         }
         self.child = child

@@ -96,6 +96,11 @@ extension ClusterDirectory {
         }
     }
 
+    /// Deletes the data of one member. Its log stays.
+    borrowing func removeData(of member: MemberSpec) throws(SystemError) {
+        for item in try directory.items() where item.name == member.name { try directory.removeTree(item) }
+    }
+
     /// Files that can exist without a state file, if a supervisor was killed before it wrote that.
     private static func mayPrecedeState(_ name: String) -> Bool {
         name == lockName || name == newStateName || name == ControlFolder.name

@@ -8,7 +8,8 @@ extension ClusterState {
     /// A readable text with one entry per line. The last line is `end`, so that a truncated file is detected.
     public func encoded() -> [UInt8] {
         var lines = [Self.title, "members \(layout.memberCount)"]
-        if let clientPort = layout.clientPortBase, let peerPort = layout.peerPortBase {
+        if layout.hasChanged { lines.append(Self.line("numbers", layout.members.map(\.number))) }
+        if !layout.hasChanged, let clientPort = layout.clientPortBase, let peerPort = layout.peerPortBase {
             // The format of earlier releases.
             lines += ["client-port \(clientPort)", "peer-port \(peerPort)"]
         } else {
@@ -18,6 +19,10 @@ extension ClusterState {
         for member in layout.members {
             guard let process = process(of: member) else { continue }
             lines.append("\(member.name) \(process.pid) \(process.startedAt)")
+        }
+        for (index, group) in faults.groups.enumerated() { lines.append(Self.line("group-\(index)", group)) }
+        for (member, delay) in faults.delays.sorted(by: { $0.key < $1.key }) {
+            lines.append("slow-m\(member) \(delay)")
         }
         lines.append(Self.end)
         return Array((lines.joined(separator: "\n") + "\n").utf8)
@@ -42,8 +47,8 @@ extension ClusterState {
         let stored: ClusterLayout?
         if let clientPorts = take("client-ports"), let peerPorts = take("peer-ports") {
             stored = try? ClusterLayout(
-                clientPorts: clientPorts.map { Self.number([$0]) ?? 0 },
-                peerPorts: peerPorts.map { Self.number([$0]) ?? 0 })
+                clientPorts: Self.numbers(clientPorts), peerPorts: Self.numbers(peerPorts),
+                numbers: take("numbers").map(Self.numbers))
         } else if let clientPort = Self.number(take("client-port")), let peerPort = Self.number(take("peer-port")) {
             stored = try? ClusterLayout(memberCount: memberCount, clientPortBase: clientPort, peerPortBase: peerPort)
         } else {
@@ -61,8 +66,19 @@ extension ClusterState {
             guard let mark = Self.mark(words, from: 2) else { return nil }
             setProcess(mark, of: member)
         }
-        guard values.isEmpty else { return nil }
+        var (groups, delays) = ([[Int]](), [Int: Int]())
+        while let words = take("group-\(groups.count)") { groups.append(Self.numbers(words)) }
+        for member in layout.members {
+            if let words = take("slow-\(member.name)") { delays[member.number] = Self.number(words) ?? 0 }
+        }
+        guard values.isEmpty, groups.joined().allSatisfy({ layout.member(named: "m\($0)") != nil }),
+            let faults = NetworkFaults(groups: groups, delays: delays)
+        else { return nil }
+        self.faults = faults
     }
+
+    /// 0 for a word that is not a number.
+    private static func numbers(_ words: [Substring]) -> [Int] { words.map { number([$0]) ?? 0 } }
 
     private static func line(_ name: String, _ numbers: [Int]) -> String {
         ([name] + numbers.map(String.init)).joined(separator: " ")

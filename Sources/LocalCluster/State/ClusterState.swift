@@ -3,21 +3,21 @@ public struct ClusterState: Hashable, Sendable {
     public var layout: ClusterLayout
     /// Nil after a regular stop.
     public var supervisor: ProcessIdentity?
-    /// The members' processes, in the order of the layout; nil for a member that is down.
-    public private(set) var processes: [ProcessIdentity?]
+    /// The next supervisor starts without them.
+    public var faults = NetworkFaults()
+    private var processesByNumber: [Int: ProcessIdentity] = [:]
 
     public init(layout: ClusterLayout, supervisor: ProcessIdentity? = nil) {
         self.layout = layout
         self.supervisor = supervisor
-        processes = Array(repeating: nil, count: layout.memberCount)
     }
 
-    public func process(of member: MemberSpec) -> ProcessIdentity? {
-        processes.indices.contains(member.number - 1) ? processes[member.number - 1] : nil
-    }
+    /// The members' processes, in the order of the layout; nil for a member that is down.
+    public var processes: [ProcessIdentity?] { layout.members.map(process) }
+
+    public func process(of member: MemberSpec) -> ProcessIdentity? { processesByNumber[member.number] }
 
     public mutating func setProcess(_ process: ProcessIdentity?, of member: MemberSpec) {
-        guard processes.indices.contains(member.number - 1) else { return }
-        processes[member.number - 1] = process
+        processesByNumber[member.number] = process
     }
 }

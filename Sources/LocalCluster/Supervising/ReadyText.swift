@@ -23,6 +23,7 @@ enum ReadyText {
                 "  holdfast get greeting",
                 command("status"),
                 command("kill leader"),
+                "  cluster help",
                 "Ctrl-C stops the cluster; the next start continues with its data.",
             ]).joined(separator: "\n")
     }

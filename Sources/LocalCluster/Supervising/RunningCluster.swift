@@ -1,9 +1,11 @@
+internal import EtcdAPI
 internal import LinuxSystem
 
 /// A cluster whose supervisor runs in another process.
 struct RunningCluster: ~Copyable {
     /// Ample, because a supervisor polls several times per second.
     private static let replyTimeout = Duration.seconds(10)
+    private static let statusTimeout = Duration.milliseconds(1500)
 
     let directory: ClusterDirectory
     let state: ClusterState
@@ -57,13 +59,43 @@ struct RunningCluster: ~Copyable {
         return try control.takeReply(to: number)
     }
 
-    /// The reports of all members, in member order. The members are queried in parallel.
-    borrowing func probeMembers(timeout: Duration) throws(CommandError) -> [MemberReport] {
-        let members = state.layout.members
-        return try CommandError.translating { () throws(SystemError) in
+    /// Asks all members for their status.
+    borrowing func look() throws(CommandError) -> (view: ClusterView, membership: Membership?) {
+        let layout = state.layout
+        var reports = try Self.probe(layout.members.map { ($0.name, $0.clientAddress) })
+        var rows: [MemberRow] = []
+        for (member, report) in zip(layout.members, reports) {
+            rows.append(Self.row(member, state.process(of: member), report))
+            rows[rows.count - 1].diskBytes = directory.dataBytes(of: member)
+        }
+        let membership = Membership(reports)
+        for other in membership?.others(than: layout) ?? [] {
+            let report = try Self.probe(other.clientAddress.map { [(other.shownName, $0)] } ?? []).first
+            rows.append(MemberRow(other, report: report))
+            if let report, report.memberID == other.id { reports.append(report) }
+        }
+        return (ClusterView(rows: rows, reports: reports, membership, state), membership)
+    }
+
+    /// The members are queried in parallel.
+    private static func probe(_ members: [(name: String, address: SocketAddress)]) throws(CommandError)
+        -> [MemberReport]
+    {
+        try CommandError.translating { () throws(SystemError) in
             var queries: [MemberRequest] = []
-            for member in members { queries.append(try MemberRequest(member, timeout: timeout)) }
+            for (name, address) in members {
+                queries.append(try MemberRequest(name, at: address, timeout: statusTimeout))
+            }
             return queries.map { $0.wait() }
         }
+    }
+
+    private static func row(_ member: MemberSpec, _ mark: ProcessIdentity?, _ report: MemberReport) -> MemberRow {
+        guard let mark, let statistics = mark.statistics else {
+            return MemberRow(member, condition: .down(.unknown), pid: nil, process: nil, report: nil)
+        }
+        let condition: MemberCondition =
+            statistics.state == "T" ? .paused : report.status == nil ? .unresponsive : .up
+        return MemberRow(member, condition: condition, pid: mark.pid, process: statistics, report: report)
     }
 }

@@ -13,7 +13,7 @@ final class SupervisedMember {
     init(_ spec: MemberSpec, launch: ChildProgram.Launch) throws(SystemError) {
         self.spec = spec
         self.launch = launch
-        watcher = try MemberWatcher(spec)
+        watcher = try MemberWatcher(spec.name, at: spec.clientAddress)
     }
 
     func start() throws(SystemError) {

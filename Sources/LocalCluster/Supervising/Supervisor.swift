@@ -15,13 +15,20 @@ final class Supervisor {
     /// The interval at which the terminal's table is redrawn if only numbers have changed.
     static let refreshNanoseconds: UInt64 = 500_000_000
 
+    /// Part of the last log line of a member that has left the cluster.
+    private static let removalText = "was removed from the cluster"
+
     private let directory: ClusterDirectory
     private let lock: DirectoryLock
     private let control: ControlFolder
     private let signals: SignalDescriptor
     private let poll: EventPoll
     private let screen: Screen
-    private let members: [SupervisedMember]
+    private let launch: (MemberSpec, ClusterLayout) -> ChildProgram.Launch
+    private var members: [SupervisedMember]
+    private let others = OtherMembers()
+    /// As it was last reported.
+    private var membership: Membership?
     private var state: ClusterState
     private var isReady = false
     private var isStartOverdue = false
@@ -38,7 +45,8 @@ final class Supervisor {
     ///   - launch: returns how to start a member.
     init(
         _ directory: consuming ClusterDirectory, lock: consuming DirectoryLock, state: ClusterState,
-        signals: consuming SignalDescriptor, screen: Screen, launch: (MemberSpec) -> ChildProgram.Launch
+        signals: consuming SignalDescriptor, screen: Screen,
+        launch: @escaping (MemberSpec, ClusterLayout) -> ChildProgram.Launch
     ) throws(SystemError) {
         control = try ControlFolder(in: directory)
         try control.clear()
@@ -48,7 +56,10 @@ final class Supervisor {
         self.screen = screen
         self.state = state
         var members: [SupervisedMember] = []
-        for spec in state.layout.members { members.append(try SupervisedMember(spec, launch: launch(spec))) }
+        for spec in state.layout.members {
+            members.append(try SupervisedMember(spec, launch: launch(spec, state.layout)))
+        }
+        self.launch = launch
         self.members = members
         self.directory = directory
     }
@@ -89,21 +100,24 @@ final class Supervisor {
     // MARK: Monitoring
 
     private func look() -> ClusterView {
-        let looks = members.map { $0.look() }
+        let looks = members.map { $0.look() } + others.look()
         let reports = looks.compactMap(\.report)
         for report in reports { names[report.memberID] = report.name }
+        membership = Membership(reports) ?? membership
+        others.update(membership?.others(than: state.layout) ?? [])
         var rows = looks.map(\.row)
         for (position, member) in members.enumerated() {
             rows[position].diskBytes = directory.dataBytes(of: member.spec)
         }
-        return ClusterView(rows: rows, reports: reports, names: names)
+        return ClusterView(rows: rows, reports: reports, names: names, membership, state)
     }
 
     private func show() {
         let view = look()
         if !isReady {
             let reports = members.compactMap { $0.look().report }
-            if reports.count == members.count, KnownLeader.isAgreed(reports) {
+            let removed = view.rows.count { $0.condition == .down(.removed) }
+            if reports.count == members.count - removed, KnownLeader.isAgreed(reports) {
                 isReady = true
                 screen.emit(
                     ReadyText.text(
@@ -134,6 +148,10 @@ final class Supervisor {
         for member in members {
             guard let (process, ending) = try member.noticeEnd() else { continue }
             anyEnded = true
+            if process.lastLogLines().contains(where: { $0.contains(Self.removalText) }) {
+                screen.note("\(member.spec.name) has exited, because it was removed from the cluster")
+                continue
+            }
             screen.note("\(member.spec.name) \(EndingText.text(ending)); last lines of \(process.logPath):")
             for line in process.lastLogLines() { screen.emit("    \(line)") }
             screen.note(
@@ -162,14 +180,79 @@ final class Supervisor {
                 mustStop = true
                 return ControlReply(isDone: true, text: "stopping")
             case .change(let change, let selector):
-                let spec = try selector.resolve(in: state.layout, leadership: look().leadership)
-                let text = try carryOut(change, members[spec.number - 1])
-                recordProcesses()
-                return ControlReply(isDone: true, text: text)
+                defer { recordProcesses() }
+                return ControlReply(isDone: true, text: try carryOut(change, try member(selector)))
+            case .network(let change): return ControlReply(isDone: true, text: try carryOut(change))
+            case .join(let spec, let list): return ControlReply(isDone: true, text: try join(spec, list))
+            case .drop(let selector): return ControlReply(isDone: true, text: try drop(try member(selector)))
             }
         } catch {
             return ControlReply(isDone: false, text: error.description)
         }
+    }
+
+    private func member(_ selector: MemberSelector) throws(CommandError) -> SupervisedMember {
+        let spec = try selector.resolve(in: state.layout, leadership: look().leadership)
+        return members[state.layout.members.firstIndex(of: spec) ?? 0]
+    }
+
+    private func carryOut(_ change: NetworkChange) throws(CommandError) -> String {
+        var changed = state
+        try changed.faults.apply(change, to: state.layout) { (selector) throws(CommandError) in
+            try member(selector).spec.number
+        }
+        let otherNames = others.look().map(\.row.name)
+        let sides = Set(state.layout.members.map { changed.faults.side(of: $0.number) })
+            .union(otherNames.map { _ in changed.faults.side(of: nil) })
+        guard sides.count > 1 || changed.faults.groups.isEmpty else {
+            throw CommandError("all members would be on one side. Nothing was changed")
+        }
+        try publish(changed)
+        let faults = state.faults.descriptions(in: state.layout, others: otherNames)
+        return faults.isEmpty
+            ? "the network has no faults" : "\(faults.joined(separator: "; ")); to end it: \(command("heal"))"
+    }
+
+    /// Members read their links from the state file. See ``MemberLinks``.
+    private func publish(_ changed: ClusterState) throws(CommandError) {
+        try directory.write(changed)
+        state = changed
+        for member in members { try? member.process?.send(.urgent) }
+    }
+
+    private func join(_ spec: MemberSpec, _ initialCluster: String) throws(CommandError) -> String {
+        var changed = state
+        changed.layout = try Self.layout(of: state.layout.members + [spec])
+        var start = launch(spec, changed.layout)
+        start.arguments.append("--initial-cluster=\(initialCluster)")
+        // Data under this name is that of a member that was removed.
+        try CommandError.translating { () throws(SystemError) in try directory.removeData(of: spec) }
+        try publish(changed)
+        defer { recordProcesses() }
+        try CommandError.translating { () throws(SystemError) in
+            let member = try SupervisedMember(spec, launch: start)
+            members = (members + [member]).sorted { $0.spec.number < $1.spec.number }
+            try member.start()
+        }
+        return "started \(spec.name) as a learner: clients \(spec.clientAddress), peers \(spec.peerAddress)"
+    }
+
+    private func drop(_ member: SupervisedMember) throws(CommandError) -> String {
+        var changed = state
+        changed.layout = try Self.layout(of: state.layout.members.filter { $0 != member.spec })
+        changed.setProcess(nil, of: member.spec)
+        changed.faults.forget(member.spec.number)
+        try CommandError.translating { () throws(SystemError) in try member.kill() }
+        try publish(changed)
+        members.removeAll { $0 === member }
+        member.watcher.stop()
+        member.watcher.join()
+        try CommandError.translating { () throws(SystemError) in try directory.removeData(of: member.spec) }
+        return "removed \(member.spec.name) and deleted its data; the endpoints are now \(state.layout.clientEndpoints)"
+    }
+
+    private static func layout(of members: [MemberSpec]) throws(CommandError) -> ClusterLayout {
+        do throws(LayoutError) { return try ClusterLayout(changedTo: members) } catch { throw CommandError("\(error)") }
     }
 
     private func carryOut(_ change: MemberChange, _ member: SupervisedMember) throws(CommandError) -> String {
@@ -216,12 +299,14 @@ final class Supervisor {
     private func stopAll() -> Bool {
         screen.clear()
         for member in members { member.watcher.stop() }
+        others.stop()
         let running = members.filter { $0.process != nil }
         if !running.isEmpty {
             screen.note("stopping \(running.map(\.spec.name).joined(separator: ", ")); press Ctrl-C again to kill them")
         }
         let ending = MemberStop(running.compactMap(\.process)).run(screen: screen) { (try? signals.next()) != nil }
         for member in members { member.watcher.join() }
+        others.join()
         screen.note("stopped; the data is kept in \(directory.path)")
         return ending
     }

@@ -22,17 +22,16 @@ public enum UpCommand {
 
         let state = ClusterState(layout: layout, supervisor: ProcessIdentity(of: ThisProcess.id))
         screen.emit("Starting \(layout.members.map(\.name).joined(separator: ", ")) in \(directory.path) …")
-        let launches = layout.members.map { member in
-            let flags = layout.flags(
-                for: member, dataDirectory: directory.dataPath(of: member), timing: options.timing)
-            return ChildProgram.Launch(
-                ChildEntry.serve, flags, environment: environment, logPath: directory.logPath(of: member))
-        }
+        let path = directory.path
         let supervisor: Supervisor
         do throws(SystemError) {
             let signals = try SignalDescriptor([.interrupt, .terminate, .hangup])
             supervisor = try Supervisor(directory, lock: lock, state: state, signals: signals, screen: screen) {
-                launches[$0.number - 1]
+                member, layout in
+                let flags = layout.flags(for: member, dataDirectory: "\(path)/\(member.name)", timing: options.timing)
+                return ChildProgram.Launch(
+                    ChildEntry.serve, [MemberLinks.argument(for: member, in: path)] + flags, environment: environment,
+                    logPath: "\(path)/\(member.logName)")
             }
         } catch {
             throw CommandError("\(error)")

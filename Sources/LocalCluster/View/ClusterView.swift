@@ -1,22 +1,56 @@
+internal import EtcdAPI
+
 /// A snapshot of the cluster's status.
 public struct ClusterView: Hashable, Sendable {
     public let rows: [MemberRow]
     public let leadership: KnownLeader?
+    /// One sentence for each injected fault of the network.
+    private var networkFaults: [String] = []
 
-    /// Ignores a reported leader that is down or paused: other members may report it for up to an election timeout.
+    /// The note of a member that cannot reach a quorum.
+    private static let cutOff = "cut off"
+
+    /// Ignores a reported leader that is down, paused or cut off: other members may report it for up to an election timeout.
     ///
     /// - Parameter names: member names by ID, as known from earlier reports.
     public init(rows: [MemberRow], reports: [MemberReport], names: [UInt64: String] = [:]) {
         self.rows = rows
         let named = KnownLeader(in: reports, names: names)
-        let leads = rows.first { $0.name == named?.name }.map { !$0.condition.isDown && $0.condition != .paused }
+        let leads = rows.first { $0.name == named?.name }.map {
+            !$0.condition.isDown && $0.condition != .paused && !$0.notes.contains(Self.cutOff)
+        }
         leadership = leads == false ? nil : named
+    }
+
+    /// Corrects the rows by what the cluster itself knows about its members, and by the faults of the network.
+    ///
+    /// - Parameter rows: those of the layout's members, and of the members that were added by hand.
+    init(
+        rows: [MemberRow], reports: [MemberReport], names: [UInt64: String] = [:], _ membership: Membership?,
+        _ state: ClusterState
+    ) {
+        var rows = rows
+        for index in rows.indices {
+            rows[index].side = state.faults.side(of: rows[index].spec?.number)
+            guard let spec = rows[index].spec, let membership else { continue }
+            let member = membership.member(spec)
+            rows[index].isVoter = member?.isLearner == false
+            if member == nil, rows[index].condition.isDown { rows[index].condition = .down(.removed) }
+        }
+        let voters = rows.filter(\.isVoter)
+        for (index, row) in rows.enumerated() {
+            let reached = voters.count { $0.side == row.side }
+            if reached < voters.count, reached <= voters.count / 2 { rows[index].notes.append(Self.cutOff) }
+            if let spec = row.spec, state.faults.delays[spec.number] != nil { rows[index].notes.append("slow") }
+        }
+        self.init(rows: rows, reports: reports, names: names)
+        networkFaults = state.faults.descriptions(in: state.layout, others: rows.filter { $0.spec == nil }.map(\.name))
     }
 
     /// One line with the leader and the condition of each member. It changes only when there is news for the user.
     public var summary: String {
         let members = rows.map { "\($0.name) \($0.condition)" }.joined(separator: ", ")
-        return "\(leader); \(members)"
+        return ([leader, members] + networkFaults).joined(separator: "; ")
     }
 
     /// For example `leader m2, term 3`.
@@ -27,11 +61,18 @@ public struct ClusterView: Hashable, Sendable {
 
     /// The health of the cluster: first whether it works and how many more failures it tolerates, then the problems that members report.
     public var health: [String] {
-        let (up, needed) = (rows.count { $0.condition == .up }, rows.count / 2 + 1)
-        let spare = up - needed
+        let members = rows.filter { $0.condition != .down(.removed) }
+        let (up, voters) = (members.count { $0.condition == .up }, members.filter(\.isVoter))
+        let running = voters.filter { $0.condition == .up }
+        let connected = Dictionary(grouping: running, by: \.side).values.map(\.count).max() ?? 0
+        let needed = voters.count / 2 + 1
+        let spare = connected - needed
         let meaning =
-            if spare < 0 {
-                "reads and writes fail until \(needed) are up"
+            if voters.contains(where: { $0.condition == .unknown }) {
+                "the state of the others is unknown"
+            } else if spare < 0 {
+                "reads and writes fail until \(needed)\(voters.count < members.count ? " voters" : "") are up"
+                    + (connected < running.count ? " and reach each other" : "")
             } else if leadership == nil {
                 "writes fail until a leader is elected"
             } else {
@@ -39,7 +80,7 @@ public struct ClusterView: Hashable, Sendable {
                     ? "the cluster stops if another member fails"
                     : "the cluster tolerates the failure of \(spare) member\(spare == 1 ? "" : "s")"
             }
-        return ["\(up) of \(rows.count) members up; \(meaning)"]
+        return ["\(up) of \(members.count) members up; \(meaning)"] + networkFaults
             + rows.flatMap { row in row.problems.map { "\(row.name) reports: \($0)" } }
     }
 }

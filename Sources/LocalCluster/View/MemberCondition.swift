@@ -8,6 +8,8 @@ public enum MemberCondition: Hashable, Sendable, CustomStringConvertible {
     /// The process runs but no longer responds.
     case unresponsive
     case paused
+    /// It was added by hand, and this program cannot connect to it.
+    case unknown
     case down(Reason)
 
     public enum Reason: Hashable, Sendable {
@@ -18,6 +20,8 @@ public enum MemberCondition: Hashable, Sendable, CustomStringConvertible {
         case signal(Int32)
         /// The process could not be started.
         case notStarted
+        /// It is no longer a member of the cluster.
+        case removed
         case unknown
     }
 
@@ -27,6 +31,8 @@ public enum MemberCondition: Hashable, Sendable, CustomStringConvertible {
         case .up: "up"
         case .unresponsive: "unresponsive"
         case .paused: "paused"
+        case .unknown: "unknown"
+        case .down(.removed): "removed"
         case .down(.killed): "down (killed)"
         case .down(.exited(let code)): "down (exit code \(code))"
         case .down(.signal(let number)): "down (signal \(number))"

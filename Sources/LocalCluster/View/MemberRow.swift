@@ -1,11 +1,20 @@
+internal import Bytes
 internal import EtcdAPI
-public import LinuxSystem
+internal import LinuxSystem
 
 /// One row of the table of members.
 public struct MemberRow: Hashable, Sendable {
     public var name: String
-    public var client: SocketAddress
+    /// Nil for a member that was added by hand.
+    var spec: MemberSpec?
+    public var client: String
     public var condition: MemberCondition
+    /// Whether the member counts for the quorum.
+    var isVoter = true
+    /// The same for members that reach each other.
+    var side = 0
+    /// What else matters about the member, such as `cut off`.
+    var notes: [String] = []
     /// `leader`, `follower`, `learner` or `no leader`; nil if the member did not respond.
     public var role: String?
     public var term: UInt64?
@@ -30,11 +39,36 @@ public struct MemberRow: Hashable, Sendable {
         report: MemberReport?
     ) {
         name = member.name
-        client = member.clientAddress
+        (spec, client) = (member, member.clientAddress.description)
         self.condition = condition
         self.pid = pid
         processorNanoseconds = process?.processorNanoseconds
         residentBytes = process?.residentBytes
+        take(report)
+    }
+
+    /// The row of a member that was added by hand.
+    ///
+    /// - Parameter report: what the process at its client URL has reported.
+    init(_ member: Member, report: MemberReport?) {
+        name = member.shownName
+        client = member.clientAddress?.description ?? member.clientURLs.first?.printable ?? "-"
+        condition =
+            if member.name.isEmpty {
+                .down(.notStarted)
+            } else if report == nil {
+                .unknown
+            } else {
+                report?.memberID == member.id ? .up : .down(.unknown)
+            }
+        (isVoter, notes) = (!member.isLearner, ["added by hand"])
+        take(report)
+    }
+
+    /// The condition and the notes.
+    var state: String { ([condition.description] + notes).joined(separator: ", ") }
+
+    private mutating func take(_ report: MemberReport?) {
         guard condition == .up, let report, let status = report.status else { return }
         role =
             status.isLearner

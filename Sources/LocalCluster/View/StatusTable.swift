@@ -31,7 +31,7 @@ public enum StatusTable {
         func text<Number: BinaryInteger>(_ number: Number?) -> String { number.map { "\($0)" } ?? "-" }
         let mark = row.role == "leader" ? "▶" : row.condition == .up || row.condition == .starting ? " " : "✗"
         return [
-            mark, row.name, row.client.description, row.condition.description, row.role ?? "-", text(row.term),
+            mark, row.name, row.client, row.state, row.role ?? "-", text(row.term),
             text(row.revision), text(row.appliedIndex.map { furthest - $0 }),
             row.diskBytes.map(mebibytes) ?? "-", percent(row.storeBytes, of: row.storeBytesMax),
             text(row.pid), row.processorNanoseconds.map(seconds) ?? "-", row.residentBytes.map(mebibytes) ?? "-",

@@ -1,9 +1,12 @@
 """The program `cluster`, as the README starts it: on its default ports, until Ctrl-C."""
 
+import json
+import re
+import time
 from pathlib import Path
 from signal import SIGINT
 
-from harness import ROOT, Endpoint, Lab, Process, expect, programs, run, skip, wait_until
+from harness import ROOT, Endpoint, Lab, Process, attempt, expect, programs, run, skip, wait_until
 from harness.namespaces import private_network
 
 FIRST = Endpoint(2379)
@@ -43,3 +46,99 @@ def test_restart_keeps_keys(lab: Lab) -> None:
     run(*ETCDCTL, "put", "color", "blue")
     expect("it accepts new writes", read("color"), "blue")
     expect("Ctrl-C stops it", cluster.stop(SIGINT), 0)
+
+
+def control(*words: str) -> str:
+    return run(programs.built("cluster"), *words, "--data", "data")
+
+
+def wait_for_status(*texts: str) -> None:
+    def shows() -> bool:
+        status = control("status")
+        return all(text in status for text in texts)
+
+    wait_until(f"the status shows {texts}", shows)
+
+
+def holdfast(port: int, *words: str) -> str:
+    return run(programs.built("holdfast"), *words, "--endpoints", f"127.0.0.1:{port}", "--timeout", "60s")
+
+
+def start_ready(lab: Lab) -> Process:
+    cluster = start(lab, programs.built("cluster"))
+    wait_for_status("3 of 3 members up; the cluster tolerates")
+    return cluster
+
+
+def test_network_faults(lab: Lab) -> None:
+    if not private_network():
+        return skip("cluster: this machine allows no network namespaces")
+    start_ready(lab)
+    holdfast(2379, "put", "color", "red")
+    control("partition", "m1", "m2,m3")
+    wait_until("the larger side writes", lambda: attempt(
+        lab.holdfast, "put", "color", "green", "--endpoints", "127.0.0.1:22379").returncode == 0)
+    wait_for_status("network partition: m1 | m2, m3", "up, cut off", "stops if another member fails")
+    findings = FIRST.call("/holdfast/v1/inspect/cluster")["findings"]
+    expect("the page shows it", any("network partition: m1 | m2, m3" in finding["text"] for finding in findings))
+    control("kill", "m1")
+    control("start", "m1")
+    wait_for_status("3 of 3 members up")
+    expect("the smaller side does not answer, also after a restart",
+           attempt(lab.holdfast, "get", "color", "--timeout", "3s").returncode, 1)
+    control("heal")
+    expect("it catches up", read("color"), "green")
+
+    control("slow", "m1", "200ms")
+    began = time.monotonic()
+    holdfast(2379, "put", "color", "blue")
+    expect("a write through a slow member waits for both directions", time.monotonic() - began >= 0.4)
+    control("isolate", "m2")
+    control("isolate", "m3")
+    wait_for_status("no leader", "until 2 are up and reach each other")
+    control("stop")
+    start_ready(lab)
+    expect("the next start has no faults", read("color"), "blue")
+
+
+def test_changes_of_members(lab: Lab) -> None:
+    if not private_network():
+        return skip("cluster: this machine allows no network namespaces")
+    start_ready(lab)
+    holdfast(2379, "put", "color", "red")
+    expect("add", "m4 is a voter" in control("add"))
+    control("remove", "m1")
+    expect("remove deletes the data", Path("data/m1").exists(), False)
+    control("stop")
+    lab.start("cluster", programs.built("cluster"), "--data", "data")
+    wait_until("the changed cluster serves", Endpoint(32381).is_healthy)
+    expect("a free name is used again, with its ports", "clients 127.0.0.1:2379," in control("add"))
+    expect("the new member has the data", read("color"), "red")
+
+    control("kill", "m2")
+    wait_until("m2 is missed", lambda: "unreachable" in holdfast(2379, "top"))
+    refused = attempt(lab.holdfast, "member", "add", "late", "--peer-urls", "http://127.0.0.1:42380")
+    expect("member add says why it is refused", (refused.returncode, "m2 is unreachable" in refused.stderr), (1, True))
+    control("remove", "m2")
+    added = holdfast(2379, "member", "add", "own", "--learner", "--peer-urls", "http://127.0.0.1:42380")
+    wait_for_status("3 of 4 members up", "down (not started), added by hand")
+    lab.start("own", lab.holdfast, *added.splitlines()[-1].split()[1:])
+    wait_for_status("4 of 4 members up", "up, added by hand")
+
+
+def test_demo(lab: Lab) -> None:
+    if not private_network():
+        return skip("cluster: this machine allows no network namespaces")
+    start_ready(lab)
+    demo = lab.start("demo", programs.built("cluster"), "demo", "--data", "data")
+
+    def locks() -> dict[str, str]:
+        return {lock["name"]: lock["mode"] for lock in json.loads(holdfast(22379, "lock", "--list", "-w", "json"))["locks"]}
+
+    wait_until("workers hold and lead", lambda: {("demo/report", "exclusive"), ("demo/scheduler", "election")} <= locks().items())
+    wait_until("they share the partitions", lambda: [
+        (group.get("fewest"), group.get("most")) for group in FIRST.call("/holdfast/v1/inspect/groups")["balances"]] == [("4", "4")])
+    control("kill", "leader")
+    holders = len(re.findall("holds the lock", demo.output()))
+    wait_until("they go on without the leader", lambda: len(re.findall("holds the lock", demo.output())) > holders + 1)
+    expect("Ctrl-C stops them", demo.stop(SIGINT), 0)

@@ -1,5 +1,4 @@
 internal import ChaosCore
-internal import EtcdAPI
 internal import LinuxSystem
 internal import LocalCluster
 
@@ -38,7 +37,7 @@ final class MemberReplacement: OperatorAction {
             others: cluster.present.filter { $0.number != member }.map(\.clientAddress),
             peerURL: cluster.layout.members[member - 1].proxyURL)
         self.calls = calls
-        state = .removing(try BackgroundCall("remove") { calls.reach(.removed) })
+        state = .removing(try BackgroundCall("remove") { calls.isReached(.removed) })
         cluster.awaitEnd(of: member)
     }
 
@@ -54,13 +53,13 @@ final class MemberReplacement: OperatorAction {
             cluster.leaveOut(member)
             try DataDirectory(cluster.dataPath(of: member)).suffer(.emptied(names: 0))
             state = .adding(
-                try BackgroundCall("add") { [calls, isLearner] in calls.reach(.added(asLearner: isLearner)) })
+                try BackgroundCall("add") { [calls, isLearner] in calls.isReached(.added(asLearner: isLearner)) })
         case .adding(let call):
             guard let isAdded = call.result else { return .going }
             guard isAdded else { return fail("could not be added again") }
             cluster.awaitEnd(of: member)
             try cluster.bringBack(member)
-            let promotion = isLearner ? try BackgroundCall("promote") { [calls] in calls.reach(.promoted) } : nil
+            let promotion = isLearner ? try BackgroundCall("promote") { [calls] in calls.isReached(.promoted) } : nil
             state = .joining(promotion, since: now)
         case .joining(let promotion, let since):
             // A joining member exits with an error if the others are unreachable.
@@ -87,53 +86,6 @@ final class MemberReplacement: OperatorAction {
     }
 }
 
-/// Changes the cluster's members through the etcd API. Retries through one member after the other until the cluster reports the expected state.
-struct MembershipCalls: Sendable {
-    enum Goal: Sendable {
-        case removed
-        case added(asLearner: Bool)
-        case promoted
-    }
-
-    private static let timeout = Duration.seconds(2)
-    private static let pause = Duration.milliseconds(100)
-    /// In nanoseconds.
-    private static let timeLimit: UInt64 = 60_000_000_000
-
-    /// The members that receive the requests.
-    let others: [SocketAddress]
-    /// The peer URL of the member that is changed. It identifies the member, because nothing else stays the same.
-    let peerURL: String
-
-    /// Returns false if the goal was not reached in time.
-    func reach(_ goal: Goal) -> Bool {
-        let deadline = Clocks.monotonic() + Self.timeLimit
-        while Clocks.monotonic() < deadline {
-            for address in others where (try? isReached(goal, UnaryClient(address: address))) == true { return true }
-            Clocks.sleep(Self.pause)
-        }
-        return false
-    }
-
-    /// Checks the state and requests the missing change. The next check shows whether it took effect.
-    private func isReached(_ goal: Goal, _ client: UnaryClient) throws(CallError) -> Bool {
-        let list: MemberListResponse = try client.call(
-            .memberList, MemberListRequest(linearizable: true), timeout: Self.timeout)
-        let member = list.members.first { $0.peerURLs == [peerURL] }
-        switch (goal, member) {
-        case (.removed, nil), (.added, _?): return true
-        case (.promoted, let member?) where !member.isLearner: return true
-        case (.removed, let member?):
-            let _: MemberRemoveResponse = try client.call(
-                .memberRemove, MemberRemoveRequest(id: member.id), timeout: Self.timeout)
-        case (.added(let isLearner), nil):
-            let _: MemberAddResponse = try client.call(
-                .memberAdd, MemberAddRequest(peerURLs: [peerURL], isLearner: isLearner), timeout: Self.timeout)
-        case (.promoted, let member?):
-            let _: MemberPromoteResponse = try client.call(
-                .memberPromote, MemberPromoteRequest(id: member.id), timeout: Self.timeout)
-        case (.promoted, nil): break
-        }
-        return false
-    }
+extension MembershipCalls {
+    fileprivate func isReached(_ goal: Goal) -> Bool { (try? reach(goal)) != nil }
 }
