@@ -17,13 +17,13 @@ import ChaosCore
         #expect(runs.count == 325)
         #expect(Set(runs.map(\.name)).count == runs.count)
         #expect(Set(runs.map(\.options.seed)).count == runs.count)
-        for workload in Workload.allCases {
+        for workload in Workload.builtIn {
             let nemeses = runs.filter { $0.options.workload == workload }.flatMap(\.options.nemeses)
             #expect(Set(nemeses) == Set(Nemesis.allCases.filter(workload.tolerates)))
         }
         let first = runs.prefix(30).map(\.options)
         #expect(Set(first.flatMap(\.nemeses)) == Set(Nemesis.allCases))
-        #expect(Set(first.map(\.workload)) == Set(Workload.allCases))
+        #expect(Set(first.map(\.workload)) == Set(Workload.builtIn))
         for run in runs { #expect(try RunOptions(run.options.words) == run.options) }
     }
 

@@ -49,23 +49,37 @@ import ChaosCore
         #expect(RunResult(story.history).problems.count == 1)
     }
 
-    @Test("a run whose nemesis injected no fault fails")
+    @Test("a run with too little evidence is inconclusive, unless it has found something")
+    func inconclusive() {
+        var story = good()
+        story.faults = []
+        var history = story.history
+        let result = RunResult(history)
+        #expect(result.verdict == .inconclusive && !result.isGood && result.summary.hasPrefix("INCONCLUSIVE: "))
+        #expect(Report(history, result).html.contains("<h1>Inconclusive</h1>"))
+        history.remarks = ["m1 exited unexpectedly with code 1"]
+        #expect(RunResult(history).verdict == .fail)
+        #expect(Verdict.summary(of: [.pass, .inconclusive]) == "INCONCLUSIVE: 2 runs, 0 failed, 1 inconclusive")
+        #expect(Verdict.summary(of: [.fail, .inconclusive, .pass]).hasPrefix("FAIL: 3 runs, 1 failed"))
+    }
+
+    @Test("a run whose nemesis injected no fault does not pass")
     func noFault() {
         var story = good()
         story.faults = []
         #expect(
             RunResult(story.history).problems == [
-                "invalid run: the nemesis kill injected no fault. Use a longer --time."
+                "too little evidence: the nemesis kill injected no fault. Use a longer --time."
             ])
     }
 
-    @Test("a run whose nemesis missed a planned target fails")
+    @Test("a run whose nemesis missed a planned target does not pass")
     func missedTarget() {
         for target in PlannedFault.Target.allCases {
             var story = good()
             story.faults.removeAll { $0.target == target }
             let expected =
-                "invalid run: the nemesis kill injected no fault with the target \(target.rawValue), as planned."
+                "too little evidence: the nemesis kill injected no fault with the target \(target.rawValue), as planned."
                 + " Use a longer --time."
             #expect(RunResult(story.history).problems == [expected])
         }

@@ -51,6 +51,7 @@ PARTS = [
          short=["snapshot_files_3_5", "migrate_interrupted_3_5"]),
 
     Part("chaos", tests("faults/chaos.py"), after=RELEASE),
+    Part("chaos-programs", tests("faults/chaos_programs.py"), after=RELEASE, needs=["python", *ETCD]),
     Part("disks", tests("faults/disks.py"), GATE, after=RELEASE, short=["one_copy", "leader_set_back"]),
     Part("damage", tests("faults/damage.py"), GATE, after=RELEASE, short=["scrub"]),
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
@@ -81,8 +82,8 @@ PARTS = [
          needs=["helm", "kubernetes", "busybox", "ip", "openssl", "etcd-3.5"]),
 
     Part("manual", script("operations/manual"), GATE, after=RELEASE,
-         needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish"],
-         short=[page for page in PAGES if not page.endswith("/testing.md")]),
+         needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish"], full_size_needs=["python"],
+         short=[page for page in PAGES if not page.endswith(("/testing.md", "/tutorial.md", "/chaos.md"))]),
     Part("web", tests("operations/web.py"), after=RELEASE, needs=["chromium", "openssl"]),
     Part("monitoring", tests("operations/monitoring.py"), after=RELEASE, needs=["prometheus", "strace"]),
     Part("upgrade", tests("operations/upgrade.py"), after=[*RELEASE, "released-build"]),

@@ -1,14 +1,16 @@
 """Runs of `chaos`: real processes under real faults. An injected bug must be detected."""
 
 import re
+import shutil
 
-from harness import Lab, attempt, expect, programs
+from harness import Lab, attempt, expect, programs, run
 
 
 def chaos(arguments: str, exit_code: int = 0) -> str:
     done = attempt(programs.built("chaos"), "run", *arguments.split())
-    if "the minimum is" in done.stdout and re.search(r"\b0 anomalies", done.stdout):
+    if re.search("^INCONCLUSIVE", done.stdout, re.MULTILINE):
         # A busy machine needs more time for the same evidence.
+        shutil.rmtree("run", ignore_errors=True)
         longer = re.sub(r"--time (\d+)", lambda found: f"--time {int(found[1]) * 4}", arguments)
         done = attempt(programs.built("chaos"), "run", *longer.split())
     print(done.stdout + done.stderr, end="")
@@ -29,7 +31,10 @@ def test_locks(lab: Lab) -> None:
 
 
 def test_members_and_clients(lab: Lab) -> None:
-    chaos("append --nemesis members,clients --time 30 --seed 5")
+    chaos("append --nemesis members,clients --time 30 --seed 5 --data run")
+    lines = run(programs.built("chaos"), "history", "run", "--format", "jepsen").splitlines()
+    starts = [line for line in lines if ":type :invoke" in line]
+    expect("each exported transaction has a start and an end", len(lines) == 2 * len(starts) > 1000)
 
 
 def test_copied_disks(lab: Lab) -> None:

@@ -59,6 +59,8 @@ public struct Anomaly: Hashable, Sendable {
         case circleInTime = "order against real time"
         /// A check of the workload `features` has failed.
         case invariant = "violated invariant"
+        /// The program of `--check` has exited with an error.
+        case failedCheck = "failed check"
 
         /// The name in reports. The raw values are for programs, in `report.json`.
         public var name: String {
@@ -78,7 +80,7 @@ public struct Anomaly: Hashable, Sendable {
             case .circleInTime: "order contradicts real time"
             case .lostWrite, .duplicatedWrite, .staleRead, .wrongRead, .wrongComparison, .divergence, .twoHolders,
                 .lostUpdate, .wrongCopy, .staleWrite, .abortedRead, .dirtyWrite, .circularInformation, .readSkew,
-                .writeSkew, .invariant:
+                .writeSkew, .invariant, .failedCheck:
                 rawValue
             }
         }
@@ -93,13 +95,16 @@ public struct Anomaly: Hashable, Sendable {
     public var events: [LockEvent]
     /// The same for the workloads that use the client library.
     public var workloadEvents: [WorkloadEvent]
+    /// The same for the workload `program`.
+    public var programEvents: [ProgramEvent]
 
     public init(
         _ kind: Kind, _ explanation: String, _ operations: [Operation] = [], events: [LockEvent] = [],
-        workloadEvents: [WorkloadEvent] = []
+        workloadEvents: [WorkloadEvent] = [], programEvents: [ProgramEvent] = []
     ) {
         self.kind = kind
         self.explanation = explanation
+        self.programEvents = programEvents.sorted { $0.latest < $1.latest }
         self.operations = operations.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
         self.events = events.sorted { $0.time < $1.time }
         self.workloadEvents = workloadEvents.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
@@ -107,7 +112,10 @@ public struct Anomaly: Hashable, Sendable {
 
     /// The explanation, and one line for each operation or event.
     public var lines: [String] {
-        ["\(kind.name): \(explanation)"] + operations.map { "    \($0)" } + events.map { "    \($0)" }
-            + workloadEvents.map { "    \($0)" }
+        let proof = [
+            operations.map(\.description), events.map(\.description), workloadEvents.map(\.description),
+            programEvents.map(\.description),
+        ]
+        return ["\(kind.name): \(explanation)"] + proof.joined().map { "    \($0)" }
     }
 }

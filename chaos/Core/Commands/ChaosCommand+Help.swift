@@ -21,10 +21,13 @@ extension ChaosCommand {
               chaos                         list workloads and nemeses, then do three short runs (a minute)
               chaos list                    list workloads and nemeses
               chaos run WORKLOAD [flags]    start members and clients, inject faults, check the history, write a report
+              chaos run program [flags] -- PROGRAM…
+                                            the same with copies of your own program as the clients
               chaos all [flags]             do many runs: all workloads, with many combinations of nemeses
               chaos soak [flags]            the same for a week or until Ctrl-C; delete the data of runs that pass
               chaos corrupt [flags]         corrupt each kind of file of a member in each way
               chaos replay DIR              check the history of a kept run again, and write its report again
+              chaos history DIR [flags]     print the history of a kept run of register or append, for other checkers
               chaos help                    print this text
 
             \(listText)
@@ -52,6 +55,18 @@ extension ChaosCommand {
               --report FILE     also write the report to this .html file, and for programs to the .json file beside it
               --keep            keep the temporary directory of a run that passes
 
+            Flags of run program, beside those of run; not --clients, --rate and --netns
+              --copies N        number of copies of the program, \(text(RunOptions.copiesAllowed)) (default: \(defaults.copies))
+              --check PROGRAM   a program or shell command that runs at the end, while the cluster still works; the run fails unless it exits with 0
+              Each copy gets HOLDFAST_ENDPOINTS and ETCDCTL_ENDPOINTS, its number in CHAOS_COPY, and a shared directory in CHAOS_DIRECTORY.
+              The nemeses kill, pause and partition hit the copies too. A copy that exits is restarted.
+              A copy may print and flush the lines `enter RESOURCE TOKEN` and `exit RESOURCE`. The run fails if two copies are inside one
+              resource, or if its tokens fall. A paused copy is excused until \(ProgramChecker.grace / 1_000_000_000) s after it has resumed.
+
+            Flags of history
+              --format jepsen   EDN for Knossos (register) and Elle (append); the only format
+              --key KEY         only this register, such as r0, with plain values instead of [KEY VALUE]
+
             Flags of all and soak
               --time T          total time of all runs, such as 90s, 30m or 2h (default: 30m; soak: a week)
               --run T           time of each run, \(RunOptions.damageSecondsMin)s to 1h (default: 60s)
@@ -72,11 +87,12 @@ extension ChaosCommand {
               swift run -c release chaos run lock --nemesis none --time 60 --break fencing
               swift run -c release chaos run watch --etcd /usr/bin/etcd --nemesis kill,partition
               sudo .build/release/chaos run bank --nemesis partition,slow,kill --members 5 --netns
+              swift run -c release chaos run program --nemesis kill,pause,partition --check ./verify -- ./my-service
               swift run -c release chaos all --time 2h
               swift run -c release chaos corrupt --members 5
               swift run -c release chaos replay /tmp/holdfast-chaos-7
 
-            Exit codes: 0 pass; 1 fail, interrupted, or invalid run, for example because no fault was injected; 2 invalid command line.
+            Exit codes: 0 pass; 1 fail, interrupted, or inconclusive: the run was too short to prove anything; 2 invalid command line.
             """
     }
 

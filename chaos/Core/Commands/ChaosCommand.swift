@@ -22,6 +22,8 @@ public enum ChaosCommand: Hashable, Sendable {
     case corrupt(CorruptionOptions)
     /// Check the history in a directory again.
     case replay(directory: String)
+    /// Print the history in a directory for other checkers.
+    case history(HistoryOptions)
     /// Run a member. Hidden: the program starts itself with this command. The value contains the arguments after `serve`.
     case serve([String])
     /// Run one test of `all`. Hidden. The value contains the arguments after `singleRun`.
@@ -38,10 +40,11 @@ public enum ChaosCommand: Hashable, Sendable {
         case nil: self = .smoke
         case "list": self = .list
         case "help", "--help", "-h": self = .help
-        case "run": self = rest.contains("--help") ? .help : .run(try RunOptions(rest))
+        case "run": self = rest.prefix { $0 != "--" }.contains("--help") ? .help : .run(try RunOptions(rest))
         case "all": self = rest.contains("--help") ? .help : .all(try MatrixOptions(rest))
         case "soak": self = rest.contains("--help") ? .help : .soak(try MatrixOptions(soak: rest))
         case "corrupt": self = rest.contains("--help") ? .help : .corrupt(try CorruptionOptions(rest))
+        case "history": self = rest.contains("--help") ? .help : .history(try HistoryOptions(rest))
         case Self.singleRunCommand: self = .singleRun(rest)
         case "replay":
             guard rest.count == 1, let directory = rest.first, !directory.isEmpty, !directory.hasPrefix("-") else {
@@ -52,7 +55,7 @@ public enum ChaosCommand: Hashable, Sendable {
         case Self.becomeCommand: self = .become(rest)
         case HolderFlags.command: self = .hold(rest)
         case let unknown?:
-            throw .usage("unknown command \(unknown); use list, run, all, soak, corrupt, replay or help")
+            throw .usage("unknown command \(unknown); use list, run, all, soak, corrupt, replay, history or help")
         }
     }
 }

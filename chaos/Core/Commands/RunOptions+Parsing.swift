@@ -17,19 +17,23 @@ extension RunOptions {
         static let bug = Flag<InjectedBug>("break", .choice())
         static let report = Flag("report", .text("FILE"))
         static let etcd = Flag("etcd", .text("PATH"))
+        static let copies = Flag<Int>("copies", .number(in: copiesAllowed))
+        static let check = Flag("check", .text("PROGRAM"))
         static let keepsData = Flag("keep")
         static let hasNetworks = Flag(String(networksFlag.dropFirst(2)))
     }
 
     static let flags: [any FlagDescription] = [
         Flags.nemeses, Flags.time, Flags.members, Flags.clients, Flags.rate, Flags.valueBytes, Flags.bug, Flags.report,
-        Flags.etcd, Flags.keepsData, Flags.hasNetworks, ChaosFlags.seed, ChaosFlags.data,
+        Flags.etcd, Flags.keepsData, Flags.hasNetworks, Flags.copies, Flags.check, ChaosFlags.seed, ChaosFlags.data,
     ]
 
-    /// Parses the arguments after `run`: a workload and flags.
+    /// Parses the arguments after `run`: a workload, flags, and after `--` a program.
     public init(_ arguments: [String]) throws(CommandError) {
         self.init()
-        try ChaosFlags.parse(arguments, Self.flags, wordsMax: 1) { given throws(UsageError) in try read(given) }
+        let own = Array(arguments.prefix { $0 != "--" })
+        program = Array(arguments.dropFirst(own.count + 1))
+        try ChaosFlags.parse(own, Self.flags, wordsMax: .max) { given throws(UsageError) in try read(given) }
         try checkCombination()
     }
 
@@ -40,6 +44,7 @@ extension RunOptions {
                 "unknown workload \(name); use one of \(Workload.allCases.map(\.rawValue).joined(separator: ", "))")
         }
         workload = named
+        try readProgramFlags(given)
         nemeses = try given.value(of: Flags.nemeses) ?? nemeses
         seconds = try given.value(of: Flags.time) ?? seconds
         members = try given.value(of: Flags.members) ?? members
@@ -53,6 +58,26 @@ extension RunOptions {
         hasNetworks = try given.has(Flags.hasNetworks)
         seed = try given.value(of: ChaosFlags.seed)
         data = try given.value(of: ChaosFlags.data)
+    }
+
+    private mutating func readProgramFlags(_ given: GivenArguments) throws(UsageError) {
+        if let word = given.words.dropFirst().first {
+            let hint = workload == .program ? ": put -- before the program" : ""
+            throw given.problem("unexpected argument \(UsageError.quoted(word))\(hint)")
+        }
+        guard workload == .program else {
+            guard program.isEmpty, !given.contains(Flags.copies), !given.contains(Flags.check) else {
+                throw given.problem("--copies, --check and a program after -- require the workload program")
+            }
+            return
+        }
+        guard !program.isEmpty else { throw given.problem("missing program: put it after --, as in -- ./my-service") }
+        let others: [any FlagDescription] = [Flags.clients, Flags.rate, Flags.hasNetworks]
+        if let flag = others.first(where: given.contains) {
+            throw given.problem("--\(flag.name) cannot be used with the workload program")
+        }
+        copies = try given.value(of: Flags.copies) ?? copies
+        check = try given.value(of: Flags.check)
     }
 
     private func checkCombination() throws(CommandError) {

@@ -5,6 +5,7 @@ internal import LocalCluster
 public struct RunOptions: Hashable, Sendable {
     public static let secondsAllowed = 10...3_600
     public static let clientsAllowed = 1...64
+    public static let copiesAllowed = 1...32
     /// Requests per second of all clients together.
     public static let ratesAllowed = 10...20_000
     /// The history is kept in memory during the run: about 100 bytes for each operation.
@@ -46,23 +47,26 @@ public struct RunOptions: Hashable, Sendable {
     public var keepsData = false
     /// Whether each member has its own network namespace, between which packets can be lost. Otherwise all members use loopback.
     public var hasNetworks = false
+    /// The user's program and its arguments, for the workload `program`.
+    public var program: [String] = []
+    public var copies = 3
+    /// The program or shell command that decides at the end.
+    public var check: String?
 
     public init() {}
 
     /// The arguments that repeat this run, without paths.
     public var words: [String] {
         let named = nemeses.isEmpty ? RunOptions.noNemesis : nemeses.map(\.rawValue).joined(separator: ",")
-        var words = [
-            workload.rawValue, "--nemesis", named, "--time", "\(seconds)", "--members", "\(members)", "--clients",
-            "\(clients)",
-            "--rate", "\(rate)",
-        ]
+        var words = [workload.rawValue, "--nemesis", named, "--time", "\(seconds)", "--members", "\(members)"]
+        words += workload == .program ? ["--copies", "\(copies)"] : ["--clients", "\(clients)", "--rate", "\(rate)"]
+        if let check { words += ["--check", check] }
         if let etcd { words += ["--etcd", etcd] }
         if let injectedBug { words += ["--break", injectedBug.rawValue] }
         if let valueBytes { words += ["--value-bytes", "\(valueBytes)"] }
         if hasNetworks { words.append(Self.networksFlag) }
         if let seed { words += ["--seed", "\(seed)"] }
-        return words
+        return program.isEmpty ? words : words + ["--"] + program
     }
 
     public var padding: ValuePadding {
@@ -73,7 +77,9 @@ public struct RunOptions: Hashable, Sendable {
     public var command: String {
         let flags =
             injectedBug?.isOfMembers == true ? "--traits Mutations --scratch-path .build/mutations" : "-c release"
-        return "swift run \(flags) chaos run \(words.map(ShellWord.quoted).joined(separator: " "))"
+        // A user's program does not run in the source directory.
+        return
+            "\(workload == .program ? "" : "swift run \(flags) ")chaos run \(words.map(ShellWord.quoted).joined(separator: " "))"
     }
 
     static let networksFlag = "--netns"
@@ -108,7 +114,10 @@ public struct RunOptions: Hashable, Sendable {
     }
 
     public var schedule: FaultSchedule {
-        FaultSchedule(
-            seed: seed ?? 0, nemeses: nemeses, milliseconds: faultMilliseconds, electionTimeout: Self.electionTimeout)
+        // A lock passes on only while the cluster works, so the copies of a program have their faults alone at first.
+        let hitsCopies = workload == .program && nemeses.contains(where: CopyFaultPlan.nemeses.contains)
+        return FaultSchedule(
+            seed: seed ?? 0, nemeses: nemeses, milliseconds: faultMilliseconds, electionTimeout: Self.electionTimeout,
+            start: hitsCopies ? faultMilliseconds * 3 / 5 : 0)
     }
 }

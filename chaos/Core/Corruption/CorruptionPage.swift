@@ -14,7 +14,7 @@ public struct CorruptionPage: Sendable {
     public var html: String {
         let title =
             "Corrupted files of \((options.members - 1) / 2) of \(options.members) members, \(runResult.results.count) cases"
-        return Markup.page(runResult.isGood ? "Pass" : "Fail", isGood: runResult.isGood, about: title) { page in
+        return Markup.page(runResult.verdict.title, runResult.verdict, about: title) { page in
             addFindings(to: &page)
             addMatrix(to: &page)
             addCases(to: &page)

@@ -21,7 +21,8 @@ public struct CorruptionReport: Sendable {
         }
     }
 
-    public var isGood: Bool { problems.isEmpty && runResult.isGood }
+    public var isGood: Bool { verdict == .pass }
+    var verdict: Verdict { problems.isEmpty ? runResult.verdict : .fail }
 
     /// One sentence for each case with an unexpected result.
     var problems: [String] {
@@ -40,7 +41,7 @@ public struct CorruptionReport: Sendable {
         let counts = DamageResult.Ending.allCases.map { ending in
             "\(results.count { $0.results.contains { $0.finding.ending == ending } }) \(ending.name)"
         }
-        return "\(isGood ? "PASS" : "FAIL"): \(results.count) cases (\(counts.joined(separator: ", "))),"
+        return "\(verdict): \(results.count) cases (\(counts.joined(separator: ", "))),"
             + " longest unavailability \(Seconds.text(gaps.max() ?? 0)), \(runResult.totals.operations) operations,"
             + " \(runResult.totals.promise), \(runResult.totals.anomalies) anomalies"
     }

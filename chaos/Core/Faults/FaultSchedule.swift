@@ -25,13 +25,14 @@ public struct FaultSchedule: Hashable, Sendable {
     /// - Parameters:
     ///   - milliseconds: the duration of the fault phase; every fault ends before it does.
     ///   - electionTimeout: in milliseconds; the lengths of pauses depend on it.
-    public init(seed: UInt64, nemeses: [Nemesis], milliseconds: Int, electionTimeout: Int) {
+    ///   - start: the milliseconds of the phase that have no fault.
+    public init(seed: UInt64, nemeses: [Nemesis], milliseconds: Int, electionTimeout: Int, start: Int = 0) {
         self.milliseconds = milliseconds
         // Damage waits for repairs, whose duration is unknown. See ``DamagePlan``.
         lanes = nemeses.filter { $0 != .damage }.enumerated().map { lane, nemesis in
             var seeds = SplitMix64(seed: seed ^ UInt64(lane + 1) &* 0xA076_1D64_78BD_642F)
             var chance = SplitMix64(seed: seeds.next())
-            return Self.lane(nemesis, milliseconds, electionTimeout, &chance)
+            return Self.lane(nemesis, start, milliseconds, electionTimeout, &chance)
         }
     }
 
@@ -46,11 +47,11 @@ public struct FaultSchedule: Hashable, Sendable {
     }
 
     private static func lane(
-        _ nemesis: Nemesis, _ milliseconds: Int, _ electionTimeout: Int, _ chance: inout SplitMix64
+        _ nemesis: Nemesis, _ start: Int, _ milliseconds: Int, _ electionTimeout: Int, _ chance: inout SplitMix64
     ) -> [PlannedFault] {
         var plannedFaults: [PlannedFault] = []
         var targets: [PlannedFault.Target] = []
-        var now = Int.random(in: firstPauses, using: &chance)
+        var now = start + Int.random(in: firstPauses, using: &chance)
         while now < milliseconds {
             if targets.isEmpty { targets = nemesis.targets.shuffled(using: &chance) }
             let wanted = duration(of: nemesis, electionTimeout, number: plannedFaults.count, &chance)

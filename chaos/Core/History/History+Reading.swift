@@ -59,6 +59,11 @@ extension History {
         case "op": operations.append(try Self.operation(&reader))
         case WorkloadEvent.word[...]: workloadEvents.append(try WorkloadEvent(&reader))
         case LockEvent.word[...]: holds.append(try LockEvent(&reader))
+        case ProgramEvent.word[...]: programEvents.append(try ProgramEvent(&reader))
+        case "check":
+            var check = ProgramCheck(exitCode: try reader.number("exit code"), lines: [])
+            while !reader.isAtEnd { check.lines.append(try reader.text("line")) }
+            programCheck = check
         case "member":
             evidence.append(
                 MemberEvidence(member: try reader.number("member"), finalRevision: try reader.number("revision")))

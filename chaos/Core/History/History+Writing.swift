@@ -30,6 +30,10 @@ extension History {
         for operation in operations { try add(Self.line(operation)) }
         for event in holds { try add(event.line) }
         for workloadEvent in workloadEvents { try add(workloadEvent.line) }
+        for event in programEvents { try add(event.line) }
+        if let check = programCheck {
+            try add("check \(check.exitCode)\(check.lines.map { " " + HistoryWord.encode($0) }.joined())")
+        }
         for member in evidence {
             try add("member \(member.member) \(member.finalRevision)")
             for version in member.versions { try add("version \(Self.words(version))") }

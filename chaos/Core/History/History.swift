@@ -10,6 +10,10 @@ public struct History: Hashable, Sendable {
     public var holds: [LockEvent] = []
     /// The events of the workloads that use the client library, in order for each client.
     public var workloadEvents: [WorkloadEvent] = []
+    /// The events of the workload `program`, in the order in which they were noticed.
+    public var programEvents: [ProgramEvent] = []
+    /// Nil without `--check`.
+    public var programCheck: ProgramCheck?
     public var faults: [FaultRecord] = []
     public var damages: [DamageRecord] = []
     /// How many times a member was killed with SIGKILL while clients were active.

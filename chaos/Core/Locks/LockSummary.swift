@@ -62,7 +62,7 @@ public struct LockSummary: Hashable, Sendable {
         var problems: [String] = []
         if outlived == 0 {
             problems.append(
-                "invalid run: no holder was paused until another client had the lock. Use a longer --time.")
+                "\(Verdict.gap)no holder was paused until another client had the lock. Use a longer --time.")
         }
         if isLate {
             problems.append("a paused or killed client kept the lock for longer than its TTL")

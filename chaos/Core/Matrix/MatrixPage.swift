@@ -20,8 +20,9 @@ public struct MatrixPage: Sendable {
 
     public var html: String {
         let bad = results.filter { !$0.isGood }
+        let verdict = results.map(\.verdict).max() ?? .pass
         return Markup.page(
-            bad.isEmpty ? "Pass" : "\(bad.count) failed", isGood: bad.isEmpty,
+            verdict == .fail ? "\(results.count { $0.verdict == .fail }) failed" : verdict.title, verdict,
             about: "\(results.count) of \(plannedCount) runs: \(Totals(results))"
         ) { page in
             page.element("table", ["class": "runs"]) { page in
@@ -36,7 +37,7 @@ public struct MatrixPage: Sendable {
             page.element("th") { page in
                 page.element("a", ["href": "\(result.name)/report.html"], result.name)
             }
-            page.element("td", ["class": result.isGood ? "good" : "bad"], result.summary)
+            page.element("td", ["class": result.verdict.style], result.summary)
         }
     }
 }

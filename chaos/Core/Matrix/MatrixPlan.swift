@@ -18,7 +18,7 @@ public struct MatrixPlan: Sendable {
         var chance = SplitMix64(seed: matrix.seed ?? 0)
         // Both lists are repeated in turn, so that a short matrix contains something of everything. Their lengths have no common divisor, so a long
         // matrix contains every combination.
-        let workloads = Workload.allCases.shuffled(using: &chance)
+        let workloads = Workload.builtIn.shuffled(using: &chance)
         let mixes = Self.mixes.shuffled(using: &chance)
         runs = (0..<max(1, matrix.seconds / matrix.secondsPerRun)).map { place in
             var options = RunOptions()

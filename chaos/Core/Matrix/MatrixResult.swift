@@ -13,6 +13,10 @@ public struct MatrixResult: Hashable, Sendable {
         (self.name, self.isGood, self.summary, self.totals) = (name, isGood, summary, totals)
     }
 
+    public var verdict: Verdict {
+        isGood ? .pass : summary.hasPrefix("\(Verdict.inconclusive)") ? .inconclusive : .fail
+    }
+
     /// A JSON object in UTF-8, without a line feed.
     public var line: [UInt8] { json.encoded }
 

@@ -24,6 +24,11 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     case mirror
     /// The workloads of whole simulations, which have their own checks.
     case features
+    /// Copies of the user's program. See ``ProgramChecker``.
+    case program
+
+    /// Those that need nothing from the user.
+    public static let builtIn = allCases.filter { $0 != .program }
 
     public var explanation: String {
         switch self {
@@ -49,6 +54,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         case .features:
             "locks, elections, partitions, queues, topics, feeds, names, leases, transactions, request IDs, quotas and the"
                 + " audit log at once, with the checks of simulate --profile whole"
+        case .program: "copies of your own program, in any language, which are paused, killed and cut off too"
         }
     }
 
@@ -56,7 +62,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     /// would correctly get the error that its revision was compacted.
     var toleratesCompaction: Bool {
         switch self {
-        case .register, .bank, .append, .set, .mirror: true
+        case .register, .bank, .append, .set, .mirror, .program: true
         case .lock, .watch, .lease, .topic, .unique, .partition, .election, .features: false
         }
     }
@@ -80,6 +86,8 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         case .unique, .partition, .election: OwnershipGenerator.keyPrefix
         case .mirror: MirrorGenerator.keyPrefix
         case .features: "held/"
+        // No key is read.
+        case .program: "chaos/none/"
         }
     }
 
@@ -87,14 +95,16 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     public var writesKeysOnce: Bool {
         switch self {
         case .set, .topic: true
-        case .register, .lock, .watch, .bank, .append, .lease, .unique, .partition, .election, .mirror, .features: false
+        case .register, .lock, .watch, .bank, .append, .lease, .unique, .partition, .election, .mirror, .features,
+            .program:
+            false
         }
     }
 
     /// Whether the workload can run on etcd.
     var isForEtcd: Bool {
         switch self {
-        case .register, .lock, .watch, .bank, .append, .set, .lease, .election, .mirror: true
+        case .register, .lock, .watch, .bank, .append, .set, .lease, .election, .mirror, .program: true
         case .topic, .unique, .partition, .features: false
         }
     }

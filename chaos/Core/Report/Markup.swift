@@ -50,7 +50,7 @@ extension Markup {
     ///   - runResult: the result in one to three words.
     ///   - title: the subject of the page.
     static func page(
-        _ runResult: String, isGood: Bool, about title: String, _ content: (inout Markup) -> Void
+        _ runResult: String, _ verdict: Verdict, about title: String, _ content: (inout Markup) -> Void
     ) -> String {
         var page = Markup()
         page.tag("!doctype html")
@@ -62,7 +62,7 @@ extension Markup {
                 page.element("style") { $0.embed(Report.style) }
             }
             page.element("body") { page in
-                page.element("header", ["class": isGood ? "good" : "bad"]) { page in
+                page.element("header", ["class": verdict.style]) { page in
                     page.element("h1", runResult)
                     page.element("p", title)
                 }

@@ -90,7 +90,7 @@ extension Report {
         }
     }
 
-    private func addBar(
+    func addBar(
         _ range: Range<UInt64>, y: Int, height: Int, _ style: String, _ text: String, _ page: inout Markup
     ) {
         let (left, right) = (axis.x(range.lowerBound), axis.x(range.upperBound))

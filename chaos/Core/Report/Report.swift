@@ -17,11 +17,15 @@ public struct Report: Sendable {
 
     /// The whole page.
     public var html: String {
-        Markup.page(runResult.isGood ? "Pass" : "Fail", isGood: runResult.isGood, about: title) { page in
+        Markup.page(runResult.verdict.title, runResult.verdict, about: title) { page in
             addFigures(to: &page)
             addFindings(to: &page)
-            addThroughput(to: &page)
-            addLatencies(to: &page)
+            if history.options.workload == .program {
+                addCopies(to: &page)
+            } else {
+                addThroughput(to: &page)
+                addLatencies(to: &page)
+            }
             addRepetition(to: &page)
         }
     }
@@ -35,22 +39,29 @@ public struct Report: Sendable {
     // MARK: Figures
 
     private func addFigures(to page: inout Markup) {
+        let faults = runResult.faultCounts.reduce(0) { $0 + $1.count }
+        let figures =
+            if let program = runResult.program {
+                [
+                    ("entries", program.entries), ("resources", program.resources), ("handovers", program.handovers),
+                    ("faults of copies", program.faults.count), ("faults of members", faults),
+                ].map { ($0, Self.grouped($1)) }
+            } else {
+                [
+                    ("answered", runResult.counts.responded), ("unknown", runResult.counts.unknown),
+                    ("failed", runResult.counts.failed), ("faults", faults),
+                ].map { ($0, Self.grouped($1)) }
+                    + [("longest unavailability", Seconds.text(runResult.availability.longestGap))]
+            }
         page.element("dl", ["class": "figures"]) { page in
-            let faults = runResult.faultCounts.reduce(0) { $0 + $1.count }
-            for (name, figure) in [
-                ("answered", Self.grouped(runResult.counts.responded)),
-                ("unknown", Self.grouped(runResult.counts.unknown)),
-                ("failed", Self.grouped(runResult.counts.failed)), ("faults", Self.grouped(faults)),
-                ("longest unavailability", Seconds.text(runResult.availability.longestGap)),
-                ("anomalies", Self.grouped(runResult.anomalies.count)),
-            ] {
+            for (name, figure) in figures + [("anomalies", Self.grouped(runResult.anomalies.count))] {
                 page.element("div") { page in
                     page.element("dt", name)
                     page.element("dd", figure)
                 }
             }
         }
-        for line in [runResult.totals.promise] + (runResult.holds?.lines ?? []) {
+        for line in runResult.program?.lines ?? [runResult.totals.promise] + (runResult.holds?.lines ?? []) {
             page.element("p", ["class": "note"], line)
         }
     }
@@ -87,7 +98,7 @@ extension Report {
         h1, h2, h3, p { margin: 0; } h1 { font-size: 34px; line-height: 1.2; }
         h2 { margin: 40px 0 8px; font-size: 18px; } h3 { margin: 24px 0 2px; font-size: 15px; color: var(--bad); }
         header { padding-left: 16px; border-left: 6px solid; } header p { color: var(--ink); }
-        .good { color: var(--good); } .bad { color: var(--bad); } .note { color: var(--soft); }
+        .good { color: var(--good); } .bad { color: var(--bad); } .unsure { color: var(--unknown); } .note { color: var(--soft); }
         .figures { display: flex; flex-wrap: wrap; gap: 12px 36px; margin: 24px 0 12px; }
         dt { color: var(--soft); font-size: 13px; } dd { margin: 0; font-size: 22px; font-variant-numeric: tabular-nums; }
         svg { display: block; width: 100%; height: auto; } text { font-size: 12px; fill: var(--ink); }
@@ -98,6 +109,8 @@ extension Report {
         path.dots.responded { stroke: var(--responded); } path.dots.failed { stroke: var(--failed); }
         path.dots.unknown { stroke: var(--unknown); stroke-opacity: 1; }
         rect.band { fill: var(--harm); opacity: 0.1; } rect.fault { fill: var(--harm); opacity: 0.75; } rect.witness { fill: var(--bad); }
+        rect.held { fill: var(--responded); } rect.disturbed { fill: var(--unknown); opacity: 0.35; }
+        .legend .witness::before { color: var(--bad); } h3 + p { white-space: pre-line; overflow-wrap: anywhere; }
         .legend span { margin-right: 20px; font-size: 13px; color: var(--soft); }
         .legend span::before { content: ""; display: inline-block; width: 10px; height: 10px; margin-right: 6px; background: currentColor; }
         .legend .responded::before { color: var(--responded); } .legend .failed::before { color: var(--failed); }
@@ -119,7 +132,7 @@ extension Report {
 
     func addFindings(to page: inout Markup) {
         guard !runResult.isGood else { return }
-        page.element("h2", "Problems")
+        page.element("h2", runResult.verdict == .fail ? "Problems" : "Why the run proves nothing")
         if !runResult.problems.isEmpty {
             page.element("ul") { page in for problem in runResult.problems { page.element("li", problem) } }
         }
@@ -134,10 +147,10 @@ extension Report {
 
     /// Adds a bar or a dot for each operation or event of the proof, with its description.
     private func addEvidence(of anomaly: Anomaly, to page: inout Markup) {
-        let rows =
-            anomaly.operations.map { (start: $0.start, end: $0.end, text: $0.description) }
-            + anomaly.events.map { (start: $0.time, end: $0.time, text: $0.description) }
-            + anomaly.workloadEvents.map { (start: $0.start, end: $0.end, text: $0.description) }
+        var rows = anomaly.operations.map { (start: $0.start, end: $0.end, text: $0.description) }
+        rows += anomaly.events.map { (start: $0.time, end: $0.time, text: $0.description) }
+        rows += anomaly.workloadEvents.map { (start: $0.start, end: $0.end, text: $0.description) }
+        rows += anomaly.programEvents.map { (start: $0.latest, end: $0.latest, text: $0.description) }
         guard let start = rows.map(\.start).min(), let end = rows.map(\.end).max() else { return }
         let margin = max(1, (end - start) / 20)
         let axis = TimeAxis(start - min(start, margin), end + margin)
@@ -174,6 +187,7 @@ extension Report {
         let record = JSONValue.members([
             "format": .number(Self.recordFormat),
             "isGood": .flag(runResult.isGood),
+            "verdict": .text(runResult.verdict.rawValue),
             "workload": .text(options.workload.rawValue),
             "nemeses": .array(options.nemeses.map { .text($0.rawValue) }),
             "members": .number(options.members),

@@ -27,6 +27,8 @@ extension History {
             workloadEvents.compactMap { event in
                 event.ending.map { Span(start: event.start, end: event.end, ending: $0) }
             }
+        case .program:
+            ProgramTimeline(programEvents).periods.map { Span(start: $0.start, end: $0.end, ending: .responded) }
         case .lock:
             LockPeriod.read(holds).holds.map { hold in
                 let counts = OperationCounts(hold.counts)

@@ -1,4 +1,4 @@
-/// Whether a run passes, and why not. A run that proves nothing fails.
+/// Whether a run passes, and why not.
 public struct RunResult: Hashable, Sendable {
     /// With fewer successful operations, a run proves nothing.
     public static let responsesMin = 1_000
@@ -13,6 +13,8 @@ public struct RunResult: Hashable, Sendable {
     public var problems: [String]
     /// Only for the workload `lock`.
     public var holds: LockSummary?
+    /// Only for the workload `program`.
+    var program: ProgramSummary?
     /// The number of injected faults by nemesis, in the order in which they were named.
     public var faultCounts: [(nemesis: Nemesis, count: Int)] {
         nemeses.map { nemesis in (nemesis, injected.count { $0 == nemesis }) }
@@ -41,21 +43,38 @@ public struct RunResult: Hashable, Sendable {
             anomalies = LockChecker.anomalies(in: history)
             problems += summary.problems
             holds = summary
+        case .program:
+            let timeline = ProgramTimeline(history.programEvents)
+            let summary = ProgramSummary(history, timeline)
+            counts = OperationCounts()
+            counts.responded = summary.entries
+            availability = Availability([Operation]())
+            anomalies = ProgramChecker.anomalies(in: history, timeline)
+            problems += summary.problems
+            program = summary
         }
         totals = Totals(history, counts, anomalies)
         problems += Self.problems(of: history, responded: counts.responded)
     }
 
-    public var isGood: Bool { anomalies.isEmpty && problems.isEmpty }
+    public var isGood: Bool { verdict == .pass }
+
+    public var verdict: Verdict {
+        guard anomalies.isEmpty, problems.allSatisfy({ $0.hasPrefix(Verdict.gap) }) else { return .fail }
+        return problems.isEmpty ? .pass : .inconclusive
+    }
 
     private static func problems(of history: History, responded: Int) -> [String] {
+        let missed = history.options.nemeses.flatMap { Self.missed(by: $0, in: history) }
+        // A user's program has no minimum of requests, and the members' data is its own business.
+        guard history.options.workload != .program else { return missed }
         var problems: [String] = []
         if responded < responsesMin {
             problems.append(
-                "invalid run: only \(responded) operations were answered, the minimum is \(responsesMin). Use a longer --time."
+                "\(Verdict.gap)only \(responded) operations were answered, the minimum is \(responsesMin). Use a longer --time."
             )
         }
-        for nemesis in history.options.nemeses { problems += missed(by: nemesis, in: history) }
+        problems += missed
         problems += damageProblems(in: history)
         let leftOut = history.leftOut
         for number in 1...history.options.members
@@ -98,11 +117,11 @@ public struct RunResult: Hashable, Sendable {
     private static func missed(by nemesis: Nemesis, in history: History) -> [String] {
         let hit = Set(history.faults.filter { $0.nemesis == nemesis }.map(\.target))
         guard !hit.isEmpty else {
-            return ["invalid run: the nemesis \(nemesis.rawValue) injected no fault. Use a longer --time."]
+            return ["\(Verdict.gap)the nemesis \(nemesis.rawValue) injected no fault. Use a longer --time."]
         }
         let missed = history.options.schedule.targetsDue(of: nemesis).filter { !hit.contains($0) }
         return missed.map {
-            "invalid run: the nemesis \(nemesis.rawValue) injected no fault with the target \($0.rawValue), as planned."
+            "\(Verdict.gap)the nemesis \(nemesis.rawValue) injected no fault with the target \($0.rawValue), as planned."
                 + " Use a longer --time."
         }
     }
@@ -117,14 +136,18 @@ extension RunResult {
     public var summary: String {
         let faults = faultCounts.map { "\($0.count) × \($0.nemesis.rawValue)" }.joined(separator: ", ")
         let anomalyCount = anomalies.count < RegisterChecker.anomaliesMax ? "\(anomalies.count)" : "many"
-        return "\(isGood ? "PASS" : "FAIL"): \(counts.total) operations (\(counts.responded) answered,"
+        if let program {
+            return
+                "\(verdict): \(program.text), faults of members: \(faults.isEmpty ? "none" : faults), \(anomalyCount) anomalies"
+        }
+        return "\(verdict): \(counts.total) operations (\(counts.responded) answered,"
             + " \(counts.unknown) unknown, \(counts.failed) failed), faults: \(faults.isEmpty ? "none" : faults),"
             + " longest unavailability \(Seconds.text(availability.longestGap)) (at"
             + " \(Seconds.text(availability.gapStart))), \(totals.promise), \(anomalyCount) anomalies"
     }
 
     /// The complete result; the summary comes last.
-    public var lines: [String] { (holds?.lines ?? []) + findings + [summary] }
+    public var lines: [String] { (holds?.lines ?? program?.lines ?? []) + findings + [summary] }
 
     /// The anomalies and errors, the smallest proof first. Empty if there are none.
     public var findings: [String] {
@@ -153,7 +176,7 @@ enum OverloadCheck {
         let after = median(history, in: [range(of: .settle, history)])
         // Other programs may have slowed down the phase before or the phase after the overload, but hardly both.
         if let during = median(history, in: activeFaults), during <= min(before, after ?? before) {
-            problems.append("the run proves nothing: requests took no longer during the overload than before")
+            problems.append("\(Verdict.gap)requests took no longer during the overload than before")
         }
         if let after, after > factor * before + grace {
             problems.append(

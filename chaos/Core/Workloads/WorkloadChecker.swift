@@ -32,7 +32,7 @@ public struct WorkloadChecker {
         case .unique, .partition, .election: checker.checkOwnerships()
         case .mirror: checker.checkCopies()
         case .features: checker.reportViolations()
-        case .register, .lock: break
+        case .register, .lock, .program: break
         }
         return checker.anomalies.sorted {
             ($0.workloadEvents.first?.start ?? 0) < ($1.workloadEvents.first?.start ?? 0)

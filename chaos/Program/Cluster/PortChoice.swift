@@ -32,6 +32,14 @@ enum PortChoice {
         throw CommandError("found no free ports between \(bases.lowerBound) and \(bases.upperBound)")
     }
 
+    /// Free addresses that the layout does not use.
+    static func addresses(_ count: Int, beside layout: ClusterLayout) -> [SocketAddress] {
+        // A layout has ports up to 350 above its first one.
+        let start = Int(layout.members[0].clientPort) + 400
+        return Array(
+            (start..<32_768).lazy.map { SocketAddress.loopback(port: UInt16($0)) }.filter(isFree).prefix(count))
+    }
+
     private static func isFree(_ address: SocketAddress) -> Bool {
         (try? Socket.listen(on: address)) != nil
     }

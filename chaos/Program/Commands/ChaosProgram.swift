@@ -60,6 +60,7 @@ enum ChaosProgram {
             }
         case .corrupt(let options): return try CorruptCommand.run(options, environment: ProgramEnvironment.read())
         case .replay(let directory): return try ReplayCommand.run(directory)
+        case .history(let options): return try ReplayCommand.export(options)
         case .hold(let arguments): return ChildEntry.run(arguments) { HoldProgram.run($0) }
         case .serve(let arguments):
             return ChildEntry.run(arguments) {

@@ -22,6 +22,8 @@ final class ChaosRun {
     private let signals: SignalDescriptor
     private let evidenceStore = EvidenceStore()
     private var isInterrupted = false
+    /// Why the clients could not run, if that has interrupted the run.
+    private(set) var failure: String?
     /// The number of the cluster's remarks that have been printed.
     private var remarksReported = 0
 
@@ -63,8 +65,12 @@ final class ChaosRun {
         }
         runner.stop(reporting: &history)
         guard isWhole else { return false }
-        begin(.finalReads, &history, origin: origin)
-        guard try readEvidence(&history) else { return false }
+        begin(.finalReads, &history, runner, origin: origin)
+        while try !runner.check(&history) {
+            guard try look() else { return false }
+            progress.show("waiting for --check")
+        }
+        if options.workload != .program, try !readEvidence(&history) { return false }
         try cluster.stopAll()
         history.remarks += cluster.remarks
         return true
@@ -73,7 +79,7 @@ final class ChaosRun {
     private func runPhases(
         _ history: inout History, _ runner: any WorkloadRunner, _ monitor: ClusterMonitor, origin: UInt64
     ) throws(SystemError) -> Bool {
-        begin(.healthy, &history, origin: origin)
+        begin(.healthy, &history, runner, origin: origin)
         guard try wait(milliseconds: options.healthyMilliseconds, runner, monitor) else { return false }
         guard !options.nemeses.isEmpty || injector != nil else { return true }
 
@@ -81,9 +87,9 @@ final class ChaosRun {
         let damage =
             injector?(monitor, origin)
             ?? options.damagePlan.map { DamageDriver($0, cluster, monitor, progress, origin: origin) }
-        begin(.faults, &history, origin: origin)
+        begin(.faults, &history, runner, origin: origin)
         guard try wait(milliseconds: options.faultMilliseconds, runner, monitor, driver, damage) else { return false }
-        begin(.heal, &history, origin: origin)
+        begin(.heal, &history, runner, origin: origin)
         try driver.healAll()
         while driver.isBusy || damage?.isWatching == true {
             guard try look(runner) else { return false }
@@ -93,7 +99,7 @@ final class ChaosRun {
         }
         history.faults = (driver.records + (damage?.records ?? [])).sorted { $0.start < $1.start }
         history.remarks += options.nemeses.filter(driver.unnoticed.contains).map {
-            "invalid run: the nemesis \($0.rawValue) had no effect on any member"
+            "\(Verdict.gap)the nemesis \($0.rawValue) had no effect on any member"
         }
         history.damages = damage?.damages ?? []
         history.kills = cluster.kills
@@ -105,13 +111,14 @@ final class ChaosRun {
                 "the cluster did not recover: \(Seconds.text(Self.timeLimit)) after the last fault not all members follow one"
                     + " leader; responding:\(responding.isEmpty ? " none" : responding)")
         }
-        begin(.settle, &history, origin: origin)
+        begin(.settle, &history, runner, origin: origin)
         return try wait(milliseconds: options.settleMilliseconds, runner, monitor)
     }
 
-    private func begin(_ phase: Phase, _ history: inout History, origin: UInt64) {
+    private func begin(_ phase: Phase, _ history: inout History, _ runner: any WorkloadRunner, origin: UInt64) {
         history.phases.append(PhaseStart(phase, start: Clocks.monotonic() - origin))
         progress.note("phase \(phase.rawValue)")
+        runner.begin(phase)
     }
 
     // MARK: Waiting
@@ -160,6 +167,7 @@ final class ChaosRun {
         if try signals.next() != nil { isInterrupted = true }
         try cluster.noticeEnds()
         try runner?.tick()
+        if let reason = runner?.failure { (failure, isInterrupted) = (reason, true) }
         for remark in cluster.remarks.dropFirst(remarksReported) { progress.note(remark) }
         remarksReported = cluster.remarks.count
         return !isInterrupted

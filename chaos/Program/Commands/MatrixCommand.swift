@@ -55,11 +55,8 @@ enum MatrixCommand {
             try replace("index.json", with: page.json, in: folder)
             emit("\(result.name)  \(result.summary)")
         }
-        let badCount = results.count { !$0.isGood }
-        emit(
-            "\(badCount == 0 ? "PASS" : "FAIL"): \(results.count) runs, \(badCount) failed, \(Totals(results)); report:"
-                + " \(folder.path)/index.html")
-        return badCount == 0 ? 0 : CommandError.rejectedCode
+        emit("\(Verdict.summary(of: results.map(\.verdict))), \(Totals(results)); report: \(folder.path)/index.html")
+        return results.allSatisfy(\.isGood) ? 0 : CommandError.rejectedCode
     }
 
     private static func replace(

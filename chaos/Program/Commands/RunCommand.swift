@@ -7,6 +7,7 @@ internal import LocalCluster
 enum RunCommand {
     static func run(_ requested: RunOptions, environment: [String: String]) throws(CommandError) -> Int32 {
         let environment = try MemberMutation.environment(environment, for: requested.injectedBug)
+        let commands = requested.workload == .program ? try UserCommands(requested, environment) : nil
         Signal.ignoreBrokenPipe()
         let signals: SignalDescriptor
         do throws(SystemError) {
@@ -24,8 +25,9 @@ enum RunCommand {
         let directory = try RunDirectory.make(
             options.data, name: "holdfast-chaos-\(options.seed ?? 0)-\(ThisProcess.id)", environment: environment)
         let progress = Progress(origin: Clocks.monotonic())
+        let clients = commands == nil ? "\(options.clients) clients" : "\(options.copies) copies"
         progress.emit(
-            "workload \(options.workload), \(options.members) members, \(options.clients) clients, seed"
+            "workload \(options.workload), \(options.members) members, \(clients), seed"
                 + " \(options.seed ?? 0), data in \(directory.path)")
 
         var history = History(options: options)
@@ -35,23 +37,27 @@ enum RunCommand {
             kernels: options.lies ? try FaultyKernel.all(options, in: directory.path) : [],
             memberFlags: options.memberFlags)
         defer { cluster.killAll() }
-        let isComplete: Bool
+        let (isComplete, failure): (Bool, String?)
         do throws(SystemError) {
             let path = directory.path
             let runner = { [options] (origin: UInt64) throws(SystemError) -> any WorkloadRunner in
-                switch options.workload {
-                case .register:
+                if let commands {
+                    try ProgramCopies(options, commands, layout, in: path, progress, origin: origin)
+                } else if options.workload == .register {
                     try RegisterClients(options, layout, staysAtHome: options.nemeses.contains(.damage), origin: origin)
-                case .lock: try LockClients(options, layout, in: path, environment: environment, origin: origin)
-                case .watch, .bank, .append, .set, .lease, .topic, .unique, .partition, .election, .mirror, .features:
+                } else if options.workload == .lock {
+                    try LockClients(options, layout, in: path, environment: environment, origin: origin)
+                } else {
                     LibraryClients(options, layout, origin: origin)
                 }
             }
             let singleRun = ChaosRun(options, cluster, progress, signals, runner: runner)
             isComplete = try singleRun.run(&history)
+            failure = singleRun.failure
         } catch {
             throw CommandError("\(error); data and logs: \(directory.path)")
         }
+        if let failure { throw CommandError("\(failure)\ndata and logs: \(directory.path)") }
         guard isComplete else {
             progress.emit("interrupted, no result; data and logs: \(directory.path)")
             progress.emit("repeat with: \(options.command)")

@@ -19,12 +19,12 @@ enum SoakCommand {
         }
     }
 
-    /// Returns the number of failed runs; nil if no run was completed.
+    /// Returns the number of runs that did not pass; nil if no run was completed.
     private static func run(
         _ runs: [(name: String, options: RunOptions)], _ process: borrowing ChaosProcess
     ) throws(SystemError) -> Int? {
         var totals = Totals()
-        var (count, badCount) = (0, 0)
+        var verdicts: [Verdict] = []
         for run in runs {
             Terminal.write("\(run.name)  ", to: .output)
             guard let result = try process.run(run.name, run.options) else {
@@ -32,17 +32,13 @@ enum SoakCommand {
                 try process.remove(run.name)
                 break
             }
-            count += 1
+            verdicts.append(result.verdict)
             totals += result.totals
-            if result.isGood {
-                try process.remove(run.name)
-            } else {
-                badCount += 1
-            }
+            if result.isGood { try process.remove(run.name) }
             emit("\(result.isGood ? "PASS" : result.summary); total: \(totals)")
         }
-        emit("\(badCount == 0 ? "PASS" : "FAIL"): \(count) runs, \(badCount) failed, \(totals)")
-        return count == 0 ? nil : badCount
+        emit("\(Verdict.summary(of: verdicts)), \(totals)")
+        return verdicts.isEmpty ? nil : verdicts.count { $0 != .pass }
     }
 
     private static func emit(_ text: String) { Terminal.write("\(text)\n", to: .output) }

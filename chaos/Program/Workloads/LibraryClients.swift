@@ -31,7 +31,7 @@ final class LibraryClients: WorkloadRunner {
                 case .election: try await ElectionClients(context: context).run()
                 case .mirror: try await MirrorClients(context: context).run()
                 case .features: try await FeatureClients(context).run()
-                case .watch, .register, .lock: try await WatchClients(context: context).run()
+                case .watch, .register, .lock, .program: try await WatchClients(context: context).run()
                 }
             } catch {
                 recorder.remark("the clients failed: \(error)")

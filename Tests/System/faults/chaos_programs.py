@@ -1,0 +1,93 @@
+"""`chaos run program`: correct programs pass, and programs with a bug do not."""
+
+import json
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from signal import SIGKILL
+
+from harness import ROOT, Lab, attempt, expect, programs, run, wait_until
+from harness.examples import example
+
+CHAOS = programs.built("chaos")
+# It keeps working when its lease has expired.
+CARELESS = """
+while true; do
+    lease=$(etcdctl lease grant 3 | cut -d ' ' -f 2)
+    if printf '%s\\n' 'create("lock") = "0"' '' "put lock x --lease=$lease" '' '' | etcdctl txn | grep SUCCESS; then
+        echo "enter work"
+        sleep 0.5
+        until etcdctl --command-timeout 1s put result x; do echo "retrying" >/dev/stderr; done
+        echo "exit work"
+        etcdctl lease revoke "$lease"
+    fi
+    sleep 0.1
+done
+"""
+
+
+def chaos(flags: str, *program: str) -> tuple[int, str]:
+    done = attempt(CHAOS, "run", "program", *shlex.split(flags), "--", *program)
+    print(done.stdout + done.stderr, end="")
+    return done.returncode, done.stdout + done.stderr
+
+
+def verdict(result: tuple[int, str]) -> tuple[int, str]:
+    return result[0], result[1].splitlines()[-1].split(":")[0]
+
+
+def test_bug_of_the_manual_is_found(lab: Lab) -> None:
+    """The part `manual` runs the corrected program. A pause may miss the moment, so there are three attempts."""
+    commands = example(ROOT / "Sources/Manual/chaos.md", "sh", "cat >invoices.py")
+    script = re.sub("^chaos ", f"{shlex.quote(CHAOS)} ", commands, flags=re.MULTILINE)
+
+    def is_found() -> bool:
+        output = run("bash", "-c", script, environment={"TMPDIR": str(lab.folder)})
+        print(output, end="")
+        return "failed check: " in output and "given out twice" in output
+
+    expect("a number is given out twice", any(is_found() for _ in range(3)))
+
+
+def test_worker_of_the_manual(_: Lab) -> None:
+    Path("worker.py").write_text(example(ROOT / "Sources/Manual/clients.md", "python", "etcd3gw"))
+    Path("verify.py").write_text("""import etcd3gw, os
+value, key = etcd3gw.client(*os.environ["HOLDFAST_ENDPOINTS"].split(",")[0].split(":")).get("count", True)[0]
+assert int(value) == int(key["version"]) > 1, (value, key)""")
+    flags = f"--copies 2 --nemesis pause,partition,kill --time 70 --data run --check '{sys.executable} verify.py'"
+    expect("each write has counted once", verdict(chaos(flags, sys.executable, "worker.py")), (0, "PASS"))
+
+
+def test_lock_command_passes(lab: Lab) -> None:
+    work = 'echo "enter work $HOLDFAST_LOCK_TOKEN"; sleep 0.5; echo "exit work"'
+    loop = f"while true; do {shlex.quote(lab.holdfast)} lock work --ttl 3s -- sh -c {shlex.quote(work)}; done"
+    result = chaos("--nemesis kill,pause,partition --time 50 --data run", "sh", "-c", loop)
+    expect("programs that are killed without an `exit` line do not overlap", verdict(result), (0, "PASS"))
+
+
+def test_overlap_on_etcd(_: Lab) -> None:
+    flags = f"--nemesis partition --time 40 --etcd {shutil.which('etcd')} --data run"
+    code, output = chaos(flags, "sh", "-c", CARELESS)
+    expect("a holder that is cut off overlaps with the next", (code, "were both inside work" in output), (1, True))
+    replay = attempt(CHAOS, "replay", "run").stdout
+    expect("the history has the same result", replay.splitlines()[-1], output.splitlines()[-1])
+    expect("the report draws it", 'class="witness"' in Path("run/report.html").read_text())
+
+
+def test_runs_that_prove_nothing(_: Lab) -> None:
+    expect("nothing is checked", verdict(chaos("--nemesis none --time 10 --data run", "sleep", "600")), (1, "INCONCLUSIVE"))
+    expect("report.json", json.loads(Path("run/report.json").read_text())["verdict"], "inconclusive")
+    code, output = chaos("--time 3600 --data broken", "sh", "-c", "echo no module; exit 3")
+    expect("a program that cannot start ends the run", (code, "code 3:\n    no module" in output), (1, True))
+    expect("so does one that does not exist", chaos("", "./none"), (2, "chaos: ./none is not an executable program\n"))
+
+
+def test_copies_end_with_chaos(lab: Lab) -> None:
+    own = lab.start("chaos", CHAOS, "run", "program", "--copies", "1", "--nemesis", "none", "--time", "3600",
+                    "--data", "run", "--", "sh", "-c", "flock held sh -c 'touch started; sleep 3600'; true")
+    wait_until("the copy runs", Path("started").exists)
+    own.stop(SIGKILL)
+    wait_until("its children have ended", lambda: subprocess.call(["flock", "--nonblock", "held", "true"]) == 0)
