@@ -105,7 +105,8 @@ extension FlagTable {
             .listenHTTPURLs, "URLS", "additional URLs to listen on that serve everything but gRPC",
             default: .text("none")),
         .init(
-            .listenMetricsURLs, "URLS", "additional URLs to listen on that serve only /health and /metrics",
+            .listenMetricsURLs, "URLS",
+            "additional URLs to listen on that serve only /metrics, /health, /livez, /readyz and /version",
             default: .text("none")),
     ]
 

@@ -54,12 +54,11 @@ import Testing
         for group in FlagTable.descriptions(for: .holdfast) {
             text += "\n## \(group.title)\n\n"
             text += table(
-                ["Flag", "Variable", "Key", "Meaning", "Default"],
+                ["Flag", "Meaning", "Default"],
                 group.flags.map { flag in
-                    let name = flag.flag.rawValue
+                    let (name, key) = (flag.flag.rawValue, ConfigurationKeys.key(of: flag.flag.rawValue))
                     return [
-                        "`\(flag.usage)`", "`\(EnvironmentFlags.Owner.holdfast.variable(for: name))`",
-                        flag.flag == .configFile ? "" : "`\(ConfigurationKeys.key(of: name))`", escaped(flag.text),
+                        "`\(flag.usage)`" + (key == name ? "" : ", key `\(key)`"), escaped(flag.text),
                         flag.fallback.text.map(defaultText) ?? "",
                     ]
                 })
@@ -147,7 +146,8 @@ import Testing
     private static func escaped(_ text: String) -> String {
         text.split(separator: " ").map { word in
             guard word.hasPrefix("--") || word.contains(where: { "*_=/".contains($0) }) else { return String(word) }
-            let code = word.prefix { !";".contains($0) }.drop { $0 == "(" }
+            var code = word.drop { $0 == "(" }
+            while code.last.map(",.;:)".contains) == true { code.removeLast() }
             return String(word).replacing(code, with: "`\(code)`")
         }.joined(separator: " ")
     }
