@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// A registry's decision, as a message in the audit log (``Topic/audit``): an encoded `holdfast.v1.AuditRecord`.
+/// A registry's decision, as a message in the registry journal (``Topic/audit``): an encoded `holdfast.v1.AuditRecord`.
 /// The user, the time and the revision are in the message itself.
 enum AuditRecord {
     /// The maximum number of keys in a record. The others are in the history at its revision.

@@ -70,7 +70,7 @@ extension RegistryView {
 }
 
 extension RegistryCommand {
-    /// A registry's decision, including its record in the audit log.
+    /// A registry's decision, including its record in the registry journal.
     fileprivate func decision(in registry: RegistryView) -> RegistryDecision {
         let decision = decide(in: registry)
         guard isAudited, case .done(var changes, let result) = decision, !changes.isEmpty else { return decision }

@@ -17,7 +17,7 @@ public struct Topic: Hashable, Sendable {
 
     private init(reserved name: String) { self.name = Array(name.utf8) }
 
-    /// The audit log: the decisions of registries, which the cluster itself publishes.
+    /// The registry journal: the decisions of registries, which the cluster itself publishes.
     public static let audit = Topic(reserved: "$audit")
 
     /// Whether the topic is one of the cluster's own, to which clients cannot publish. Their names begin with `$`.
