@@ -5,7 +5,7 @@
 enum MethodTableCheck {
     static let list = "Sources/EtcdCoreAPI/Methods/EtcdMethod.swift"
     static let gatewayList = "Sources/EtcdCoreAPI/Methods/EtcdMethod+Gateway.swift"
-    static let page = "Sources/Manual/methods.md"
+    static let page = "Sources/Services/Services.docc/Methods.md"
 
     static func violations(in repository: Repository) -> [String] {
         let methods = methods(in: text(of: list, in: repository))
