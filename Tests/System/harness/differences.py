@@ -8,7 +8,7 @@ import re
 
 from harness.checks import Failure
 
-PAGE = pathlib.Path(__file__).parents[3] / "Sources/Manual/differences.md"
+PAGE = pathlib.Path(__file__).parents[3] / "Tests/System/etcd/differences.md"
 ROWS = re.findall(r"^\| `([a-z0-9-]+)` \| ([0-9., ]*) \| (.+) \|$", PAGE.read_text(), re.MULTILINE)
 REASONS = {name: reason for name, _, reason in ROWS}
 # The releases of etcd that differ from us there; with all others the responses must be the same. `3.5` are all of its patch releases,
