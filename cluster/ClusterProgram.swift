@@ -26,11 +26,12 @@ enum ClusterProgram {
         let credentials = Credentials(ProgramEnvironment.read())
         switch command {
         case .up(let options): return try UpCommand.run(options, environment: ProgramEnvironment.read())
-        case .status(let data): emit(try ControlCommand.status(data: data))
+        case .status(let data): emit(try ControlCommand.status(data: data, credentials))
         case .change(let change, let member, let data): emit(try ControlCommand.change(change, member, data: data))
         case .network(let change, let data): emit(try ControlCommand.change(change, data: data))
         case .add(let data): emit(try MembershipCommand.add(data: data, credentials, progress: emit))
-        case .remove(let member, let data): emit(try MembershipCommand.remove(member, data: data, credentials))
+        case .remove(let member, let data):
+            emit(try MembershipCommand.remove(member, data: data, credentials, progress: emit))
         case .demo(let data): return try Demo.run(on: try ControlCommand.layout(data: data), as: credentials)
         case .stop(let data): emit(try ControlCommand.stop(data: data))
         case .help: emit(ClusterCommand.helpText)

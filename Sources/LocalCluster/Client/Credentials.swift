@@ -1,3 +1,6 @@
+internal import EtcdAPI
+internal import GRPC
+
 /// The user of a cluster that requires a login, from the variables that `holdfast` reads.
 public struct Credentials: Hashable, Sendable {
     public let user: String
@@ -16,4 +19,26 @@ public struct Credentials: Hashable, Sendable {
             password = String(text.dropFirst(user.count + 1))
         }
     }
+
+    /// Returns the metadata for further calls; none if authentication is off.
+    func logIn(_ client: UnaryClient, timeout: Duration) throws(CallError) -> Metadata {
+        var metadata = Metadata()
+        do throws(CallError) {
+            let response: AuthenticateResponse = try client.call(
+                .authenticate, AuthenticateRequest(name: user, password: password), timeout: timeout)
+            metadata.append("token", response.token, isSensitive: true)
+        } catch {
+            guard error.status?.message == EtcdError.authNotEnabled.message else { throw error }
+        }
+        return metadata
+    }
+}
+
+extension CallError {
+    /// Whether the call has failed for lack of a user, a password or a permission.
+    var needsLogin: Bool {
+        [EtcdError.userEmpty, .authenticationFailed, .permissionDenied].contains { $0.message == status?.message }
+    }
+
+    var hasOldToken: Bool { [EtcdError.invalidAuthToken, .authOldRevision].contains { $0.message == status?.message } }
 }

@@ -9,19 +9,29 @@ final class MemberProbe {
     /// The members as this one knows them, and its applied index when it listed them.
     private var list: (members: [Member], index: UInt64)?
     private var servesReads = false
+    /// Nil after a wrong password, because failed logins would delay those of the user.
+    private var credentials: Credentials?
+    private var login = Metadata()
 
-    init(_ name: String, at address: SocketAddress) {
-        self.name = name
+    init(_ name: String, at address: SocketAddress, _ credentials: Credentials?) {
+        (self.name, self.credentials) = (name, credentials)
         client = UnaryClient(address: address)
     }
 
-    /// Requests the member's status. The timeout applies to each of up to three calls.
+    /// Requests the member's status. The timeout applies to each call.
     ///
     /// - Parameter withRead: whether to try a linearizable read as well, until one has succeeded.
     func ask(timeout: Duration, withRead: Bool) -> MemberReport {
         do throws(CallError) {
-            let status = try client.status(timeout: timeout)
-            if list?.index != status.raftAppliedIndex, let response = try? client.memberList(timeout: timeout) {
+            guard let status = try status(timeout: timeout) else {
+                var report = MemberReport(name: name, failure: "login required")
+                report.needsLogin = true
+                return report
+            }
+            if list?.index != status.raftAppliedIndex,
+                let response: MemberListResponse = try? client.call(
+                    .memberList, MemberListRequest(linearizable: false), metadata: login, timeout: timeout)
+            {
                 list = (response.members, status.raftAppliedIndex)
             }
             if withRead, !servesReads, status.leader != 0 {
@@ -31,6 +41,23 @@ final class MemberProbe {
         } catch {
             servesReads = false
             return MemberReport(name: name, failure: "\(error)")
+        }
+    }
+
+    /// Nil if the member responds, but requires a login that is not possible.
+    private func status(timeout: Duration) throws(CallError) -> StatusResponse? {
+        do throws(CallError) {
+            return try client.call(.status, StatusRequest(), metadata: login, timeout: timeout)
+        } catch {
+            guard error.needsLogin || error.hasOldToken else { throw error }
+        }
+        do throws(CallError) {
+            guard let credentials else { return nil }
+            login = try credentials.logIn(client, timeout: timeout)
+            return try client.call(.status, StatusRequest(), metadata: login, timeout: timeout)
+        } catch {
+            if error.needsLogin { credentials = nil }
+            return nil
         }
     }
 

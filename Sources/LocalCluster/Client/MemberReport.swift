@@ -11,6 +11,8 @@ public struct MemberReport: Sendable, Equatable {
     public var members: [Member]
     /// Whether the member has served a linearizable read since it last started to respond.
     public var servesReads: Bool
+    /// Whether the member has responded, but tells its status only after a login.
+    var needsLogin = false
 
     public init(
         name: String, status: StatusResponse? = nil, failure: String? = nil, members: [Member] = [],
@@ -23,6 +25,7 @@ public struct MemberReport: Sendable, Equatable {
         self.servesReads = servesReads
     }
 
+    var hasResponded: Bool { status != nil || needsLogin }
     /// 0 if the member did not respond.
     var memberID: UInt64 { status?.header?.memberID ?? 0 }
     var revision: Int64 { status?.header?.revision ?? 0 }

@@ -11,11 +11,13 @@ final class MemberRequest {
     private let response = Response()
     private var thread: SystemThread?
 
-    init(_ name: String, at address: SocketAddress, timeout: Duration) throws(SystemError) {
+    init(_ name: String, at address: SocketAddress, _ credentials: Credentials? = nil, timeout: Duration)
+        throws(SystemError)
+    {
         self.name = name
         let response = self.response
         thread = try SystemThread(name: "ask status") {
-            let report = MemberProbe(name, at: address).ask(timeout: timeout, withRead: false)
+            let report = MemberProbe(name, at: address, credentials).ask(timeout: timeout, withRead: false)
             response.report.withLock { $0 = report }
         }
     }

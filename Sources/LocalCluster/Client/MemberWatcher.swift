@@ -19,10 +19,10 @@ final class MemberWatcher {
     private let shared = Shared()
     private var thread: SystemThread?
 
-    init(_ name: String, at address: SocketAddress) throws(SystemError) {
+    init(_ name: String, at address: SocketAddress, _ credentials: Credentials? = nil) throws(SystemError) {
         let shared = shared
         thread = try SystemThread(name: "watch status") {
-            let probe = MemberProbe(name, at: address)
+            let probe = MemberProbe(name, at: address, credentials)
             while !shared.state.withLock({ $0.isStopped }) {
                 let report = probe.ask(timeout: Self.timeout, withRead: true)
                 shared.state.withLock { $0.report = report }

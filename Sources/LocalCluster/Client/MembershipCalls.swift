@@ -33,7 +33,7 @@ public struct MembershipCalls: Sendable {
             for address in others {
                 do throws(CallError) {
                     let client = UnaryClient(address: address)
-                    let metadata = try logIn(client)
+                    let metadata = try credentials?.logIn(client, timeout: Self.timeout) ?? Metadata()
                     // The second step sees the effect of the first.
                     for _ in 0..<2 { if let members = try step(to: goal, client, metadata) { return members } }
                 } catch {
@@ -45,19 +45,6 @@ public struct MembershipCalls: Sendable {
             Deadline.sleep(milliseconds: Self.pauseMilliseconds)
         } while !deadline.hasPassed
         throw failure
-    }
-
-    private func logIn(_ client: UnaryClient) throws(CallError) -> Metadata {
-        var metadata = Metadata()
-        guard let credentials else { return metadata }
-        do throws(CallError) {
-            let request = AuthenticateRequest(name: credentials.user, password: credentials.password)
-            let response: AuthenticateResponse = try client.call(.authenticate, request, timeout: Self.timeout)
-            metadata.append("token", response.token, isSensitive: true)
-        } catch {
-            guard error.status?.message == EtcdError.authNotEnabled.message else { throw error }
-        }
-        return metadata
     }
 
     /// Returns the members if the goal is reached, and otherwise requests the missing change.
@@ -80,12 +67,5 @@ public struct MembershipCalls: Sendable {
         case (.promoted, nil): break
         }
         return nil
-    }
-}
-
-extension CallError {
-    /// Whether the call has failed for lack of a user, a password or a permission.
-    var needsLogin: Bool {
-        [EtcdError.userEmpty, .authenticationFailed, .permissionDenied].contains { $0.message == status?.message }
     }
 }

@@ -49,7 +49,7 @@ extension ClusterCommand {
           cluster remove MEMBER      remove a member from the cluster, and delete its data
 
         MEMBER is m1, m2, … or leader. While `cluster up` runs, use the other commands in another terminal. With the default ports, `holdfast put greeting hello` works there without flags.
-        With authentication, add, remove and demo log in as HOLDFAST_USER, with HOLDFAST_PASSWORD.
+        With authentication, the commands log in as HOLDFAST_USER, with HOLDFAST_PASSWORD.
 
         Flags of all commands:
           --data DIR                directory of the cluster (default: \(defaultData))

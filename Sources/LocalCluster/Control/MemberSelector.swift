@@ -44,7 +44,7 @@ public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
             return member
         case .leader:
             guard let leadership else {
-                throw CommandError("the cluster has no leader at the moment: try again, or use the name of a member")
+                throw CommandError("no leader is known at the moment: try again, or use the name of a member")
             }
             guard let name = leadership.name, let member = layout.member(named: name) else {
                 throw CommandError("the leader was not started by this program: use the name of a member")

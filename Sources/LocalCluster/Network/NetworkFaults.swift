@@ -56,6 +56,8 @@ public struct NetworkFaults: Hashable, Sendable {
         delays[member] = nil
     }
 
+    mutating func removeCuts() { groups = [] }
+
     private mutating func removeFromGroups(_ member: Int) {
         groups = groups.map { $0.filter { $0 != member } }.filter { !$0.isEmpty }
     }

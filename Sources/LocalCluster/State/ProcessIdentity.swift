@@ -31,7 +31,7 @@ public struct ProcessIdentity: Hashable, Sendable {
 
 extension ProcessIdentity {
     /// Kills the process, unless it has ended and another one has its PID.
-    func kill() {
+    public func kill() {
         guard isAlive else { return }
         _ = Glibc.kill(pid, SIGKILL)
     }

@@ -6,9 +6,9 @@ public enum ControlCommand {
     private static let stopTimeout = Duration.seconds(30)
 
     /// `cluster status`: shows the leader, the data directory, and the table of members.
-    public static func status(data: String) throws(CommandError) -> String {
+    public static func status(data: String, _ credentials: Credentials? = nil) throws(CommandError) -> String {
         let cluster = try RunningCluster(in: data)
-        let view = try cluster.look().view
+        let view = try cluster.look(credentials).view
         let head = "\(view.leader); data in \(cluster.directory.path); supervisor is process \(cluster.supervisor.pid)"
         return ([head] + view.health + StatusTable.lines(view.rows)).joined(separator: "\n")
     }

@@ -14,7 +14,7 @@ public enum MembershipCommand {
         -> String
     {
         let cluster = try RunningCluster(in: data)
-        let (layout, (view, membership)) = (cluster.state.layout, try cluster.look())
+        let (layout, (view, membership)) = (cluster.state.layout, try cluster.look(credentials))
         let unfinished = layout.members.first { membership?.member($0)?.isLearner == true }
         let others = membership?.others(than: layout).filter { !$0.name.isEmpty } ?? []
         guard let member = unfinished ?? layout.nextMember(except: others.map(\.name), isFree: { isFree($0, others) })
@@ -28,16 +28,23 @@ public enum MembershipCommand {
             }
             progress(try cluster.ask(.join(member, initialCluster: list.joined(separator: ","))))
         }
-        try promote(member, calls, data: data, progress)
+        try promote(member, calls, credentials, data: data, progress)
         let endpoints = try RunningCluster(in: data).state.layout.clientEndpoints
         return "\(member.name) is a voter; the endpoints are now \(endpoints)"
     }
 
-    public static func remove(_ selector: MemberSelector, data: String, _ credentials: Credentials?)
+    public static func remove(
+        _ selector: MemberSelector, data: String, _ credentials: Credentials?, progress: (String) -> Void
+    )
         throws(CommandError) -> String
     {
         let cluster = try RunningCluster(in: data)
-        let (layout, (view, membership)) = (cluster.state.layout, try cluster.look())
+        let (layout, (view, membership)) = (cluster.state.layout, try cluster.look(credentials))
+        // The leader of a removal that was interrupted has a successor by now.
+        if selector == .leader, let removed = view.rows.first(where: { $0.spec != nil && !$0.isListed }) {
+            let command = ClusterCommand.commandLine("remove \(removed.name)", data: data)
+            throw CommandError("the removal of \(removed.name) is not complete; first run: \(command)")
+        }
         let name = selector == .leader ? view.leadership?.name : selector.description
         if let other = membership?.others(than: layout).first(where: { $0.name == name }),
             let url = other.peerURLs.first
@@ -51,6 +58,7 @@ public enum MembershipCommand {
             throw CommandError("\(member.name) is the last member that this program runs. Nothing was changed")
         }
         let calls = calls(about: member.proxyURL, view, layout, credentials)
+        progress("removing \(member.name)")
         try reach(.removed, calls, view, "The data of \(member.name) is kept")
         return try cluster.ask(.drop(.named(member.name)))
     }
@@ -87,7 +95,8 @@ public enum MembershipCommand {
     }
 
     private static func promote(
-        _ member: MemberSpec, _ calls: MembershipCalls, data: String, _ progress: (String) -> Void
+        _ member: MemberSpec, _ calls: MembershipCalls, _ credentials: Credentials?, data: String,
+        _ progress: (String) -> Void
     ) throws(CommandError) {
         let deadline = Deadline(after: catchUpTimeout)
         while true {
@@ -96,7 +105,7 @@ public enum MembershipCommand {
                 return
             } catch {
                 let cluster = try RunningCluster(in: data)
-                let rows = try cluster.look().view.rows
+                let rows = try cluster.look(credentials).view.rows
                 guard let row = rows.first(where: { $0.spec == member }), !row.condition.isDown, !error.needsLogin,
                     !deadline.hasPassed
                 else {

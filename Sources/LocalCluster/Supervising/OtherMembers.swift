@@ -7,12 +7,12 @@ final class OtherMembers {
     /// Stopped, but their threads may still wait for a response.
     private var retired: [MemberWatcher] = []
 
-    func update(_ members: [Member]) {
+    func update(_ members: [Member], _ credentials: Credentials?) {
         guard members != watched.map(\.member) else { return }
         join()
         stop()
         watched = members.map { member in
-            (member, member.clientAddress.flatMap { try? MemberWatcher(member.shownName, at: $0) })
+            (member, member.clientAddress.flatMap { try? MemberWatcher(member.shownName, at: $0, credentials) })
         }
     }
 

@@ -60,9 +60,11 @@ struct RunningCluster: ~Copyable {
     }
 
     /// Asks all members for their status.
-    borrowing func look() throws(CommandError) -> (view: ClusterView, membership: Membership?) {
+    borrowing func look(_ credentials: Credentials?) throws(CommandError) -> (
+        view: ClusterView, membership: Membership?
+    ) {
         let layout = state.layout
-        var reports = try Self.probe(layout.members.map { ($0.name, $0.clientAddress) })
+        var reports = try Self.probe(layout.members.map { ($0.name, $0.clientAddress) }, credentials)
         var rows: [MemberRow] = []
         for (member, report) in zip(layout.members, reports) {
             rows.append(Self.row(member, state.process(of: member), report))
@@ -70,7 +72,7 @@ struct RunningCluster: ~Copyable {
         }
         let membership = Membership(reports)
         for other in membership?.others(than: layout) ?? [] {
-            let report = try Self.probe(other.clientAddress.map { [(other.shownName, $0)] } ?? []).first
+            let report = try Self.probe(other.clientAddress.map { [(other.shownName, $0)] } ?? [], credentials).first
             rows.append(MemberRow(other, report: report))
             if let report, report.memberID == other.id { reports.append(report) }
         }
@@ -78,13 +80,14 @@ struct RunningCluster: ~Copyable {
     }
 
     /// The members are queried in parallel.
-    private static func probe(_ members: [(name: String, address: SocketAddress)]) throws(CommandError)
+    private static func probe(_ members: [(name: String, address: SocketAddress)], _ credentials: Credentials?)
+        throws(CommandError)
         -> [MemberReport]
     {
         try CommandError.translating { () throws(SystemError) in
             var queries: [MemberRequest] = []
             for (name, address) in members {
-                queries.append(try MemberRequest(name, at: address, timeout: statusTimeout))
+                queries.append(try MemberRequest(name, at: address, credentials, timeout: statusTimeout))
             }
             return queries.map { $0.wait() }
         }
@@ -95,7 +98,7 @@ struct RunningCluster: ~Copyable {
             return MemberRow(member, condition: .down(.unknown), pid: nil, process: nil, report: nil)
         }
         let condition: MemberCondition =
-            statistics.state == "T" ? .paused : report.status == nil ? .unresponsive : .up
+            statistics.state == "T" ? .paused : report.hasResponded ? .up : .unresponsive
         return MemberRow(member, condition: condition, pid: mark.pid, process: statistics, report: report)
     }
 }

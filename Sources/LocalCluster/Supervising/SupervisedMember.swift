@@ -10,10 +10,10 @@ final class SupervisedMember {
     /// Whether the current process has responded to a status request.
     private var hasResponded = false
 
-    init(_ spec: MemberSpec, launch: ChildProgram.Launch) throws(SystemError) {
+    init(_ spec: MemberSpec, launch: ChildProgram.Launch, _ credentials: Credentials?) throws(SystemError) {
         self.spec = spec
         self.launch = launch
-        watcher = try MemberWatcher(spec.name, at: spec.clientAddress)
+        watcher = try MemberWatcher(spec.name, at: spec.clientAddress, credentials)
     }
 
     func start() throws(SystemError) {
@@ -46,7 +46,7 @@ final class SupervisedMember {
         }
         let statistics = process.statistics
         let report = watcher.report
-        let isResponding = report?.status != nil
+        let isResponding = report?.hasResponded == true
         hasResponded = hasResponded || isResponding
         let condition: MemberCondition =
             statistics?.state == "T" ? .paused : isResponding ? .up : hasResponded ? .unresponsive : .starting

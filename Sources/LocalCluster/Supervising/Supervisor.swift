@@ -25,6 +25,7 @@ final class Supervisor {
     private let poll: EventPoll
     private let screen: Screen
     private let launch: (MemberSpec, ClusterLayout) -> ChildProgram.Launch
+    private let credentials: Credentials?
     private var members: [SupervisedMember]
     private let others = OtherMembers()
     /// As it was last reported.
@@ -45,7 +46,7 @@ final class Supervisor {
     ///   - launch: returns how to start a member.
     init(
         _ directory: consuming ClusterDirectory, lock: consuming DirectoryLock, state: ClusterState,
-        signals: consuming SignalDescriptor, screen: Screen,
+        signals: consuming SignalDescriptor, screen: Screen, credentials: Credentials? = nil,
         launch: @escaping (MemberSpec, ClusterLayout) -> ChildProgram.Launch
     ) throws(SystemError) {
         control = try ControlFolder(in: directory)
@@ -57,9 +58,9 @@ final class Supervisor {
         self.state = state
         var members: [SupervisedMember] = []
         for spec in state.layout.members {
-            members.append(try SupervisedMember(spec, launch: launch(spec, state.layout)))
+            members.append(try SupervisedMember(spec, launch: launch(spec, state.layout), credentials))
         }
-        self.launch = launch
+        (self.launch, self.credentials) = (launch, credentials)
         self.members = members
         self.directory = directory
     }
@@ -104,7 +105,7 @@ final class Supervisor {
         let reports = looks.compactMap(\.report)
         for report in reports { names[report.memberID] = report.name }
         membership = Membership(reports) ?? membership
-        others.update(membership?.others(than: state.layout) ?? [])
+        others.update(membership?.others(than: state.layout) ?? [], credentials)
         var rows = looks.map(\.row)
         for (position, member) in members.enumerated() {
             rows[position].diskBytes = directory.dataBytes(of: member.spec)
@@ -117,7 +118,7 @@ final class Supervisor {
         if !isReady {
             let reports = members.compactMap { $0.look().report }
             let removed = view.rows.count { $0.condition == .down(.removed) }
-            if reports.count == members.count - removed, KnownLeader.isAgreed(reports) {
+            if reports.count == members.count - removed, KnownLeader.isAgreed(reports) || view.needsLogin {
                 isReady = true
                 screen.emit(
                     ReadyText.text(
@@ -201,16 +202,18 @@ final class Supervisor {
         try changed.faults.apply(change, to: state.layout) { (selector) throws(CommandError) in
             try member(selector).spec.number
         }
-        let otherNames = others.look().map(\.row.name)
-        let sides = Set(state.layout.members.map { changed.faults.side(of: $0.number) })
-            .union(otherNames.map { _ in changed.faults.side(of: nil) })
-        guard sides.count > 1 || changed.faults.groups.isEmpty else {
+        guard isSplit(changed) || changed.faults.groups.isEmpty else {
             throw CommandError("all members would be on one side. Nothing was changed")
         }
         try publish(changed)
-        let faults = state.faults.descriptions(in: state.layout, others: otherNames)
+        let faults = state.faults.descriptions(in: state.layout, others: others.look().map(\.row.name))
         return faults.isEmpty
             ? "the network has no faults" : "\(faults.joined(separator: "; ")); to end it: \(command("heal"))"
+    }
+
+    private func isSplit(_ state: ClusterState) -> Bool {
+        let members = state.layout.members.map(\.number) + others.look().map { _ in Int?.none }
+        return Set(members.map(state.faults.side)).count > 1
     }
 
     /// Members read their links from the state file. See ``MemberLinks``.
@@ -230,7 +233,7 @@ final class Supervisor {
         try publish(changed)
         defer { recordProcesses() }
         try CommandError.translating { () throws(SystemError) in
-            let member = try SupervisedMember(spec, launch: start)
+            let member = try SupervisedMember(spec, launch: start, credentials)
             members = (members + [member]).sorted { $0.spec.number < $1.spec.number }
             try member.start()
         }
@@ -242,6 +245,7 @@ final class Supervisor {
         changed.layout = try Self.layout(of: state.layout.members.filter { $0 != member.spec })
         changed.setProcess(nil, of: member.spec)
         changed.faults.forget(member.spec.number)
+        if !isSplit(changed) { changed.faults.removeCuts() }
         try CommandError.translating { () throws(SystemError) in try member.kill() }
         try publish(changed)
         members.removeAll { $0 === member }

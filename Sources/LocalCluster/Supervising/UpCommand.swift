@@ -26,7 +26,10 @@ public enum UpCommand {
         let supervisor: Supervisor
         do throws(SystemError) {
             let signals = try SignalDescriptor([.interrupt, .terminate, .hangup])
-            supervisor = try Supervisor(directory, lock: lock, state: state, signals: signals, screen: screen) {
+            supervisor = try Supervisor(
+                directory, lock: lock, state: state, signals: signals, screen: screen,
+                credentials: Credentials(environment)
+            ) {
                 member, layout in
                 let flags = layout.flags(for: member, dataDirectory: "\(path)/\(member.name)", timing: options.timing)
                 return ChildProgram.Launch(

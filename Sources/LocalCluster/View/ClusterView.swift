@@ -4,6 +4,8 @@ internal import EtcdAPI
 public struct ClusterView: Hashable, Sendable {
     public let rows: [MemberRow]
     public let leadership: KnownLeader?
+    /// Whether members respond, but none tells its status without a login.
+    let needsLogin: Bool
     /// One sentence for each injected fault of the network.
     private var networkFaults: [String] = []
 
@@ -15,6 +17,7 @@ public struct ClusterView: Hashable, Sendable {
     /// - Parameter names: member names by ID, as known from earlier reports.
     public init(rows: [MemberRow], reports: [MemberReport], names: [UInt64: String] = [:]) {
         self.rows = rows
+        needsLogin = reports.contains(where: \.needsLogin) && reports.allSatisfy { $0.status == nil }
         let named = KnownLeader(in: reports, names: names)
         let leads = rows.first { $0.name == named?.name }.map {
             !$0.condition.isDown && $0.condition != .paused && !$0.notes.contains(Self.cutOff)
@@ -34,7 +37,7 @@ public struct ClusterView: Hashable, Sendable {
             rows[index].side = state.faults.side(of: rows[index].spec?.number)
             guard let spec = rows[index].spec, let membership else { continue }
             let member = membership.member(spec)
-            rows[index].isVoter = member?.isLearner == false
+            (rows[index].isListed, rows[index].isVoter) = (member != nil, member?.isLearner == false)
             if member == nil, rows[index].condition.isDown { rows[index].condition = .down(.removed) }
         }
         let voters = rows.filter(\.isVoter)
@@ -55,7 +58,7 @@ public struct ClusterView: Hashable, Sendable {
 
     /// For example `leader m2, term 3`.
     public var leader: String {
-        guard let leadership else { return "no leader" }
+        guard let leadership else { return needsLogin ? "leader unknown without a login" : "no leader" }
         return "leader \(leadership.name ?? "unknown"), term \(leadership.term)"
     }
 
@@ -73,6 +76,8 @@ public struct ClusterView: Hashable, Sendable {
             } else if spare < 0 {
                 "reads and writes fail until \(needed)\(voters.count < members.count ? " voters" : "") are up"
                     + (connected < running.count ? " and reach each other" : "")
+            } else if needsLogin {
+                "to see more, set HOLDFAST_USER and HOLDFAST_PASSWORD; a login needs a leader"
             } else if leadership == nil {
                 "writes fail until a leader is elected"
             } else {

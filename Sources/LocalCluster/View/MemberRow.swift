@@ -9,6 +9,8 @@ public struct MemberRow: Hashable, Sendable {
     var spec: MemberSpec?
     public var client: String
     public var condition: MemberCondition
+    /// Whether the cluster has it among its members.
+    var isListed = true
     /// Whether the member counts for the quorum.
     var isVoter = true
     /// The same for members that reach each other.

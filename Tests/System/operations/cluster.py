@@ -126,18 +126,42 @@ def test_changes_of_members(lab: Lab) -> None:
     wait_for_status("4 of 4 members up", "up, added by hand")
 
 
+def test_authentication(lab: Lab) -> None:
+    if not private_network():
+        return skip("cluster: this machine allows no network namespaces")
+    start_ready(lab)
+    for words in ["user add root:secret", "user grant-role root root", "auth enable"]:
+        holdfast(2379, *words.split())
+    wait_for_status("3 of 3 members up; to see more, set HOLDFAST_USER")
+    refused = attempt(programs.built("cluster"), "add", "--data", "data")
+    expect("add needs a login", (refused.returncode, "Set HOLDFAST_USER" in refused.stderr), (1, True))
+
+    def as_root(*words: str) -> str:
+        return run(programs.built("cluster"), *words, "--data", "data", environment={"HOLDFAST_USER": "root:secret"})
+
+    as_root("add")
+    control("partition", "m1,m2,m3", "m4")
+    as_root("remove", "m4")
+    expect("no cut is left behind by a removed member", "m4 is a voter" in as_root("add"))
+    expect("the status logs in", "4 of 4 members up; the cluster tolerates" in as_root("status"))
+
+
 def test_demo(lab: Lab) -> None:
     if not private_network():
         return skip("cluster: this machine allows no network namespaces")
     start_ready(lab)
     demo = lab.start("demo", programs.built("cluster"), "demo", "--data", "data")
 
-    def locks() -> dict[str, str]:
-        return {lock["name"]: lock["mode"] for lock in json.loads(holdfast(22379, "lock", "--list", "-w", "json"))["locks"]}
+    def locks() -> set[tuple[str, str]]:
+        listed = json.loads(holdfast(22379, "lock", "--list", "-w", "json"))["locks"]
+        return {(lock["name"], lock["mode"]) for lock in listed}
 
-    wait_until("workers hold and lead", lambda: {("demo/report", "exclusive"), ("demo/scheduler", "election")} <= locks().items())
-    wait_until("they share the partitions", lambda: [
-        (group.get("fewest"), group.get("most")) for group in FIRST.call("/holdfast/v1/inspect/groups")["balances"]] == [("4", "4")])
+    def balances() -> list[tuple[str, str]]:
+        listed = FIRST.call("/holdfast/v1/inspect/groups")["balances"]
+        return [(group.get("fewest"), group.get("most")) for group in listed]
+
+    wait_until("they hold and lead", lambda: {("demo/report", "exclusive"), ("demo/scheduler", "election")} <= locks())
+    wait_until("they share the partitions", lambda: balances() == [("4", "4")])
     control("kill", "leader")
     holders = len(re.findall("holds the lock", demo.output()))
     wait_until("they go on without the leader", lambda: len(re.findall("holds the lock", demo.output())) > holders + 1)
