@@ -63,6 +63,12 @@ import Testing
         }
     }
 
+    @Test func `a pause that no other copy has used proves nothing`() throws {
+        let start = "1 2 enter r 4, 1 2 exit r, 2 1 enter r 5, 3 1 pause, "
+        #expect(RunResult(try history(start + "9 1 resume, 10 1 exit r")).verdict == .inconclusive)
+        #expect(RunResult(try history(start + "6 2 enter r 6, 7 2 exit r, 9 1 resume, 10 1 exit r")).verdict == .pass)
+    }
+
     @Test func `the check decides, and a run that checks nothing is inconclusive`() throws {
         #expect(RunResult(try history("1 1 end")).verdict == .inconclusive)
         #expect(RunResult(try history("1 1 enter r 5, 9 1 end")).verdict == .inconclusive)

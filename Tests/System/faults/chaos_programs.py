@@ -4,7 +4,6 @@ import json
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 from pathlib import Path
 from signal import SIGKILL
@@ -37,6 +36,10 @@ def chaos(flags: str, *program: str) -> tuple[int, str]:
 
 def verdict(result: tuple[int, str]) -> tuple[int, str]:
     return result[0], result[1].splitlines()[-1].split(":")[0]
+
+
+def is_free(file: str) -> bool:
+    return attempt("flock", "--nonblock", file, "true").returncode == 0
 
 
 def test_bug_of_the_manual_is_found(lab: Lab) -> None:
@@ -78,7 +81,8 @@ def test_overlap_on_etcd(_: Lab) -> None:
 
 
 def test_runs_that_prove_nothing(_: Lab) -> None:
-    expect("nothing is checked", verdict(chaos("--nemesis none --time 10 --data run", "sleep", "600")), (1, "INCONCLUSIVE"))
+    result = chaos("--nemesis none --time 10 --data run", "sleep", "600")
+    expect("nothing is checked", verdict(result), (1, "INCONCLUSIVE"))
     expect("report.json", json.loads(Path("run/report.json").read_text())["verdict"], "inconclusive")
     code, output = chaos("--time 3600 --data broken", "sh", "-c", "echo no module; exit 3")
     expect("a program that cannot start ends the run", (code, "code 3:\n    no module" in output), (1, True))
@@ -90,4 +94,17 @@ def test_copies_end_with_chaos(lab: Lab) -> None:
                     "--data", "run", "--", "sh", "-c", "flock held sh -c 'touch started; sleep 3600'; true")
     wait_until("the copy runs", Path("started").exists)
     own.stop(SIGKILL)
-    wait_until("its children have ended", lambda: subprocess.call(["flock", "--nonblock", "held", "true"]) == 0)
+    wait_until("its children have ended", lambda: is_free("held"))
+
+
+def test_daemons_end_with_the_run(_: Lab) -> None:
+    chaos("--copies 1 --nemesis none --time 10 --data run", "sh", "-c", "setsid flock held sleep 3600 & sleep 3600")
+    expect("the daemon has run", Path("held").exists())
+    wait_until("it has ended", lambda: is_free("held"))
+
+
+def test_script_that_leads_forever(_: Lab) -> None:
+    """It prints no `exit`, and its `sleep` processes come and go."""
+    script = "sleep $CHAOS_COPY; echo enter leader; while true; do sleep 0.2; done"
+    code, output = chaos("--copies 2 --nemesis none --time 10 --data run", "sh", "-c", script)
+    expect("two leaders are found", (code, "were both inside leader" in output), (1, True))

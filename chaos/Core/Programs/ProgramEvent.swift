@@ -3,7 +3,7 @@ public struct ProgramEvent: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         case entered(resource: String, token: UInt64?)
         case exited(resource: String)
-        /// A process has ended that the copy had when it last entered a resource.
+        /// A process has ended that may have printed the last `enter`.
         case processEnded
         /// The copy has ended; 128 and more for a signal. Nil if `chaos` has ended it.
         case ended(code: Int?)
@@ -80,6 +80,7 @@ extension ProgramEvent {
     /// Parses the words after the first one.
     init(_ reader: inout WordReader) throws(WordReader.Malformed) {
         (copy, earliest, latest) = (try reader.number("copy"), try reader.number("time"), try reader.number("time"))
+        guard earliest <= latest, latest < 1 << 62 else { throw WordReader.Malformed(reason: "invalid times") }
         let word = try reader.word("event")
         switch word {
         case "enter":

@@ -8,6 +8,8 @@ struct ProgramSummary: Hashable, Sendable {
     let handovers: Int
     /// The faults of the copies.
     let faults: [Nemesis]
+    /// Whether holders were paused or cut off, but none for so long that another copy took over.
+    private let lacksTakeover: Bool
     /// The exit codes of copies that have ended by themselves.
     private let exitCodes: [Int]
 
@@ -18,6 +20,8 @@ struct ProgramSummary: Hashable, Sendable {
         handovers = byResource.reduce(0) { sum, one in
             sum + zip(one.periods, one.periods.dropFirst()).count { $0.copy != $1.copy }
         }
+        let takeovers = timeline.faults.filter { $0.nemesis != .kill }.compactMap(timeline.hasTakeover)
+        lacksTakeover = options.copies > 1 && !takeovers.isEmpty && !takeovers.contains(true)
         faults = timeline.faults.map(\.nemesis)
         exitCodes = history.programEvents.compactMap { if case .ended(let code) = $0.kind { code } else { nil } }
     }
@@ -29,6 +33,9 @@ struct ProgramSummary: Hashable, Sendable {
         if options.check == nil, entries == 0 {
             gaps.append(
                 "nothing was checked. Add --check, or print and flush `enter RESOURCE TOKEN` and `exit RESOURCE`.")
+        } else if lacksTakeover {
+            gaps.append(
+                "no copy took over from a holder that was paused or cut off. Use a shorter TTL, or a longer --time.")
         } else if options.check == nil, options.copies > 1, handovers == 0 {
             gaps.append("no resource passed from one copy to another. Use a longer --time, or a shorter TTL.")
         }

@@ -53,6 +53,17 @@ struct ProgramTimeline {
         }
     }
 
+    /// Whether another copy has entered, during the fault, a resource that the victim had. Nil if it had none.
+    func hasTakeover(during fault: Fault) -> Bool? {
+        let (victim, start) = (fault.began.copy, fault.began.earliest)
+        let (first, end) = (
+            periods.partitioningIndex { $0.start > start }, periods.partitioningIndex { $0.start > fault.end }
+        )
+        let held = Set(periods[..<first].lazy.filter { $0.copy == victim && $0.last.latest > start }.map(\.resource))
+        return held.isEmpty
+            ? nil : periods[first..<max(first, end)].contains { $0.copy != victim && held.contains($0.resource) }
+    }
+
     /// The periods of each resource, in the order of their starts. The resources are sorted by name.
     var byResource: [(resource: String, periods: [Period])] {
         Dictionary(grouping: periods, by: \.resource).sorted { $0.key < $1.key }.map { ($0.key, $0.value) }

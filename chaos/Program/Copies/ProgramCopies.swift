@@ -175,6 +175,7 @@ final class ProgramCopies: WorkloadRunner {
             for copy in copies { copy.process?.kill() }
             history.remarks.append("\(error)")
         }
+        UserProcess.killAll(withVariable: "CHAOS_DIRECTORY=\(Self.shared(in: directory))")
         proxy.stop()
         history.programEvents = events
     }

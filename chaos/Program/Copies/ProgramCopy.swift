@@ -19,7 +19,7 @@ final class ProgramCopy {
     private var partial: [UInt8] = []
     /// Nothing that was not noticed yet has happened before this time.
     private var lastLook: UInt64 = 0
-    /// The processes that it had when it last entered a resource.
+    /// The processes that it had when it last entered a resource, and that may have printed that.
     private var witnesses: [ProcessIdentity] = []
 
     init(_ number: Int, _ launch: ChildProgram.Launch, origin: UInt64) {
@@ -79,8 +79,16 @@ final class ProgramCopy {
         if inside.isEmpty {
             witnesses = []
         } else if hasEntered {
-            witnesses = ProcessFamily.descendants(of: process.child.pid).filter(\.value.isRunning)
-                .map { ProcessIdentity(pid: $0.key, startedAt: $0.value.startedAt) }
+            witnesses = ProcessFamily.descendants(of: process.child.pid).filter {
+                $0.value.isRunning && Self.hasWritten($0.key)
+            }
+            .map { ProcessIdentity(pid: $0.key, startedAt: $0.value.startedAt) }
         }
+    }
+
+    /// False for a process such as `sleep`, which has never called write(2). See proc_pid_io(5).
+    private static func hasWritten(_ pid: Int32) -> Bool {
+        let counts = (try? File.open("/proc/\(pid)/io", .read).readAll(bytesMax: 4_096)) ?? []
+        return !counts.contains("\nsyscw: 0\n".utf8)
     }
 }

@@ -9,8 +9,11 @@ final class UserProcess {
     private static let readBytesMax = 1 << 20
     /// Later output is checked, but not stored.
     private static let logBytesMax = 1 << 30
+    /// In nanoseconds.
+    private static let surveyInterval: UInt64 = 200_000_000
 
     let child: ChildProgram
+    private var nextSurvey: UInt64 = 0
     private var family: ProcessFamily
     private let killer: KillOnExit
     private let output: Pipe
@@ -31,6 +34,18 @@ final class UserProcess {
         self.output = output
         self.log = log
         family = ProcessFamily(ofLeader: child.pid)
+    }
+
+    deinit { kill() }
+
+    /// Kills the processes that have this variable. So it finds daemons, which have left their copy's session and parent.
+    static func killAll(withVariable variable: String) {
+        let wanted = Array("\0\(variable)\0".utf8)
+        for pid in ((try? Directory.open("/proc").items()) ?? []).compactMap({ Int32($0.name) }) {
+            let process = ProcessIdentity(of: pid)
+            let variables = (try? File.open("/proc/\(pid)/environ", .read).readAll(bytesMax: 1 << 20)) ?? []
+            if ([0] + variables).contains(wanted) { process?.kill() }
+        }
     }
 
     /// Returns the new output, and appends it to the log.
@@ -57,6 +72,11 @@ final class UserProcess {
 
     /// Returns the exit code once the first process has ended, and then kills the others.
     func poll() throws(SystemError) -> Int? {
+        if Clocks.monotonic() >= nextSurvey {
+            nextSurvey = Clocks.monotonic() + Self.surveyInterval
+            // Sends nothing, but records the groups while their parent still leads to them.
+            send(Signal(rawValue: 0))
+        }
         guard let ending = try child.poll() else { return nil }
         send(.kill)
         return ChaosCluster.exitCode(ending)
