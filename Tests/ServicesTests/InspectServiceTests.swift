@@ -116,6 +116,13 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         #expect(try queues() == ["mail/urgent 1 0 0 0", "old 0 0 1 0"])
     }
 
+    @Test mutating func `empty queues with idle workers are listed in pages`() throws {
+        grant(1...1)
+        put(["a/t19000000000000000000000000000000"])
+        for number in 100..<350 { try acquire("holdfast/queues/q\(number)", lease: 1) }
+        #expect(try queues() == ["a 1 0 0 0"] + (100..<350).map { "q\($0) 0 0 0 1" })
+    }
+
     @Test mutating func `the messages of a topic are listed from the newest`() throws {
         let topic = try #require(Topic(bytes("events")))
         add(.registry(.topic(.configure(topic, TopicRetention(messages: 230))), nil))

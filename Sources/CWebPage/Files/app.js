@@ -1,7 +1,7 @@
 // Shows the view that the address names, keeps it current, and handles logins and lost connections.
 //
 // A view has a title, `calls(parameters)` with the calls that it subscribes to, and `show(results, parameters, context)`.
-// It may have `forward(results, parameters)`, which returns other parameters to show instead.
+// It may have `searchOn(response)`, which returns the parameters for another call if the response has nothing to show.
 
 import { leases, locks } from "./coordination.js";
 import { address, h, notice, parseAddress, update } from "./dom.js";
@@ -25,6 +25,8 @@ let login = null;
 let problem = null;
 let cluster = null;
 let results = {};
+// Null, or where the view's search has got to.
+let search = null;
 let connection = new AbortController();
 const hasMoved = "moved" in parseAddress(location.hash).parameters;
 
@@ -85,14 +87,20 @@ function askForLogin(message) {
   content.querySelector("input").focus();
 }
 
+// What was skipped may have something to show later, so the search begins again from time to time.
+function searchFrom(parameters) {
+  clearTimeout(search?.timer);
+  search = parameters && { parameters, timer: setTimeout(() => searchFrom(null), 10000) };
+  connect();
+}
+
 function receive(path, result) {
   problem = null;
   const needsLogin = result.error?.code === 16 || /user name is empty|revision of auth store is old/.test(result.error?.message);
   if (needsLogin) return askForLogin(token ? "The login has ended. Log in again." : "");
+  const next = path !== clusterPath && result.response && current().view.searchOn?.(result.response);
+  if (next) return searchFrom(next);
   results[path] = result;
-  const { name, view, parameters } = current();
-  const further = view.forward?.(results, parameters);
-  if (further) return location.replace(address(name, further));
   if (path === clusterPath) [cluster, problem] = [result.response ?? cluster, result.error?.message ?? null];
   render();
 }
@@ -114,7 +122,7 @@ async function connect() {
   // A browser opens only six connections to a member, so hidden pages have none.
   for (let failures = 0; !signal.aborted && login === null && !document.hidden; failures++) {
     try {
-      await subscribe({ [clusterPath]: {}, ...view.calls(parameters) }, token, signal, (path, result) => {
+      await subscribe({ [clusterPath]: {}, ...view.calls({ ...parameters, ...search?.parameters }) }, token, signal, (path, result) => {
         failures = 0;
         receive(path, result);
       });
@@ -133,7 +141,7 @@ function open() {
   results = cluster ? { [clusterPath]: { response: cluster } } : {};
   content.replaceChildren();
   render();
-  connect();
+  searchFrom(null);
 }
 
 async function logIn(fields) {

@@ -16,10 +16,7 @@ export const queues = {
   title: "Queues",
   calls: ({ name, from }) => ({ [queuesPath]: { name: format.base64(name), from: format.base64(from) } }),
   // A response searches only some of the keys.
-  forward(results, parameters) {
-    const { queues, next } = results[queuesPath]?.response ?? {};
-    return !queues && next && { ...parameters, from: format.bytes(next) };
-  },
+  searchOn: ({ queues, next }) => !queues && next && { from: format.bytes(next) },
   show: (results, parameters, { cluster }) => [
     h("h1", {}, "Queues"),
     search("queues", "name", "Names that begin with", format.name(parameters.name)),

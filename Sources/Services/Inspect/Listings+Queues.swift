@@ -12,10 +12,15 @@ extension Listings {
     /// Idle workers wait for a lock with this prefix and the name of their queue.
     private static let workersLock = Array("holdfast/queues/".utf8)
 
+    /// Empty queues come first. They are found by their locks, so `next` is among the keys of locks while there are more.
     func queues(_ request: InspectRequest) -> QueueListing {
-        var listing = QueueListing()
+        var (listing, request) = (QueueListing(), request)
         listing.header = header
-        if request.from.isEmpty { listing.queues = emptyQueues(beginningWith: request.name) }
+        if request.from.isEmpty || request.from.starts(with: FencedLockQueue.places) {
+            (listing.queues, listing.next) = emptyQueues(request)
+            guard listing.next.isEmpty else { return listing }
+            request.from = []
+        }
         var (rest, searched, bytes) = (KeyRange.prefix(request.name).overlap(request.start), 0, 0)
         while let range = rest, let keys = readableParts(of: range).lazy.map(firstKeys).first(where: { !$0.isEmpty }) {
             guard listing.queues.count < Self.rowsMax, searched < Self.searchedMax, bytes < 4 * Self.keyBytesMax else {
@@ -57,12 +62,14 @@ extension Listings {
         return count(name) == 0 ? queue(name) : nil
     }
 
-    private func emptyQueues(beginningWith start: [UInt8]) -> [ListedQueue] {
-        var request = InspectRequest()
-        request.name = Self.workersLock + start
-        return names(below: FencedLockQueue.places, endingWith: 0, request).names
-            .map { Array($0.dropFirst(Self.workersLock.count)) }
-            .filter { count($0) == 0 && count($0 + ".failed".utf8) == 0 }.map(queue)
+    private func emptyQueues(_ request: InspectRequest) -> (queues: [ListedQueue], next: [UInt8]) {
+        var locks = InspectRequest()
+        locks.name = Self.workersLock + request.name
+        locks.from = Array(request.from.dropFirst(FencedLockQueue.places.count))
+        let page = names(below: FencedLockQueue.places, endingWith: 0, locks)
+        let empty = page.names.map { Array($0.dropFirst(Self.workersLock.count)) }
+            .filter { count($0) == 0 && count($0 + ".failed".utf8) == 0 }
+        return (empty.map(queue), page.next.isEmpty ? [] : FencedLockQueue.places + page.next)
     }
 
     private func queue(_ name: [UInt8]) -> ListedQueue {
