@@ -25,6 +25,30 @@ import Testing
         #expect(model.isBalanced && model.movedShareMax <= 0.09 + 1e-9)
     }
 
+    @Test("the short path of a release has the result of the general one, also after a member has left")
+    func shortRelease() throws {
+        var model = try LoadModel(members: 8, keyLoads: LoadModel.zipf(300, isSteep: false))
+        var compared = 0
+        for round in 0..<6 {
+            model.keyLoads[40 * round + 7] = 150
+            try model.round(releases: false)
+            if round == 3 { try model.log.ask(.leave(member: model.log.group.members[0].number)) }
+            // A limit of moves that is never reached selects the general path.
+            var general = model.log
+            try general.adjust { $0.movesMax = PartitionLimits.partitionsMax }
+            try model.log.adjust { $0.note = [UInt8(ascii: "a") + UInt8(round)] }
+            while let number = model.log.recalled.first {
+                let partition = model.log.partitions[number]
+                let grants = [PartitionGrant(number, epoch: partition.epoch), PartitionGrant(0, epoch: Revision(1))]
+                try model.log.ask(.release(member: partition.owner, grants))
+                try general.ask(.release(member: partition.owner, grants))
+                try #require(model.log.partitions == general.partitions)
+                compared += 1
+            }
+        }
+        #expect(compared > 10)
+    }
+
     @Test("without splits whole partitions move, by the weights of the members")
     func weights() throws {
         var model = try LoadModel(members: 3, partitions: 128, keyLoads: LoadModel.zipf(1_000, isSteep: false)) { _ in }

@@ -1,6 +1,6 @@
 """A permission for a named thing allows its commands, and none for another name."""
 
-from harness import Lab, attempt, expect, run
+from harness import Lab, attempt, encode, expect, rejection, run
 
 USES = {
     "topic": ["topic configure NAME", "topic publish NAME text", "topic subscribe NAME --consumer c --no-follow"],
@@ -47,3 +47,18 @@ def test_named_things(lab: Lab) -> None:
             (root("role get app"), denied(uses[0], "mail")),
             ("Role app\nKV Read:\nKV Write:\n", True),
         )
+
+
+def test_fence(lab: Lab) -> None:
+    member = lab.member("--bcrypt-cost", "4").start()
+    member.enable_authentication("admin", "secret")
+    for words in ["role add app", "user add app:secret", "user grant-role app app",
+                  "role grant-permission app readwrite --fence disk"]:
+        run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout", "60s", "--user", "root:secret")
+    member.log_in("app", "secret")
+
+    def advance(resource: str) -> object:
+        return member.call("/holdfast/v1/fences/advance", resource=encode(resource), token=7)
+
+    expect("its own fence", rejection(advance, "disk"), "accepted")
+    expect("no other", "permission denied" in rejection(advance, "disk2"))

@@ -142,6 +142,12 @@ def test_client_certificates(lab: Lab) -> None:
         revoke(clients, ann.serial)
         expect_reload(baseline, "all members reject a revoked certificate",
                       lambda: all(fails(*CURL, *credentials("ann"), f"{member.url}/health") for member in cluster))
+        guest = Authority(lab.folder, "guests")
+        guest.issue("guest", usage="clientAuth")
+        Path("both.crt").write_text(clients.file.read_text() + guest.file.read_text())
+        Path("both.crt").replace(clients.file)
+        expect_reload(baseline, "all members trust a new CA",
+                      lambda: not any(fails(*CURL, *credentials("guest"), f"{one.url}/health") for one in cluster))
     expect("rejected: a revoked certificate", is_rejected(cluster, "ann"))
     expect("other certificates stay valid", read(cluster.endpoints, "root"), "by root")
     expect("all stop cleanly", {member.stop() for member in cluster}, {0})
