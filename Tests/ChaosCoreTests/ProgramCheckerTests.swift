@@ -81,6 +81,14 @@ import Testing
         #expect(page.contains("entered &lt;b&gt; with token 5") && !page.contains("<b>") && !page.contains("<i>"))
     }
 
+    @Test func `each nemesis must hit the members once, whatever the target`() throws {
+        var run = History(options: try RunOptions(["program", "--nemesis", "slow", "--check", "true", "--", "x"]))
+        run.programCheck = ProgramCheck(exitCode: 0, lines: [])
+        #expect(RunResult(run).verdict == .inconclusive)
+        run.faults = [FaultRecord(nemesis: .slow, target: .follower, members: [1], start: 1, end: 2)]
+        #expect(RunResult(run).verdict == .pass)
+    }
+
     @Test(arguments: [
         ("program", "missing program"), ("program ./x", "put -- before the program"),
         ("register -- ./x", "require the workload program"), ("lock --copies 2", "require the workload program"),

@@ -119,6 +119,8 @@ public struct RunResult: Hashable, Sendable {
         guard !hit.isEmpty else {
             return ["\(Verdict.gap)the nemesis \(nemesis.rawValue) injected no fault. Use a longer --time."]
         }
+        // A user's program meets the members' faults in a short window, where one often removes the leader that another waits for.
+        guard history.options.workload != .program else { return [] }
         let missed = history.options.schedule.targetsDue(of: nemesis).filter { !hit.contains($0) }
         return missed.map {
             "\(Verdict.gap)the nemesis \(nemesis.rawValue) injected no fault with the target \($0.rawValue), as planned."
