@@ -101,6 +101,14 @@ def test_network_faults(lab: Lab) -> None:
     expect("the next start has no faults", read("color"), "blue")
 
 
+def refusal_of_member_add(lab: Lab) -> str | None:
+    """A leader counts a voter as running for one election timeout. A member that it adds so long is removed again."""
+    added = attempt(lab.holdfast, "member", "add", "late", "--learner", "--peer-urls", "http://127.0.0.1:52380")
+    if added.returncode == 0:
+        holdfast(2379, "member", "remove", added.stdout.split()[1])
+    return added.stderr if "unhealthy cluster" in added.stderr else None
+
+
 def test_changes_of_members(lab: Lab) -> None:
     if not private_network():
         return skip("cluster: this machine allows no network namespaces")
@@ -116,9 +124,8 @@ def test_changes_of_members(lab: Lab) -> None:
     expect("the new member has the data", read("color"), "red")
 
     control("kill", "m2")
-    wait_until("m2 is missed", lambda: "unreachable" in holdfast(2379, "top"))
-    refused = attempt(lab.holdfast, "member", "add", "late", "--peer-urls", "http://127.0.0.1:42380")
-    expect("member add says why it is refused", (refused.returncode, "m2 is unreachable" in refused.stderr), (1, True))
+    refusal = wait_until("the leader misses m2", lambda: refusal_of_member_add(lab))
+    expect("member add says why it is refused", "m2 is unreachable" in refusal)
     control("remove", "m2")
     added = holdfast(2379, "member", "add", "own", "--learner", "--peer-urls", "http://127.0.0.1:42380")
     wait_for_status("3 of 4 members up", "down (not started), added by hand")
