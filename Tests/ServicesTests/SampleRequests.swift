@@ -123,6 +123,7 @@ enum SampleRequests {
         // A claim by the cluster 7.
         case .migrationApply: #"{"command":"FgEBBw=="}"#
         case .inspectHistory: #"{"name":"\#(key)"}"#
+        case .inspectMessages: #"{"name":"ZXZlbnRz"}"#  // events
         case .auditConfigure: #"{"prefix":"dC8="}"#
         case .quotasSet: #"{"prefix":"eA==","keys":5}"#
         case .quotasClear: #"{"table":"client-ids"}"#
@@ -130,8 +131,7 @@ enum SampleRequests {
         case .leaseLeases, .status, .defragment, .hash, .hashKV, .snapshot, .authEnable, .authDisable, .authStatus,
             .userList, .roleList, .operationsOpen, .operationsTime, .uniqueNamespaces, .migrationStatus,
             .migrationDigest, .migrationRules, .upgradeStatus, .upgradeFinish, .inspectCluster, .inspectKeys,
-            .inspectLocks,
-            .inspectLeases, .inspectGroups, .inspectQueues, .inspectMessages, .auditRanges, .auditRead, .quotasList,
+            .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues, .auditRanges, .auditRead, .quotasList,
             .healthCheck, .healthWatch:
             "{}"
         }

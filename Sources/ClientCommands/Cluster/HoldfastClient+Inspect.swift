@@ -20,7 +20,7 @@ extension HoldfastClient {
         _ method: EtcdMethod, beginningWith start: String, _ take: (Response) -> [UInt8]
     ) async throws {
         var request = InspectRequest()
-        request.name = Array(start.utf8)
+        (request.name, request.linearizable) = (Array(start.utf8), true)
         repeat { request.from = take(try await inspect(method, request)) } while !request.from.isEmpty
     }
 

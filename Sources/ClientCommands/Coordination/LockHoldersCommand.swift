@@ -10,7 +10,7 @@ struct LockHoldersCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var request = InspectRequest()
-        (request.name, request.exact) = (Array(name.utf8), true)
+        (request.name, request.exact, request.linearizable) = (Array(name.utf8), true, true)
         let listing: LockListing = try await context.withClient { try await $0.inspect(.inspectLocks, request) }
         let now = Clocks.realtime() / 1_000_000_000
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }

@@ -8,7 +8,7 @@ internal import LinuxSystem
 struct QueueListCommand: ClientCommand {
     static let entry = CommandEntry(
         "list", ["[PREFIX]"], "list the queues that have items or idle workers",
-        details: "It searches all keys, or those that begin with PREFIX, in the state of one member.",
+        details: "It searches all keys, or those that begin with PREFIX.",
         examples: [.init("queue list", "with the number of their items")]
     ) { line throws(UsageError) in QueueListCommand(prefix: line.word(0) ?? "") }
 

@@ -25,12 +25,15 @@ public struct InspectRequest: DescribedMessage {
     public var exact = false
     /// For Keys: all keys below the prefix, instead of folders.
     public var flat = false
+    /// For all but Cluster: the response includes every write that was acknowledged before. It needs a leader.
+    public var linearizable = false
 
     public init() {}
 
     public static let name = "holdfast.v1.InspectRequest"
     public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bytes(2, "from", \.from), .bool(3, "exact", \.exact), .bool(4, "flat", \.flat),
+        .bool(5, "linearizable", \.linearizable),
     ]
 }
 

@@ -8,7 +8,8 @@ internal import Raft
 internal import Reactor
 internal import Replica
 
-/// holdfast.v1.Inspect: what the web page and `holdfast top` show. It reads only this member's state, so it works without a leader.
+/// holdfast.v1.Inspect: what the web page and `holdfast top` show. It reads only this member's state, so it works without a leader,
+/// unless the request is linearizable.
 final class InspectService: Service {
     static let methods: [EtcdMethod] = [
         .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
@@ -25,7 +26,8 @@ final class InspectService: Service {
         let request: InspectRequest = try member.decode(message)
         // Operators need the overview most when memory is short.
         guard method != .inspectCluster else { return try respond(method, request, call) }
-        try member.listLocally(call) { [unowned self] () throws(RequestError) in try respond(method, request, call) }
+        let body = { [unowned self] () throws(RequestError) in try respond(method, request, call) }
+        if request.linearizable { member.list(call, body) } else { try member.listLocally(call, body) }
     }
 
     @_optimize(none)
@@ -47,7 +49,12 @@ final class InspectService: Service {
         case .inspectHistory:
             try member.requireReadable(KeyRange(key: request.name), call)
             call.respond(listings.history(request).encoded())
-        case .inspectLocks: call.respond(listings.locks(request).encoded())
+        case .inspectLocks:
+            // An empty list would say that the lock is free.
+            if request.exact, FencedLockQueue(request.name).map({ listings.mayRead($0.range) }) != true {
+                try member.requireReadable(EtcdLockQueue(request.name).range, call)
+            }
+            call.respond(listings.locks(request).encoded())
         case .inspectLeases: call.respond(listings.leases(request).encoded())
         case .inspectQueues: call.respond(listings.queues(request).encoded())
         case .inspectMessages:
