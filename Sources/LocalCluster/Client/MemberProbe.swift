@@ -4,6 +4,9 @@ internal import LinuxSystem
 
 /// Requests the status of one member repeatedly. Must be used on one thread only.
 final class MemberProbe {
+    /// Checking a password takes much longer than a status, most of all on a busy machine.
+    private static let loginTimeout = Duration.seconds(3)
+
     private let name: String
     private let client: UnaryClient
     /// The members as this one knows them, and its applied index when it listed them.
@@ -53,7 +56,7 @@ final class MemberProbe {
         }
         do throws(CallError) {
             guard let credentials else { return nil }
-            login = try credentials.logIn(client, timeout: timeout)
+            login = try credentials.logIn(client, timeout: max(timeout, Self.loginTimeout))
             return try client.call(.status, StatusRequest(), metadata: login, timeout: timeout)
         } catch {
             if error.needsLogin { credentials = nil }

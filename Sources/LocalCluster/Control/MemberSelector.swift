@@ -39,15 +39,17 @@ public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
         case .named(let name):
             guard let member = layout.member(named: name) else {
                 let names = layout.members.map(\.name).joined(separator: ", ")
-                throw CommandError("this program runs no member \(name): use \(names)")
+                throw CommandError("`cluster` runs no member \(name): use \(names)")
             }
             return member
         case .leader:
             guard let leadership else {
-                throw CommandError("no leader is known at the moment: try again, or use the name of a member")
+                throw CommandError(
+                    "no leader is known: try again, or use the name of a member\n"
+                        + "With authentication, `cluster` must be started with HOLDFAST_USER and HOLDFAST_PASSWORD")
             }
             guard let name = leadership.name, let member = layout.member(named: name) else {
-                throw CommandError("the leader was not started by this program: use the name of a member")
+                throw CommandError("the leader was not started by `cluster`: use the name of a member")
             }
             return member
         }

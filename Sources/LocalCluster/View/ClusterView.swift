@@ -77,12 +77,12 @@ public struct ClusterView: Hashable, Sendable {
                 "reads and writes fail until \(needed)\(voters.count < members.count ? " voters" : "") are up"
                     + (connected < running.count ? " and reach each other" : "")
             } else if needsLogin {
-                "to see more, set HOLDFAST_USER and HOLDFAST_PASSWORD; a login needs a leader"
+                "to see more, set or correct HOLDFAST_USER and HOLDFAST_PASSWORD; a login needs a leader"
             } else if leadership == nil {
                 "writes fail until a leader is elected"
             } else {
                 spare == 0
-                    ? "the cluster stops if another member fails"
+                    ? "the cluster stops if \(members.count == 1 ? "its only" : "another") member fails"
                     : "the cluster tolerates the failure of \(spare) member\(spare == 1 ? "" : "s")"
             }
         return ["\(up) of \(members.count) members up; \(meaning)"] + networkFaults

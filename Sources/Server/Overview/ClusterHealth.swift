@@ -20,7 +20,7 @@ struct ClusterHealth {
 
     /// Sets the members, the findings and the summary.
     func describe(in overview: inout ClusterOverview) {
-        let injected = injectedFaults.map { Finding(.warning, "\($0). `cluster heal` ends this injected fault.") }
+        let injected = injectedFaults.map { Finding(.warning, "\($0). To end this injected fault, run: cluster heal") }
         let all = injected + leadership + alarms.map(finding) + members.flatMap(findings) + versions
         overview.findings = all.filter { $0.severity == .critical } + all.filter { $0.severity != .critical }
         overview.severity = overview.findings.first?.severity ?? .ok

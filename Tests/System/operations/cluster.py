@@ -84,8 +84,9 @@ def test_network_faults(lab: Lab) -> None:
     control("kill", "m1")
     control("start", "m1")
     wait_for_status("3 of 3 members up")
-    expect("the smaller side does not answer, also after a restart",
-           attempt(lab.holdfast, "get", "color", "--timeout", "3s").returncode, 1)
+    for words in ["get color", "lock --who job", "lock --list", "queue list"]:
+        expect(f"the smaller side does not respond to {words}, also after a restart",
+               attempt(lab.holdfast, *words.split(), "--timeout", "2s").returncode, 1)
     control("heal")
     expect("it catches up", read("color"), "green")
 
@@ -139,13 +140,16 @@ def test_authentication(lab: Lab) -> None:
     start_ready(lab)
     for words in ["user add root:secret", "user grant-role root root", "auth enable"]:
         holdfast(2379, *words.split())
-    wait_for_status("3 of 3 members up; to see more, set HOLDFAST_USER")
+    wait_for_status("3 of 3 members up; to see more, set or correct HOLDFAST_USER")
     refused = attempt(programs.built("cluster"), "add", "--data", "data")
     expect("add needs a login", (refused.returncode, "Set HOLDFAST_USER" in refused.stderr), (1, True))
 
     def as_root(*words: str) -> str:
         return run(programs.built("cluster"), *words, "--data", "data", environment={"HOLDFAST_USER": "root:secret"})
 
+    holdfast(2379, "user", "add", "ann:secret", "--user", "root:secret")
+    hidden = attempt(lab.holdfast, "lock", "--who", "job", "--user", "ann:secret")
+    expect("a lock that a user may not read is not called free", "permission denied" in hidden.stderr)
     as_root("add")
     control("partition", "m1,m2,m3", "m4")
     as_root("remove", "m4")
