@@ -79,10 +79,18 @@ import ChaosCore
             var story = good()
             story.faults.removeAll { $0.target == target }
             let expected =
-                "too little evidence: the nemesis kill injected no fault with the target \(target.rawValue), as planned."
+                "too little evidence: the nemesis kill missed its planned target \(target.rawValue)."
                 + " Use a longer --time."
             #expect(RunResult(story.history).problems == [expected])
         }
+    }
+
+    @Test("a single member has no follower to hit")
+    func singleMember() {
+        var history = good().history
+        history.options.members = 1
+        history.faults.removeAll { $0.target == .follower }
+        #expect(!RunResult(history).problems.contains { $0.contains("follower") })
     }
 
     @Test("a target whose only fault is planned too late to be certain may be missed")

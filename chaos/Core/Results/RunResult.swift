@@ -121,9 +121,11 @@ public struct RunResult: Hashable, Sendable {
         }
         // A user's program meets the members' faults in a short window, where one often removes the leader that another waits for.
         guard history.options.workload != .program else { return [] }
-        let missed = history.options.schedule.targetsDue(of: nemesis).filter { !hit.contains($0) }
+        let missed = history.options.schedule.targetsDue(of: nemesis).filter {
+            !hit.contains($0) && ($0 != .follower || history.options.members > 1)
+        }
         return missed.map {
-            "\(Verdict.gap)the nemesis \(nemesis.rawValue) injected no fault with the target \($0.rawValue), as planned."
+            "\(Verdict.gap)the nemesis \(nemesis.rawValue) missed its planned target \($0.rawValue)."
                 + " Use a longer --time."
         }
     }

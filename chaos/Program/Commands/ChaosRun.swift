@@ -55,6 +55,7 @@ final class ChaosRun {
             return !isInterrupted
         }
         let origin = Clocks.monotonic()
+        progress.restart(at: origin)
         let runner = try runner(origin)
         let isWhole: Bool
         do throws(SystemError) {

@@ -8,7 +8,7 @@ final class Progress {
     private static let plainPeriod: UInt64 = 5_000_000_000
 
     private let isTerminal = Terminal.isTerminal(.output)
-    private let origin: UInt64
+    private var origin: UInt64
     private var lastShown: UInt64
     private var hasLine = false
 
@@ -16,6 +16,9 @@ final class Progress {
         self.origin = origin
         lastShown = origin
     }
+
+    /// Counts the seconds from this time on, so that they are those of the history.
+    func restart(at origin: UInt64) { self.origin = origin }
 
     /// Writes a permanent line that starts with the seconds since the start of the run.
     func note(_ text: String) {

@@ -31,6 +31,7 @@ final class ProgramCopies: WorkloadRunner {
     private var phase = Phase.healthy
     private var events: [ProgramEvent] = []
     private var entries = 0
+    private var hasWarned = false
     /// Copies that have exited with an error; nil once a copy has been seen to work.
     private var failed: Set<Int>? = []
     private(set) var failure: String?
@@ -76,6 +77,11 @@ final class ProgramCopies: WorkloadRunner {
 
     func tick() throws(SystemError) {
         for copy in copies { record(try copy.look()) }
+        if !hasWarned, let copy = copies.first(where: \.hasPrintedInvalidEnter) {
+            hasWarned = true
+            progress.note(
+                "warning: a line in c\(copy.number).log is ignored, because it is not `enter RESOURCE [NUMBER]`")
+        }
         if let active {
             if phase != .faults || now >= active.end { try heal(active) }
         } else if phase == .faults {
@@ -91,6 +97,10 @@ final class ProgramCopies: WorkloadRunner {
         for event in new {
             switch event.kind {
             case .entered(let resource, _):
+                // The fault was planned to be long because no holder was known.
+                if entries == 0, let fault = active {
+                    active?.end = min(fault.end, time(after: CopyFaultPlan.afterHandover))
+                }
                 (entries, failed) = (entries + 1, nil)
                 guard let fault = active, fault.copy.number != event.copy, fault.resources.contains(resource) else {
                     continue

@@ -13,6 +13,7 @@ final class ProgramCopy {
     private(set) var process: UserProcess?
     /// The resources that it has entered and not left.
     private(set) var inside: Set<String> = []
+    private(set) var hasPrintedInvalidEnter = false
     /// When to start it again; nil while it runs, or is to stay down.
     private var restartAt: UInt64?
     /// The start of a line that is not complete.
@@ -47,6 +48,9 @@ final class ProgramCopy {
         var lines = (partial + bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         partial = Array(lines.removeLast().prefix(ProgramEvent.lineBytesMax + 1))
         var kinds = lines.compactMap { ProgramEvent.Kind(printed: $0) }
+        if lines.contains(where: { $0.starts(with: "enter ".utf8) && ProgramEvent.Kind(printed: $0) == nil }) {
+            hasPrintedInvalidEnter = true
+        }
         if hasLostProcess {
             kinds.insert(.processEnded, at: 0)
             witnesses = []

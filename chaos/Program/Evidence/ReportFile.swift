@@ -8,6 +8,14 @@ enum ReportFile {
     /// The name of the JSON file next to `name`.
     static let recordName = "report.json"
 
+    /// Fails if the directory is missing, so that no run is wasted.
+    static func checkDirectory(of path: String) throws(CommandError) {
+        guard let slash = path.lastIndex(of: "/") else { return }
+        do throws(SystemError) { _ = try Directory.open(String(path[...slash])) } catch {
+            throw .usage("cannot write the report: \(error)")
+        }
+    }
+
     /// Replaces existing files. The JSON file has the same name with the extension `json` instead of `html`.
     static func write(_ report: Report, to path: String) throws(CommandError) {
         let stem = path.hasSuffix(".html") ? String(path.dropLast(".html".count)) : path
