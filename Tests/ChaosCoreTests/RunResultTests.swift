@@ -205,7 +205,7 @@ import ChaosCore
             history.faults = [
                 FaultRecord(nemesis: .overload, target: .all, members: [1], start: begins[1], end: begins[2])
             ]
-            return RunResult(history).problems.filter { $0.contains("overload") && !$0.contains("injected no fault") }
+            return RunResult(history).problems.filter { $0.contains("overload") && !$0.contains("planned target") }
         }
         #expect(problems(during: 9, after: 1) == [])
         #expect(problems(during: 1, after: 1).count == 1)
