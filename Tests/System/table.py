@@ -105,6 +105,8 @@ PARTS = [
     Part("budget", script("performance/budget/budget.py"), GATE, after=RELEASE, needs=["valgrind", "strip"]),
     Part("speed", script("performance/speed/report.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=600,
          needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip"]),
+    Part("figures", script("performance/figures.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=120,
+         needs=[*ETCD, *GO, "openssl", "valgrind", "strip", "h2load"]),
     Part("feature-cost", script("performance/cost.py"), ON_DEMAND, ALONE, after=RELEASE, needs=["h2load"], minutes=60),
     Part("worker-cost", script("performance/workers.py"), ON_DEMAND, ALONE, after=RELEASE),
     Part("load-figures", tests("performance/load.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=30),

@@ -43,11 +43,8 @@ def measure(cluster, load):
 
 def compare(title, without, having):
     pairs = [(without(), having()) for _ in range(ROUNDS)]
-    cells = []
-    for column, unit in enumerate(["puts/s", "µs of processor time", "ms p99"]):
-        before, after = (statistics.median(pair[side][column] for pair in pairs) for side in [0, 1])
-        cells.append(f"{before:.5g} -> {after:.5g} {unit} ({after / before:.2f})")
-    print(f"{title:34} {';  '.join(cells)}", flush=True)
+    ratios = [statistics.median(pair[1][column] for pair in pairs) / statistics.median(pair[0][column] for pair in pairs) for column in range(3)]
+    print(f"| {title} | {' | '.join(f'{ratio:.2f}' for ratio in ratios)} |", flush=True)
 
 
 @contextlib.contextmanager
@@ -89,7 +86,7 @@ def start(lab, name, *flags):
 
 
 def main():
-    print(f"without -> with: medians of {ROUNDS} runs in turn, 10,000 keys stored")
+    print("| With | Puts/s | Processor time | p99 |\n|---|---|---|---|")
     with Lab() as lab:
         cluster = start(lab, "plain")
         leader = cluster.leader()

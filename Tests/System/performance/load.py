@@ -167,14 +167,15 @@ def test_thousand_workers(lab: Lab) -> None:
             "json",
         )
         thread.join()
-        moved = f"{workers.released} partitions have moved, and watchers have received {workers.received >> 20} MiB"
-        print(f"{what}: {json.loads(result)['latency_ms']}; {moved}", flush=True)
+        p99 = json.loads(result)["latency_ms"]["p99"]
+        print(f"| {what} | {p99:.0f} | {workers.released} | {workers.received >> 20} |", flush=True)
 
+    print("| Workers | p99 of other puts, ms | Partitions moved | MiB sent to workers |\n|---|---|---|---|")
     for _ in range(2):
         measure("no reports", 20, reports=False)
         measure("steady load", 30, reports=True)
     workers.hot = {number for member in workers.members[:50] for number, _ in workers.owned[member]}
     measure("50 workers have three times the load", 50, reports=True)
-    for member in cluster:
-        print(*re.findall(r"planned changes.*", member.process.output()), sep="\n")
+    plans = [re.findall(r"planned changes.* ms=(\d+)", member.process.output()) for member in cluster]
+    print(f"\n| Plans | Slowest plan, ms |\n|---|---|\n| {sum(map(len, plans))} | {max(map(int, sum(plans, [])))} |\n")
     expect("the watchers have got the moves", workers.received > 1000 * workers.released > 0)

@@ -39,20 +39,19 @@ def median(results, name):
 def compare(bench, loads, authority=None):
     """Throughput and processor time of both sides, in turn. `loads` has a function of the cluster for each name."""
     with contextlib.ExitStack() as stack:
-        sides = {name: stack.enter_context(bench.cluster(name, authority=authority)) for name in ["holdfast", "etcd"] + ["peer"] * bool(bench.options.peer)}
+        other = "peer" if bench.options.peer else "etcd"
+        sides = {name: stack.enter_context(bench.cluster(name, authority=authority)) for name in ["holdfast", other]}
         if not authority:
             for cluster in sides.values():
                 bench.load(cluster, "fill", 1, 1, total=10)
-        heading("Work", "Side", "Calls/s", "p50, ms", "µs of processor time", "Of it the leader's main thread", "Holdfast's rate ÷ this", "This time ÷ Holdfast's")
+        heading("Work", "Holdfast, calls/s", f"{other}, calls/s", "Ratio", "Holdfast, µs of processor time", f"{other}, µs", "Ratio")
         for work, load in loads.items():
             results = {name: [] for name in sides}
             for _ in range(bench.rounds):
                 for name, cluster in sides.items():
                     results[name].append(load(cluster))
-            ours = results["holdfast"]
-            for name, own in results.items():
-                row(work, name, median(own, "rate"), median(own, "p50"), median(own, "cpu"), median([collections.Counter(result["leader"]) for result in own], "loop"),
-                    median(ours, "rate") / median(own, "rate"), median(own, "cpu") / median(ours, "cpu"))
+            rates, times = ([median(own, figure) for own in results.values()] for figure in ["rate", "cpu"])
+            row(work, *rates, rates[0] / rates[1], *times, times[1] / times[0])
 
 
 def table(bench):
@@ -64,10 +63,31 @@ def deployed(bench):
     """With TLS for clients and between members, and with a user."""
     authority = Authority(bench.lab.folder, "ca")
     library = ["--clients", 256, "--keys", 100_000, "--time", f"{SECONDS}s", "--cacert", authority.file, "--user", LOGIN]
-    compare(bench, {
-        "put by the Swift client": lambda cluster: bench.load_with_library(cluster, *library),
-        "put by an etcd client": lambda cluster: bench.load(cluster, "put", seconds=SECONDS, keys=100_000, cacert=authority.file, login=LOGIN),
-    }, authority)
+    compare(bench, {"put by the Swift client": lambda cluster: bench.load_with_library(cluster, *library)} | {
+        work: lambda cluster, load=load: bench.load(cluster, *load, seconds=SECONDS, keys=100_000, cacert=authority.file, login=LOGIN)
+        for work, *load in WORK}, authority)
+
+
+def services(bench):
+    """Watches, leases and locks of etcd's API on both sides; then our own services, beside puts of the same clients."""
+    def rate(cluster, words):
+        return float(re.search(r"/s (\d+)", run(bench.load_program, *words.split(), "--address", cluster.leader().endpoint))[1])
+
+    def medians(*loads):
+        return [statistics.median(rates) for rates in zip(*([rate(*load) for load in loads] for _ in range(bench.rounds)))]
+
+    with bench.cluster() as ours, bench.cluster("etcd") as theirs:
+        heading("Work", "Holdfast, per second", "etcd, per second", "Ratio")
+        for work, words in [("events of one key for 1,000 watchers of 10 clients", "watch --connections 10 --puts 500"),
+                            ("renewals of 1,000 leases on 500 streams", "keepalive --streams 500 --leases 2 --seconds 2"),
+                            ("a lock for each of 256 callers", f"locks {loads.MANY} --total 4000 --etcd"),
+                            ("one lock with 64 waiters", "locks --connections 64 --streams 1 --total 500 --one --etcd")]:
+            rates = medians((ours, words), (theirs, words))
+            row(work, *rates, rates[0] / rates[1])
+        heading("Work", "Rate, compared with that of puts")
+        for work, words in [("publish a message", "call --method publish"), ("claim a name", "call --method claim"), ("take and release a fenced lock", "locks")]:
+            rates = medians((ours, f"{words} {loads.MANY} --total 10000"), (ours, f"call {loads.MANY} --total 20000"))
+            row(work, rates[0] / rates[1])
 
 
 def threads(bench):
@@ -138,7 +158,7 @@ def single(bench):
 
 def restart(bench):
     """One member with a million keys is killed, and started again."""
-    heading("Side", "Keys written by", "MiB before", "Seconds to the first put", "MiB after")
+    heading("Side", "Keys written by", "MiB before", "Seconds to the first put", "MiB after", "Seconds for a backup")
     for name, method, total in [("holdfast", "create", 10**6), ("holdfast", "fill", 10**4), ("etcd", "fill", 10**4)]:
         with bench.cluster(name, size=1) as cluster:
             bench.load(cluster, method, 16, 16 if method == "create" else 1, total=total)
@@ -148,7 +168,9 @@ def restart(bench):
                 began = time.monotonic()
                 cluster.start().members[0].put("first")
                 times.append(time.monotonic() - began)
-            row(name, "puts" if method == "create" else "transactions of 100", before, statistics.median(times), resident_mebibytes(cluster.members[0]))
+            after, began = resident_mebibytes(cluster.members[0]), time.monotonic()
+            run(bench.lab.holdfast, "snapshot", "save", f"{name}-{method}.db", "--endpoints", cluster.endpoints)
+            row(name, "puts" if method == "create" else "transactions of 100", before, statistics.median(times), after, time.monotonic() - began)
 
 
 def nodes(bench):
@@ -172,7 +194,7 @@ def nodes(bench):
 
 def main():
     shared = {part.__name__: part for part in loads.ALL}
-    parts = {part.__name__: [part] for part in [deployed, table, threads, client, single, restart, nodes]}
+    parts = {part.__name__: [part] for part in [deployed, table, services, threads, client, single, restart, nodes]}
     parts["large"] = [large.measure]
     parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
     parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program)]
@@ -181,7 +203,7 @@ def main():
                         help=f"{', '.join([*shared, *parts])} (default: fanout lag keepalive puts crowd)")
     parser.add_argument("--rounds", type=int, help="how often each is measured (default: 3 in loads.py, otherwise 5)")
     parser.add_argument("--only", choices=["ours", "theirs"], help="in loads.py: measure one side alone")
-    parser.add_argument("--peer", type=os.path.abspath, help="another `holdfast`: instead of etcd in loads.py, beside it in `table`")
+    parser.add_argument("--peer", type=os.path.abspath, help="another `holdfast`: instead of etcd")
     parser.add_argument("--nodes", action="append", default=[], metavar="SIDE:N", help="a size for `nodes`, such as holdfast:50000 or etcd:9000; can be repeated")
     parser.add_argument("--shrink", type=int, default=1, metavar="N", help="in `large`: divide the sizes by N")
     options = parser.parse_intermixed_args()
