@@ -89,6 +89,14 @@ def test_runs_that_prove_nothing(_: Lab) -> None:
     expect("so does one that does not exist", chaos("", "./none"), (2, "chaos: ./none is not an executable program\n"))
 
 
+def test_mistakes_are_named(_: Lab) -> None:
+    _code, output = chaos("--nemesis none --time 10 --data run", "sh", "-c", "echo enter my lock 1; sleep 600")
+    expect("one warning about invalid lines", output.count("because it is not `enter RESOURCE [NUMBER]`"), 1)
+    code, output = chaos("--report missing/report.html --data unused", "true")
+    expect("a report without a directory is refused before the run",
+           (code, "cannot write the report" in output, Path("unused").exists()), (2, True, False))
+
+
 def test_copies_end_with_chaos(lab: Lab) -> None:
     own = lab.start("chaos", CHAOS, "run", "program", "--copies", "1", "--nemesis", "none", "--time", "3600",
                     "--data", "run", "--", "sh", "-c", "flock held sh -c 'touch started; sleep 3600'; true")
