@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -27,6 +31,9 @@ final class InspectService: Service {
         // Operators need the overview most when memory is short.
         guard method != .inspectCluster else { return try respond(method, request, call) }
         let body = { [unowned self] () throws(RequestError) in try respond(method, request, call) }
+        #if Mutations
+            if request.linearizable, hasMutation(.listingSkipsReadIndex) { return try member.listLocally(call, body) }
+        #endif
         if request.linearizable { member.list(call, body) } else { try member.listLocally(call, body) }
     }
 
@@ -52,6 +59,9 @@ final class InspectService: Service {
         case .inspectLocks:
             // An empty list would say that the lock is free.
             if request.exact, FencedLockQueue(request.name).map({ listings.mayRead($0.range) }) != true {
+                #if Mutations
+                    if hasMutation(.unreadableLockLooksFree) { return call.respond(listings.locks(request).encoded()) }
+                #endif
                 try member.requireReadable(EtcdLockQueue(request.name).range, call)
             }
             call.respond(listings.locks(request).encoded())
@@ -59,6 +69,11 @@ final class InspectService: Service {
         case .inspectQueues: call.respond(listings.queues(request).encoded())
         case .inspectMessages:
             let topic = try Topic(named: String(decoding: request.name, as: UTF8.self))
+            #if Mutations
+                if !listings.mayRead(topic.messages), hasMutation(.messagesCheckNoPermission) {
+                    return call.respond(listings.messages(of: topic, request).encoded())
+                }
+            #endif
             try member.requireReadable(topic.messages, call)
             call.respond(listings.messages(of: topic, request).encoded())
         default: call.respond(listings.groups(request).encoded())

@@ -227,6 +227,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case mergesBeforeRelease = 369
     case loadPlanIgnoresBudget = 370
     case balancesNoise = 371
+    case listingSkipsReadIndex = 372
+    case unreadableLockLooksFree = 373
+    case messagesCheckNoPermission = 374
+    case takenItemsCountAsWaiting = 375
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

@@ -55,8 +55,9 @@ package final class WholeRun: WorkloadHost {
         let light = choice.draw(below: 3) == 0 ? WorkloadMix.lightKinds.filter(fits) : []
         // No stored seed of other workloads has these remainders, so their runs stay the same.
         let hasRegistries = world.options.seed % 14 == 10 || world.options.seed % 15 == 7
+        let listings: [any Workload.Type] = [9, 16].contains(world.options.seed % 18) ? [ListingWorkload.self] : []
         return drawn.filter { $0 != always } + [always] + light + (hasRegistries ? WorkloadMix.registryKinds : [])
-            + (plan.replacesCluster ? [SequenceWorkload.self] : [])
+            + listings.filter(fits) + (plan.replacesCluster ? [SequenceWorkload.self] : [])
     }
 
     private func play() async throws {

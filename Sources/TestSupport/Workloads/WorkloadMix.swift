@@ -2,7 +2,7 @@ package import Holdfast
 
 /// Workloads that run beside each other in all client processes.
 package struct WorkloadMix: Sendable {
-    /// All but the journal and the sequences, which are for runs that lose their cluster, and that for unequal limits.
+    /// All but the journal and the sequences, which are for runs that lose their cluster, and those for unequal limits and listings.
     package static let kinds: [any Workload.Type] = [
         RegisterWorkload.self, LockWorkload.self, ElectionWorkload.self, PartitionWorkload.self, QueueWorkload.self,
         BankWorkload.self, TopicWorkload.self, NameWorkload.self, RequestIDWorkload.self, PermissionWorkload.self,

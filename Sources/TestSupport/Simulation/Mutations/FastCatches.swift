@@ -181,5 +181,9 @@ public enum FastCatches {
         (ChosenMutation("Z369"), 7),
         (ChosenMutation("Z370"), 22),
         (ChosenMutation("Z371"), 7),
+        (ChosenMutation("Z372"), 27),
+        (ChosenMutation("Z373"), 9),
+        (ChosenMutation("Z374"), 9),
+        (ChosenMutation("Z375"), 9),
     ]
 }
