@@ -181,6 +181,10 @@ import ChaosCore
         #expect(Set(turns(seed: 1, lifetime: 0, isBroken: true).map(\.care)) == [.none])
         let clientFaults = turns(seed: 1, lifetime: 0).compactMap(\.clientFault)
         #expect(clientFaults.contains(.kill))
+        for seed: UInt64 in 1...5 {
+            #expect(turns(seed: seed, lifetime: 0)[0].clientFault == .stop(milliseconds: 5_000))
+        }
+        #expect(turns(seed: 1, lifetime: 1)[0].clientFault == nil)
         #expect((10...60).contains(clientFaults.count))
         let flags = HolderFlags(
             client: 1, lifetime: 2, seed: 3, origin: 4, period: 5, isBroken: true, file: "/a b",

@@ -44,12 +44,14 @@ public struct LockGenerator: Sendable {
 
     private let isBroken: Bool
     private var chance: SplitMix64
+    /// The first turn of the first client has the longest pause. Later, faults of the members may keep every lock from passing on.
+    private var beginsWithPause: Bool
 
     /// - Parameters:
     ///   - client: the client's number, from 1.
     ///   - lifetime: the number of earlier processes of this client.
     public init(seed: UInt64, client: Int, lifetime: Int, isBroken: Bool = false) {
-        self.isBroken = isBroken
+        (self.isBroken, beginsWithPause) = (isBroken, client == 1 && lifetime == 0)
         let place = UInt64(truncatingIfNeeded: client) << 32 | UInt64(truncatingIfNeeded: lifetime)
         var seeds = SplitMix64(seed: seed ^ place &* 0xE703_7ED1_A0B4_28DB)
         chance = SplitMix64(seed: seeds.next())
@@ -61,6 +63,11 @@ public struct LockGenerator: Sendable {
         let isClientFault = Int.random(in: 0..<Self.clientFaultEvery, using: &chance) == 0
         let isEnd = Int.random(in: 0..<3, using: &chance) == 0
         let stop = Int.random(in: Self.stops, using: &chance)
+        if beginsWithPause {
+            beginsWithPause = false
+            return Turn(
+                care: isBroken ? .none : care, clientFault: .stop(milliseconds: Self.stops.upperBound), delay: 0)
+        }
         return Turn(
             care: isBroken ? .none : care,
             clientFault: !isClientFault ? nil : isEnd ? .kill : .stop(milliseconds: stop), delay: delay)
