@@ -248,7 +248,8 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
 let programs: [Target] = [
     program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"]).selfContained,
     program(
-        "cluster", ["Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "Transport"],
+        "cluster",
+        ["EtcdAPI", "Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "Transport"],
         path: "cluster",
         exclude: ["helm", "monitoring", "package"]
     )
@@ -265,7 +266,7 @@ let programs: [Target] = [
         "chaos",
         [
             "CFaultInjection", "EtcdAPI", "FaultyNetwork", "Holdfast", "LinuxSystem", "LocalCluster", "Server",
-            "ChaosCore", "Determinism", "Workloads", mutations,
+            "Arguments", "ChaosCore", "Determinism", "Workloads", mutations,
         ],
         path: "chaos/Program"),
     program("WorkersCLI", ["Holdfast"], path: "Sources/TestSupport/WorkersCLI").unoptimised,
@@ -351,6 +352,7 @@ let testTargets: [Target] = [
         [
             "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS", "TLSTestKit",
             "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
+            "HoldfastAPI",
         ]),
     // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
     .testTarget(

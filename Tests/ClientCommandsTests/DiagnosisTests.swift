@@ -1,4 +1,5 @@
 import Holdfast
+import HoldfastAPI
 import Testing
 
 @testable import ClientCommands
@@ -30,6 +31,14 @@ import Testing
     @Test func `a cluster that is well has no findings`() {
         #expect(findings(visits()) == [])
         #expect(ClusterDiagnosis(visits(), alarms: []).severity == .none)
+    }
+
+    @Test func `a member that was added and never started counts for the quorum only in etcd`() {
+        let all = visits { $0[2] = nil } + [.init(member: Member(id: MemberID(4)), result: nil)]
+        var report = MemberOverview()
+        (report.id, report.role) = (4, "not started")
+        #expect(ClusterDiagnosis(all, alarms: [], reports: [report]).severity == .warning)
+        #expect(findings(all)[0].hasPrefix("critical: no quorum: 2 of 4 voters"))
     }
 
     @Test func `a member that is silent is a warning, and two of three are the end`() {

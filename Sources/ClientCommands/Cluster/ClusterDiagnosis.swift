@@ -46,7 +46,8 @@ struct ClusterDiagnosis: Sendable {
 
     init(_ visits: [Visit], alarms: [Alarm], reports: [MemberOverview] = []) {
         findings =
-            (Self.leadership(visits) + Self.silence(visits) + Self.alarms(alarms, visits) + Self.progress(visits)
+            (Self.leadership(visits, reports) + Self.silence(visits) + Self.alarms(alarms, visits)
+            + Self.progress(visits)
             + Self.fullness(visits) + Self.memory(reports) + Self.versions(visits) + Self.problems(visits))
             .sorted { $0.severity > $1.severity }
     }
@@ -56,8 +57,12 @@ struct ClusterDiagnosis: Sendable {
         findings = [Finding(severity: .critical, text: "no member responds: \(error.message)")]
     }
 
-    private static func leadership(_ visits: [Visit]) -> [Finding] {
-        let voters = visits.filter { !$0.member.isLearner }
+    private static func leadership(_ visits: [Visit], _ reports: [MemberOverview]) -> [Finding] {
+        // An added member votes only once it has caught up. In etcd, which has no reports, it counts at once.
+        func isJoining(_ member: Member) -> Bool {
+            reports.contains { $0.id == member.id.number && (member.name.isEmpty || $0.role == "learner") }
+        }
+        let voters = visits.filter { !$0.member.isLearner && !isJoining($0.member) }
         let (there, needed) = (voters.count { $0.status != nil }, voters.count / 2 + 1)
         if there < needed {
             return [
