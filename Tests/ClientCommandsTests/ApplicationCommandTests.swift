@@ -98,6 +98,7 @@ extension ServedCommands {
                 }
                 #expect(await follow(failingAt: "reset") == 7)
                 #expect(await shell.run("feed", "list", "-w", "json").output == "{\"feeds\":[]}\n")
+                #expect(await shell.run("feed", "delete", "f").output == "There is no feed f; nothing was deleted\n")
                 try await server.withClient { client in
                     let feed = client.changeFeed("f", of: "a")
                     try await feed.commit(try await feed.snapshot())

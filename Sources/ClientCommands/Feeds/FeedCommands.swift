@@ -17,7 +17,10 @@ enum FeedCommands {
                 examples: [.init("feed delete search", "its next run starts with a snapshot")]
             ) { line throws(UsageError) in
                 let name = line.words[0]
-                return ChangeCommand("Feed \(name) is deleted") { try await $0.changeFeed(name, of: .all).delete() }
+                return ChangeCommand { client in
+                    try await client.changeFeed(name, of: .all).deletePosition()
+                        ? "Feed \(name) is deleted" : "There is no feed \(name); nothing was deleted"
+                }
             },
         ])
 }

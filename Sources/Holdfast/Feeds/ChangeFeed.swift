@@ -81,11 +81,14 @@ public struct ChangeFeed: Sendable {
     }
 
     /// Deletes the position. No more history is kept for the feed.
-    public func delete() async throws(HoldfastError) {
+    public func delete() async throws(HoldfastError) { _ = try await deletePosition() }
+
+    /// Returns whether there was one.
+    package func deletePosition() async throws(HoldfastError) -> Bool {
         #if Mutations
-            if hasMutation(.deletedFeedKeepsPosition) { return }
+            if hasMutation(.deletedFeedKeepsPosition) { return true }
         #endif
-        try await client.withoutPrefix.delete(.key(key))
+        return try await client.withoutPrefix.delete(.key(key)).content > 0
     }
 
     /// What the key of the position says.
