@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Holdfast
 internal import HoldfastAPI
 internal import JSON
@@ -39,7 +40,7 @@ struct CheckCommand: ClientCommand {
         }
         let visits = await visitUntilLevel(members, context)
         let leader = visits.first { $0.status != nil && $0.status?.leader == $0.member.id }
-        let summary = "\(visits.count) member\(visits.count == 1 ? "" : "s"), led by \(leader?.name ?? "no member")"
+        let summary = "\(CountText.text(visits.count, "member")), led by \(leader?.name ?? "no member")"
         // etcd and older releases have no such reports.
         let overview = try? await context.withClient { try await TopCommand.overview($0) }
         let reports = overview?.members ?? []

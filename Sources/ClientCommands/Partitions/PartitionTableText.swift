@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Holdfast
 
 /// A chart of a partition group: the partitions of each member, the moves in progress, and how even the distribution is.
@@ -62,7 +63,7 @@ struct PartitionTableText: Sendable {
         let moving = rows.reduce(0) { $0 + $1.leaving }
         let evenness = isByLoad ? "balanced by load" : Self.evenness(rows, places.count, moving: moving)
         let counts = [
-            "\(places.count - unused.count) partitions", "\(members.count) member\(members.count == 1 ? "" : "s")",
+            "\(places.count - unused.count) partitions", CountText.text(members.count, "member"),
         ]
         title =
             "\(group): "

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Holdfast
 internal import JSON
 
@@ -21,7 +22,7 @@ extension Topic.Retention {
     /// Describes the retention settings.
     var text: String {
         let bounds = [
-            messages.map { "\($0) message\($0 == 1 ? "" : "s")" }, bytes.map { ByteCount.text(Int64($0)) },
+            messages.map { CountText.text($0, "message") }, bytes.map { ByteCount.text(Int64($0)) },
             age.map(DurationText.exact),
         ].compactMap(\.self)
         return bounds.isEmpty ? "everything" : "at most " + bounds.joined(separator: ", ")

@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// The figures of a run of the workload `program`, and whether they prove anything.
 struct ProgramSummary: Hashable, Sendable {
     private let options: RunOptions
@@ -45,7 +47,8 @@ struct ProgramSummary: Hashable, Sendable {
     /// For the last line of a run.
     var text: String {
         let checked = check.map { $0.exitCode == 0 ? ", --check passed" : ", --check failed" } ?? ""
-        return "\(options.copies) copies, \(entries) entries, \(handovers) handovers\(checked)"
+        return "\(CountText.text(options.copies, "copy", "copies")), \(CountText.text(entries, "entry", "entries")),"
+            + " \(CountText.text(handovers, "handover"))\(checked)"
     }
 
     var lines: [String] {
@@ -55,6 +58,7 @@ struct ProgramSummary: Hashable, Sendable {
         let errors = exitCodes.count { $0 != 0 }
         return ["faults of copies: \(counts.isEmpty ? "none" : counts.joined(separator: ", "))"]
             + (exitCodes.isEmpty
-                ? [] : ["copies were restarted after \(exitCodes.count) exits, \(errors) with an error"])
+                ? []
+                : ["copies were restarted after \(CountText.text(exitCodes.count, "exit")), \(errors) with an error"])
     }
 }

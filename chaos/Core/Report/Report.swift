@@ -1,3 +1,4 @@
+internal import Arguments
 internal import JSON
 
 /// The report of a run as a self-contained HTML page: the result, the proof of an anomaly, statistics, and the command that repeats the run.
@@ -33,7 +34,8 @@ public struct Report: Sendable {
     private var title: String {
         let options = history.options
         let nemeses = options.nemeses.map(\.rawValue).joined(separator: ", ")
-        return "\(options.workload.rawValue) on \(options.members) members, \(nemeses.isEmpty ? "no faults" : nemeses)"
+        return
+            "\(options.workload.rawValue) on \(CountText.text(options.members, "member")), \(nemeses.isEmpty ? "no faults" : nemeses)"
     }
 
     // MARK: Figures

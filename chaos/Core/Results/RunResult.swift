@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// Whether a run passes, and why not.
 public struct RunResult: Hashable, Sendable {
     /// With fewer successful operations, a run proves nothing.
@@ -139,15 +141,17 @@ extension RunResult {
     /// One line.
     public var summary: String {
         let faults = faultCounts.map { "\($0.count) × \($0.nemesis.rawValue)" }.joined(separator: ", ")
-        let anomalyCount = anomalies.count < RegisterChecker.anomaliesMax ? "\(anomalies.count)" : "many"
+        let anomalyCount =
+            anomalies.count < RegisterChecker.anomaliesMax
+            ? CountText.text(anomalies.count, "anomaly", "anomalies") : "many anomalies"
         if let program {
             return
-                "\(verdict): \(program.text), faults of members: \(faults.isEmpty ? "none" : faults), \(anomalyCount) anomalies"
+                "\(verdict): \(program.text), faults of members: \(faults.isEmpty ? "none" : faults), \(anomalyCount)"
         }
         return "\(verdict): \(counts.total) operations (\(counts.responded) answered,"
             + " \(counts.unknown) unknown, \(counts.failed) failed), faults: \(faults.isEmpty ? "none" : faults),"
             + " longest unavailability \(Seconds.text(availability.longestGap)) (at"
-            + " \(Seconds.text(availability.gapStart))), \(totals.promise), \(anomalyCount) anomalies"
+            + " \(Seconds.text(availability.gapStart))), \(totals.promise), \(anomalyCount)"
     }
 
     /// The complete result; the summary comes last.

@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// The statistics of one or several runs.
 public struct Totals: Hashable, Sendable {
     /// Calls of clients, with or without a response.
@@ -40,10 +42,12 @@ public struct Totals: Hashable, Sendable {
 
     /// Whether every acknowledged write exists exactly once.
     public var promise: String {
-        "\(kills) members killed, \(writes) acknowledged writes checked: \(lost) lost, \(doubled) duplicated"
+        "\(CountText.text(kills, "member")) killed, \(writes) acknowledged writes checked: \(lost) lost, \(doubled) duplicated"
     }
 }
 
 extension Totals: CustomStringConvertible {
-    public var description: String { "\(operations) operations, \(faults) faults, \(promise), \(anomalies) anomalies" }
+    public var description: String {
+        "\(operations) operations, \(CountText.text(faults, "fault")), \(promise), \(CountText.text(anomalies, "anomaly", "anomalies"))"
+    }
 }

@@ -1,3 +1,5 @@
+internal import Arguments
+
 /// The result of a run in one word.
 public enum Verdict: String, Comparable, Sendable, CustomStringConvertible {
     case pass
@@ -15,7 +17,7 @@ public enum Verdict: String, Comparable, Sendable, CustomStringConvertible {
     /// The start of the last line of several runs, such as `FAIL: 9 runs, 1 failed`.
     public static func summary(of all: [Verdict]) -> String {
         let inconclusive = all.count { $0 == .inconclusive }
-        return "\(all.max() ?? .inconclusive): \(all.count) runs, \(all.count { $0 == .fail }) failed"
+        return "\(all.max() ?? .inconclusive): \(CountText.text(all.count, "run")), \(all.count { $0 == .fail }) failed"
             + (inconclusive == 0 ? "" : ", \(inconclusive) inconclusive")
     }
 

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import ChaosCore
 internal import FaultyNetwork
 internal import LinuxSystem
@@ -26,9 +27,11 @@ enum RunCommand {
         let directory = try RunDirectory.make(
             options.data, name: "holdfast-chaos-\(options.seed ?? 0)-\(ThisProcess.id)", environment: environment)
         let progress = Progress(origin: Clocks.monotonic())
-        let clients = commands == nil ? "\(options.clients) clients" : "\(options.copies) copies"
+        let clients =
+            commands == nil
+            ? CountText.text(options.clients, "client") : CountText.text(options.copies, "copy", "copies")
         progress.emit(
-            "workload \(options.workload), \(options.members) members, \(clients), seed"
+            "workload \(options.workload), \(CountText.text(options.members, "member")), \(clients), seed"
                 + " \(options.seed ?? 0), data in \(directory.path)")
 
         var history = History(options: options)

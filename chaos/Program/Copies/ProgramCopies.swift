@@ -1,3 +1,4 @@
+internal import Arguments
 internal import ChaosCore
 internal import FaultyNetwork
 internal import LinuxSystem
@@ -70,7 +71,8 @@ final class ProgramCopies: WorkloadRunner {
     private func time(after milliseconds: Int) -> UInt64 { now + UInt64(milliseconds) * 1_000_000 }
 
     var text: String {
-        "\(entries) entries" + (active.map { ", \($0.nemesis.rawValue) copy \($0.copy.number)" } ?? "")
+        CountText.text(entries, "entry", "entries")
+            + (active.map { ", \($0.nemesis.rawValue) copy \($0.copy.number)" } ?? "")
     }
 
     func begin(_ phase: Phase) { self.phase = phase }
