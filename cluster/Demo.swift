@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 internal import LinuxSystem
 internal import LocalCluster
@@ -55,7 +56,9 @@ enum Demo {
             }
         } catch {
             guard Task.isCancelled else {
-                Terminal.write("cluster demo: \(error)\n", to: .error)
+                let needsLogin = configuration.user == nil && "\(error)".contains(EtcdError.userEmpty.message)
+                let remedy = needsLogin ? "\nAuthentication is enabled. Set HOLDFAST_USER and HOLDFAST_PASSWORD." : ""
+                Terminal.write("cluster demo: \(error)\(remedy)\n", to: .error)
                 return CommandError.rejectedCode
             }
         }

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import EtcdAPI
 internal import Holdfast
 internal import LinuxSystem
 
@@ -103,6 +104,11 @@ public struct ClientProgram: Sendable {
             return .usage
         } catch let error as HoldfastError {
             context.note("holdfast \(line.command): \(ErrorText(error, changesData: command.changesData))")
+            // `user add ""` has the same error.
+            if error.message.contains(EtcdError.userEmpty.message), line.words.first != "" {
+                context.note(
+                    "Authentication is enabled. Log in with --user, or set HOLDFAST_USER and HOLDFAST_PASSWORD.")
+            }
         } catch let rejection as CommandError {
             context.note("holdfast \(line.command): \(rejection.text)")
             return rejection.code
