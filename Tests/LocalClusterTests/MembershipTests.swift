@@ -62,6 +62,9 @@ import Testing
         )
         #expect(
             try view(down: [3], removed: 3).health == ["2 of 2 members up; the cluster stops if another member fails"])
+        #expect(
+            try view(other: Member(id: 4, name: "", peerURLs: other.peerURLs), down: [3]).health
+                == ["2 of 4 members up; the cluster stops if another member fails"])
         other.isLearner = true
         #expect(
             try view(other: other, down: [2, 3]).health == [

@@ -111,6 +111,7 @@ import Testing
         #expect(
             try health([.up, .unresponsive, .down(.killed)])
                 == ["1 of 3 members up; reads and writes fail until 2 are up"])
+        #expect(try health([.down(.killed)]) == ["0 of 1 members up; reads and writes fail until m1 is up"])
         #expect(
             try health([.up, .up, .up], leader: 0)
                 == ["3 of 3 members up; writes fail until a leader is elected"])

@@ -54,6 +54,10 @@ extension ClusterCommand {
             let given = try split(rest, flags: [Flags.data], command: first)
             let data = try given.value(of: Flags.data) ?? defaultData
             if NetworkChange.commands.contains(first) { return .network(try NetworkChange(first, given), data: data) }
+            // A member that was added by hand has any name, or only an ID.
+            if first == "remove", given.words.count == 1, given.words[0] != "leader" {
+                return .remove(.named(given.words[0]), data: data)
+            }
             let member = try MemberSelector(given.words, given)
             return MemberChange(rawValue: first).map { .change($0, member, data: data) } ?? .remove(member, data: data)
         }

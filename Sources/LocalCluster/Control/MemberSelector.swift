@@ -1,4 +1,5 @@
 internal import Arguments
+internal import Bytes
 
 /// The member that a command applies to: a name, or the leader at the time when the command is executed.
 public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
@@ -39,14 +40,15 @@ public enum MemberSelector: Hashable, Sendable, CustomStringConvertible {
         case .named(let name):
             guard let member = layout.member(named: name) else {
                 let names = layout.members.map(\.name).joined(separator: ", ")
-                throw CommandError("`cluster` runs no member \(name): use \(names)")
+                throw CommandError("`cluster` runs no member \(name.printable): use \(names)")
             }
             return member
         case .leader:
             guard let leadership else {
                 throw CommandError(
                     "no leader is known: try again, or use the name of a member\n"
-                        + "With authentication, `cluster` must be started with HOLDFAST_USER and HOLDFAST_PASSWORD")
+                        + "With authentication, `cluster up` and `cluster remove` need HOLDFAST_USER and HOLDFAST_PASSWORD"
+                )
             }
             guard let name = leadership.name, let member = layout.member(named: name) else {
                 throw CommandError("the leader was not started by `cluster`: use the name of a member")

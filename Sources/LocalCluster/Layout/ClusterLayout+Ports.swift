@@ -54,8 +54,7 @@ extension ClusterLayout {
     ///
     /// - Parameter names: of members that were added by hand.
     func nextMember(except names: [String], isFree: (UInt16) -> Bool) -> MemberSpec? {
-        let taken = Set(members.map(\.name) + names)
-        guard let number = (1...Self.membersMax).first(where: { !taken.contains("m\($0)") }) else { return nil }
+        guard let number = nextNumber(except: names) else { return nil }
         func example(_ number: Int) -> Int {
             Self.exampleClientPorts[min(number, 3) - 1] + 2 * max(0, number - 3)
         }
@@ -72,6 +71,12 @@ extension ClusterLayout {
         guard let clientPort = port(from: client, except: nil), let peerPort = port(from: peer, except: clientPort)
         else { return nil }
         return MemberSpec(number: number, clientPort: clientPort, peerPort: peerPort)
+    }
+
+    /// The lowest number whose name is free.
+    func nextNumber(except names: [String]) -> Int? {
+        let taken = Set(members.map(\.name) + names)
+        return (1...Self.membersMax).first { !taken.contains("m\($0)") }
     }
 
     /// The same members with other client ports.

@@ -18,9 +18,20 @@ public enum MembershipCommand {
         let unfinished = layout.members.first { membership?.member($0)?.isLearner == true }
         let others = membership?.others(than: layout).filter { !$0.name.isEmpty } ?? []
         guard let member = unfinished ?? layout.nextMember(except: others.map(\.name), isFree: { isFree($0, others) })
-        else { throw CommandError("all names from m1 to m\(ClusterLayout.membersMax) are taken, or no ports are free") }
+        else {
+            let hasName = layout.nextNumber(except: others.map(\.name)) != nil
+            throw CommandError(
+                hasName
+                    ? "no ports are free for another member"
+                    : "all names from m1 to m\(ClusterLayout.membersMax) are taken; remove a member first")
+        }
         let calls = calls(about: member.proxyURL, view, layout, credentials)
         if unfinished == nil {
+            if let absent = membership?.others(than: layout).first(where: { $0.name.isEmpty && !$0.isLearner }) {
+                let command = ClusterCommand.commandLine("remove \(absent.shownName)", data: data)
+                throw CommandError(
+                    "member \(absent.shownName) was added but never started. Start it, or run: \(command)")
+            }
             let members = try reach(.added(asLearner: true), calls, view, "\(member.name) was not started")
             // A joining member compares only the URLs of the others, and some may have no name yet.
             let list = members.flatMap { one in
@@ -46,7 +57,7 @@ public enum MembershipCommand {
             throw CommandError("the removal of \(removed.name) is not complete; first run: \(command)")
         }
         let name = selector == .leader ? view.leadership?.name : selector.description
-        if let other = membership?.others(than: layout).first(where: { $0.name == name }),
+        if let other = membership?.others(than: layout).first(where: { $0.shownName == name }),
             let url = other.peerURLs.first
         {
             let calls = calls(about: url, view, layout, credentials)

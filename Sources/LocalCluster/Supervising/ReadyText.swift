@@ -1,3 +1,4 @@
+internal import Arguments
 internal import LinuxSystem
 
 /// The text that is printed once the cluster is ready.
@@ -12,7 +13,7 @@ enum ReadyText {
         }
         func command(_ text: String) -> String { "  " + ClusterCommand.commandLine(text, data: shownPath) }
         let page = layout.members.prefix(1).map { "  web page: http://\($0.clientAddress)/" }
-        let count = layout.memberCount == 1 ? "1 member" : "\(layout.memberCount) members"
+        let count = CountText.text(layout.memberCount, "member")
         return
             (["Ready after \(seconds): \(count); \(view.leader)."] + page + members + [
                 "  data in \(dataPath)",

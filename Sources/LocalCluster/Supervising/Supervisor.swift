@@ -266,6 +266,11 @@ final class Supervisor {
                 guard change == .start else {
                     throw CommandError("\(name) is down; to start it: \(command("start \(name)"))")
                 }
+                // Without a leader the list of members may be outdated.
+                if look().leadership != nil, let membership, membership.member(member.spec) == nil {
+                    throw CommandError(
+                        "\(name) was removed from the cluster; to delete its data: \(command("remove \(name)"))")
+                }
                 try member.start()
                 return "started \(name), process \(member.process?.pid ?? 0)"
             }

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import EtcdAPI
 
 /// A snapshot of the cluster's status.
@@ -37,7 +38,7 @@ public struct ClusterView: Hashable, Sendable {
             rows[index].side = state.faults.side(of: rows[index].spec?.number)
             guard let spec = rows[index].spec, let membership else { continue }
             let member = membership.member(spec)
-            (rows[index].isListed, rows[index].isVoter) = (member != nil, member?.isLearner == false)
+            (rows[index].isListed, rows[index].isVoter) = (member != nil, member?.isVoter == true)
             if member == nil, rows[index].condition.isDown { rows[index].condition = .down(.removed) }
         }
         let voters = rows.filter(\.isVoter)
@@ -74,7 +75,10 @@ public struct ClusterView: Hashable, Sendable {
             if voters.contains(where: { $0.condition == .unknown }) {
                 "the state of the others is unknown"
             } else if spare < 0 {
-                "reads and writes fail until \(needed)\(voters.count < members.count ? " voters" : "") are up"
+                "reads and writes fail until "
+                    + (needed == 1
+                        ? "\(voters.first?.name ?? "it") is up"
+                        : "\(needed)\(voters.count < members.count ? " voters" : "") are up")
                     + (connected < running.count ? " and reach each other" : "")
             } else if needsLogin {
                 "to see more, set or correct HOLDFAST_USER and HOLDFAST_PASSWORD; a login needs a leader"
@@ -83,7 +87,7 @@ public struct ClusterView: Hashable, Sendable {
             } else {
                 spare == 0
                     ? "the cluster stops if \(members.count == 1 ? "its only" : "another") member fails"
-                    : "the cluster tolerates the failure of \(spare) member\(spare == 1 ? "" : "s")"
+                    : "the cluster tolerates the failure of \(CountText.text(spare, "member"))"
             }
         return ["\(up) of \(members.count) members up; \(meaning)"] + networkFaults
             + rows.flatMap { row in row.problems.map { "\(row.name) reports: \($0)" } }

@@ -63,7 +63,7 @@ public struct MemberRow: Hashable, Sendable {
             } else {
                 report?.memberID == member.id ? .up : .down(.unknown)
             }
-        (isVoter, notes) = (!member.isLearner, ["added by hand"])
+        (isVoter, notes) = (member.isVoter, ["added by hand"])
         take(report)
     }
 

@@ -25,6 +25,9 @@ struct Membership: Equatable {
 extension Member {
     var shownName: String { name.isEmpty ? String(id, radix: 16) : name.printable }
 
+    /// An added member has no name until it has started, and no vote until it has caught up.
+    var isVoter: Bool { !isLearner && !name.isEmpty }
+
     /// Nil if no client URL is without TLS and has a numeric address or `localhost`.
     var clientAddress: SocketAddress? {
         clientURLs.lazy.filter { $0.hasPrefix("http://") }

@@ -132,6 +132,29 @@ def test_changes_of_members(lab: Lab) -> None:
     wait_for_status("3 of 4 members up", "down (not started), added by hand")
     lab.start("own", lab.holdfast, *added.splitlines()[-1].split()[1:])
     wait_for_status("4 of 4 members up", "up, added by hand")
+    expect("remove takes the name of a member that was added by hand", "removed own" in control("remove", "own"))
+
+
+def test_member_that_never_started(lab: Lab) -> None:
+    if not private_network():
+        return skip("cluster: this machine allows no network namespaces")
+    start_ready(lab)
+
+    def refusal(*words: str) -> str:
+        return attempt(programs.built("cluster"), *words, "--data", "data").stderr
+
+    wait_until("a member is added", lambda: attempt(
+        lab.holdfast, "member", "add", "own", "--peer-urls", "http://127.0.0.1:42380").returncode == 0)
+    wait_for_status("3 of 4 members up; the cluster tolerates the failure of 1 member")
+    control("kill", "m3")
+    wait_for_status("2 of 4 members up; the cluster stops if another member fails")
+    wait_until("check has only warnings", lambda: attempt(lab.holdfast, "check").returncode == 1)
+    control("start", "m3")
+    wait_for_status("3 of 4 members up")
+    control("remove", re.findall(r"cluster remove (\w+)", refusal("add"))[0])
+    wait_for_status("3 of 3 members up")
+    holdfast(2379, "member", "remove", "m3")
+    wait_until("a removed member is not started", lambda: "m3 was removed" in refusal("start", "m3"))
 
 
 def test_authentication(lab: Lab) -> None:
@@ -143,6 +166,9 @@ def test_authentication(lab: Lab) -> None:
     wait_for_status("3 of 3 members up; to see more, set or correct HOLDFAST_USER")
     refused = attempt(programs.built("cluster"), "add", "--data", "data")
     expect("add needs a login", (refused.returncode, "Set HOLDFAST_USER" in refused.stderr), (1, True))
+    for command in [[programs.built("cluster"), "demo", "--data", "data"], [lab.holdfast, "top", "--once"]]:
+        refused = attempt(*command)
+        expect(f"{command[1]} says how to log in", refused.returncode != 0 and "HOLDFAST_USER" in refused.stderr)
 
     def as_root(*words: str) -> str:
         return run(programs.built("cluster"), *words, "--data", "data", environment={"HOLDFAST_USER": "root:secret"})
