@@ -78,6 +78,7 @@ PARTS = [
     Part("package", script("packaging/package-check"), after=RELEASE,
          needs=["adduser", "busybox", "dpkg-shlibdeps", "groff", "ip", "openssl", "skopeo", "strip",
                 "systemd-analyze"]),
+    Part("dependency", tests("packaging/dependency.py"), load=COMPUTES, after=RELEASE, minutes=30),
     Part("helm", script("packaging/helm/run"), after=RELEASE,
          needs=["helm", "kubernetes", "busybox", "ip", "openssl", "etcd-3.5"]),
 
