@@ -121,7 +121,7 @@ import Testing
         try earlier.apply(.auth(.enable))
         if revokes { try earlier.apply(asRoot(.revokeRole(RoleName("root"), from: ann), earlier)) }
         let member = try MemberInMemory(after: earlier, settles: false)
-        #expect(member.host.awaitedRestriction?.index == earlier.host.node?.raft.lastIndex)
+        #expect(member.host.condition.awaitedRestriction?.index == earlier.host.node?.raft.lastIndex)
         let read = RangeRequest(key: key, serializable: true)
         #expect(try member.request(.kvRange, read).status == .unavailable)
         #expect(try watch(member, token: nil).status == .unavailable)
@@ -130,10 +130,12 @@ import Testing
         #expect(try member.request(.kvRange, read).error?.message == "etcdserver: user name is empty")
     }
 
-    @Test func `a log without restrictions holds no call back`() throws {
+    @Test func `a log without restrictions is served without a leader`() throws {
         let earlier = try MemberInMemory()
         try prepare(earlier)
         let member = try MemberInMemory(after: earlier, settles: false)
-        #expect(try member.request(.kvRange, RangeRequest(key: key, serializable: true)).status == .ok)
+        let read = try member.request(.kvRange, RangeRequest(key: key, serializable: true))
+        member.settle()
+        #expect(read.status == .ok && member.host.node?.raft.leader == nil)
     }
 }

@@ -43,16 +43,18 @@ final class MemberInMemory {
     convenience init(copying other: MemberInMemory, flags: [String]? = nil) throws {
         try self.init(flags: flags ?? other.flags, at: other.clock.now)
         (disk, operations) = (other.disk, other.operations)
-        host.start(try #require(other.host.node), entries: [], clusterID: 7)
+        host.start(try #require(other.host.node), entries: [], clusterID: 7, isInitialMember: true)
+        host.condition = other.host.condition
     }
 
     /// - Parameters:
     ///   - voters: with more than one there is never a leader.
     ///   - earlier: a member of another release, from whose disk this one starts.
     ///   - settles: if not, it has not applied its log yet.
+    ///   - joins: whether it was added to a cluster that never sends it anything.
     convenience init(
         flags: [String] = [], voters: UInt64 = 1, commandSet: CommandSet = .current,
-        after earlier: MemberInMemory? = nil, settles: Bool = true
+        after earlier: MemberInMemory? = nil, settles: Bool = true, joins: Bool = false
     ) throws {
         try self.init(flags: flags, at: Instant(nanoseconds: 1_000_000_000))
         if let earlier { disk = earlier.disk }
@@ -65,7 +67,8 @@ final class MemberInMemory {
         var recovery = ReplicaRecovery(
             member: id, options: options,
             storage: DurableLog(options: Self.storage, identity: Identity(clusterID: 7, memberID: id, storeID: 1)),
-            start: .newCluster(members), description: MemberDescription(name: "m1", clientURLs: [], version: ""),
+            start: joins ? .existingCluster : .newCluster(members),
+            description: MemberDescription(name: "m1", clientURLs: [], version: ""),
             seed: 1)
         var progress = recovery.begin(now: host.loop.now)
         while case .working(let operations) = progress, !operations.isEmpty {
@@ -73,13 +76,13 @@ final class MemberInMemory {
         }
         guard case .ready(let node, let recovered, let operations) = progress else { throw NotStarted() }
         self.operations = operations
-        host.start(node, entries: recovered.entries, clusterID: 7)
+        host.start(node, entries: recovered.entries, clusterID: 7, isInitialMember: !joins)
         guard settles else { return }
         for _ in 0..<100 {
             host.enqueueTick()
             settle()
         }
-        try #require(host.node?.raft.isLeader == (voters == 1))
+        try #require(host.node?.raft.isLeader == (voters == 1 && !joins))
     }
 
     private static var storage: StorageOptions {

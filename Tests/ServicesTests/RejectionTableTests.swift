@@ -159,7 +159,9 @@ import Testing
         switch condition {
         case .memoryLimit: member.host.memory.add(1 << 30)
         case .rate: _ = try SampleRequests.send(.kvPut, to: member)
-        case .learner: member.host.isLearner = true
+        case .learner:
+            member.host.condition.isLearner = true
+            member.host.readFlags()
         case .staleFencingToken: return { $0.fences = [Array("held/held=3".utf8)] }
         case .repeatedRequestID: return { $0.requestID = id }
         case .reusedRequestID:

@@ -37,9 +37,9 @@ enum SampleRequests {
         }
     }
 
-    /// Begins a call, and runs the member until it is idle.
-    static func send(
-        _ method: EtcdMethod, _ json: String? = nil, to member: MemberInMemory,
+    /// Begins a call.
+    static func begin(
+        _ method: EtcdMethod, _ json: String? = nil, at member: MemberInMemory,
         _ setUp: (RecordedCall) -> Void = { _ in }
     ) throws -> RecordedCall {
         let call = try member.connection.begin(method)
@@ -55,6 +55,15 @@ enum SampleRequests {
                 }
             }
         }
+        return call
+    }
+
+    /// Begins a call, and runs the member until it is idle.
+    static func send(
+        _ method: EtcdMethod, _ json: String? = nil, to member: MemberInMemory,
+        _ setUp: (RecordedCall) -> Void = { _ in }
+    ) throws -> RecordedCall {
+        let call = try begin(method, json, at: member, setUp)
         member.finish(call, turns: 5)
         // Passwords are checked and hashed on another thread.
         let hasPassword = [.authenticate, .userAdd, .userChangePassword].contains(method)

@@ -127,7 +127,7 @@ import Testing
 
         let text = CallToken.text(letters, index: node.raft.lastIndex.position + 1)
         let call = try member.stream(.leaseKeepAlive, [LeaseKeepAliveRequest(id: 5)], token: text)
-        #expect(member.host.services.auth.tokenWaiters.contains(call.call.requestID))
+        #expect(member.host.deferred.contains(call.call))
         member.settle()
         #expect(try call.responses.map { try LeaseKeepAliveResponse(decoding: $0).ttl } == [60])
         #expect(call.status == .ok)

@@ -33,6 +33,13 @@ public struct AlarmTable: Hashable, Sendable {
         }
     }
 
+    /// The same without an operator's alarm of ``Alarm/everyone``, which only stops the writes before a move to another cluster.
+    public func doubtsData(of member: UInt64) -> Bool {
+        raised.contains {
+            $0.alarm.kind == .corrupt && ($0.alarm.member == member || ($0.alarm.member == Alarm.everyone && $0.isOwn))
+        }
+    }
+
     /// Removes alarms of former members. Alarms of ``Alarm/everyone`` and those that operators raised stay.
     mutating func keep(for members: [UInt64]) {
         guard !raised.isEmpty else { return }

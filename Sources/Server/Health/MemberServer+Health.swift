@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Coordination
 internal import Determinism
+internal import EtcdAPI
 internal import HTTP1
 internal import Raft
 internal import Reactor
@@ -33,7 +34,7 @@ extension MemberServer {
             switch reply {
             // For Kubernetes, whose services and drains need ready pods also while the cluster is a mirror.
             case .readable
-            where host.node?.state.isMigrating == true && !request.queryValues("exclude").contains("migration"):
+            where host.condition.unmet.contains(.noMigration) && !request.queryValues("exclude").contains("migration"):
                 facts.linearizableRead = .failed(
                     reason: "no clients are served until a migration has finished, or a mirror takes over")
             case .readable: facts.linearizableRead = .succeeded
@@ -49,7 +50,7 @@ extension MemberServer {
     func healthFacts() -> HealthFacts {
         guard let node = host.node else { return HealthFacts(hasLeader: false) }
         var facts = HealthFacts(
-            hasLeader: node.raft.leader != nil, isLearner: node.raft.configuration.learners.contains(id))
+            hasLeader: node.raft.leader != nil, isLearner: host.condition.isLearner)
         facts.alarms = HealthFacts.alarms(node.state.alarms.raised.map(\.alarm), concerning: id.rawValue)
         if node.isSetBack {
             facts.lossReason =

@@ -295,7 +295,9 @@ final class MemberServer {
         case .failed(let failure): stop(MemberExit(failure, member: id, directory: folder))
         case .ready(let node, let recovered, let operations):
             recovery = nil
-            host.start(node, entries: recovered.entries, clusterID: clusterID)
+            host.start(
+                node, entries: recovered.entries, clusterID: clusterID,
+                isInitialMember: origin?.start != .existingCluster)
             disk?.submit(operations)
             log.info(
                 "log recovered",

@@ -140,6 +140,9 @@ extension MemberServer {
         report.outOfMemory = host.isOutOfMemory
         if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
         report.watchers = UInt64(host.watchers?.watcherCount ?? 0)
+        if host.condition.isJoining {
+            report.problems.append(Finding(.warning, "\(MemberCondition.joiningText). If this lasts, read its log."))
+        }
         let facts = healthFacts()
         if let reason = facts.diskFullReason {
             report.problems.append(Finding(.critical, "\(reason), so it rejects writes. Free disk space."))

@@ -68,60 +68,10 @@ extension AuthService {
 
     // MARK: Tokens that are not known yet
 
-    /// Whether a call must wait until this member has applied the entry that created its token. It is then handled again from the start.
+    /// Whether the call must wait until this member has applied the entry that created its token.
     ///
-    /// - Parameter message: the call's only request; nil if its requests follow.
-    func waitsForToken(_ call: Call, _ method: Int, _ message: UnsafeRawBufferPointer? = nil) -> Bool {
-        guard hasTokenFromAhead(call) else { return false }
-        let waiter = TokenWaiters.Waiter(
-            method: method, messages: message.map { [Array($0)] } ?? [], isStreaming: message == nil)
-        guard tokenWaiters.add(waiter, call.requestID) else { return false }
-        let completion = { [unowned self] (reply: Reply) throws(RequestError) in
-            guard let waiter = tokenWaiters.remove(call.requestID) else { return }
-            if case .rejected(let rejection) = reply { throw RequestError(rejection) }
-            handle(waiter, call)
-        }
-        member.submit(.read, call, .reply(completion))
-        return true
-    }
-
-    private func handle(_ waiter: TokenWaiters.Waiter, _ call: Call) {
-        if waiter.isStreaming { member.open(waiter.method, call, mayWait: false) }
-        for message in waiter.messages {
-            message.withUnsafeBytes { bytes in
-                if waiter.isStreaming {
-                    member.message(waiter.method, bytes, call)
-                } else {
-                    member.request(waiter.method, bytes, call, mayWait: false)
-                }
-            }
-        }
-        if waiter.isHalfClosed { member.halfClosed(waiter.method, call) }
-    }
-
-    /// Keeps a message of a call that is opened later. The call ends if its client sends too much before.
-    func keeps(_ message: UnsafeRawBufferPointer, _ call: Call) -> Bool {
-        let id = call.requestID
-        guard tokenWaiters.contains(id) else { return false }
-        if !tokenWaiters.add(Array(message), to: id) {
-            member.cancelled(call)
-            call.fail(RequestError(EtcdError.invalidAuthToken))
-        }
-        return true
-    }
-
-    /// The same for the end of the requests.
-    func keepsHalfClose(of call: Call) -> Bool {
-        guard tokenWaiters.contains(call.requestID) else { return false }
-        tokenWaiters.halfClose(call.requestID)
-        return true
-    }
-
-    /// The call has ended.
-    func forget(_ call: Call) { _ = tokenWaiters.remove(call.requestID) }
-
     /// Also while authentication is off here: the entry that turns it on may be among those that are not applied yet.
-    private func hasTokenFromAhead(_ call: Call) -> Bool {
+    func hasTokenFromAhead(_ call: Call) -> Bool {
         guard let text = call.token else { return false }
         let revision: UInt64?
         switch checkedTokens.find(text)?.claim {

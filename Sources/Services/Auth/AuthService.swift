@@ -17,7 +17,6 @@ final class AuthService: Service {
 
     unowned let member: ServiceHost
     let tokens: TokenIssuer
-    var tokenWaiters = TokenWaiters()
     /// Tokens whose validity is being extended through the log.
     var extending: Set<SHA256Digest> = []
 

@@ -102,7 +102,6 @@ final class FencedLocksService: Service {
 
     /// Responds once the queue entry holds the lock or has been deleted.
     private func wait(for queue: FencedLockQueue, token: Int64, _ call: Call) throws(RequestError) {
-        try member.checkReliable()
         try member.requireReadable(queue.range, call)
         guard let state = member.node?.state else { return }
         switch queue.standing(of: token, in: state.view, at: state.time) {

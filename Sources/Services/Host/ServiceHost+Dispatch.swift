@@ -12,18 +12,11 @@ internal import ServerConfiguration
 extension ServiceHost {
     /// A call whose only request has arrived.
     ///
-    /// - Parameter mayWait: whether the call may wait for its token, see ``AuthService/waitsForToken(_:_:_:)``.
-    public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, mayWait: Bool = true) {
+    /// - Parameter hasRead: whether the call was deferred, and a linearizable read has just succeeded for it.
+    public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, hasRead: Bool = false) {
         let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
-            // Each call of a batch comes here by itself.
-            if case .batchesSend = method { return try services.batches.request(method, message, call) }
-            guard flags.hasStarted else { throw .memberIsStarting }
-            if isLearner { try checkLearnerServes(method) }
-            if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
-            try checkRestrictionsAreApplied(for: method)
-            if mayWait, flags.mayBeBehindToken, services.auth.waitsForToken(call, methodIndex, message) { return }
-            if isAuthEnabled { try admit(method, call) }
+            guard try admit(methodIndex, message, call, hasRead: hasRead) else { return }
             if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
         } catch {
@@ -31,25 +24,11 @@ extension ServiceHost {
         }
     }
 
-    /// A learner serves its status and serializable ranges, as in etcd; ``KVService`` rejects linearizable ones. It also serves watches, and logins for both.
-    /// ``InspectService`` reads only this member's state.
-    private func checkLearnerServes(_ method: EtcdMethod) throws(RequestError) {
-        guard [.status, .kvRange, .watch, .authenticate].contains(method) || InspectService.methods.contains(method)
-        else {
-            throw RequestError(.notSupportedForLearner)
-        }
-    }
-
     /// A call whose requests follow.
-    public func open(_ methodIndex: Int, _ call: Call, mayWait: Bool = true) {
-        let method = ServiceTable.methods[methodIndex]
+    public func open(_ methodIndex: Int, _ call: Call, hasRead: Bool = false) {
         do throws(RequestError) {
-            if isLearner { try checkLearnerServes(method) }
-            if isMigrating, !method.isServedDuringMigration { throw .closedForMigration }
-            try checkRestrictionsAreApplied(for: method)
-            if mayWait, flags.mayBeBehindToken, services.auth.waitsForToken(call, methodIndex) { return }
-            if isAuthEnabled { try admit(method, call) }
-            try services[methodIndex].open(method, call)
+            guard try admit(methodIndex, nil, call, hasRead: hasRead) else { return }
+            try services[methodIndex].open(ServiceTable.methods[methodIndex], call)
         } catch {
             call.fail(error)
         }
@@ -57,14 +36,15 @@ extension ServiceHost {
 
     /// A request of an open call.
     public func message(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call) {
-        if services.auth.keeps(message, call) { return }
-        services[methodIndex].message(message, call)
+        guard deferred.contains(call) else { return services[methodIndex].message(message, call) }
+        guard !deferred.add(message, to: call) else { return memory.add(message.count) }
+        cancelled(call)
+        call.fail(RequestError(EtcdError.tooManyRequests))
     }
 
     /// The client of an open call sends no more requests.
     public func halfClosed(_ methodIndex: Int, _ call: Call) {
-        if services.auth.keepsHalfClose(of: call) { return }
-        services[methodIndex].halfClosed(call)
+        if deferred.contains(call) { deferred.halfClose(call) } else { services[methodIndex].halfClosed(call) }
     }
 
     /// The client has read what the call has sent.
@@ -78,12 +58,17 @@ extension ServiceHost {
             // The connection has ended the call already and no longer knows its method.
             for service in services.all { service.cancelled(call) }
         }
-        services.auth.forget(call)
+        takeDeferred(call)
         cancelRevisionWait(call)
         let id = call.requestID
         largeResponses.cancel(call)
         guard case .call(_, _, _, let growth) = pending.remove(id.number) else { return }
         memory.endWrite(growth: growth)
+        withdraw(id)
+    }
+
+    /// Takes back a request whose result is no longer needed.
+    func withdraw(_ id: RequestID) {
         // The request may not have been passed to the replica yet.
         inputs.removeRequest(id)
         enqueue(notice: .cancelled(id))

@@ -37,9 +37,7 @@ extension ServiceHost {
         let user = try user(of: call)
         guard revisionWaitShare.admits(of: user) else { throw RequestError(EtcdError.tooManyRequests) }
         revisionWaitShare.add(1, of: user)
-        let timeLimit = loop.now + requestTimeout
-        let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
-        let wait = RevisionWait(call: call, user: user, revision: revision, deadline: deadline, read: read)
+        let wait = RevisionWait(call: call, user: user, revision: revision, deadline: deadline(of: call), read: read)
         revisionWaits.set(wait, for: call.requestID.number)
     }
 

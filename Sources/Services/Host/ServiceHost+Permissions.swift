@@ -26,17 +26,6 @@ extension ServiceHost {
         if auth.isEnabled { for service in services.all { service.endCallsWithoutPermission(in: auth) } }
     }
 
-    /// Rejects calls until the member has applied the restrictions that it may have enforced before its start. It applies its log in slices,
-    /// and the last entries only when a leader has confirmed them.
-    func checkRestrictionsAreApplied(for method: EtcdMethod) throws(RequestError) {
-        guard let awaited = awaitedRestriction, let state = node?.state else { return }
-        if state.appliedIndex >= awaited.index.position || state.appliedTerm > awaited.term.number {
-            awaitedRestriction = nil
-        } else if method.rule != .everybody, method != .status, method != .memberList {
-            throw .memberIsStarting
-        }
-    }
-
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
 
     /// The command for the log: see ``attribute(_:to:)``.
@@ -69,7 +58,7 @@ extension ServiceHost {
     }
 
     /// Rejects a call if its caller may not use the method at all.
-    func admit(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
+    func checkAccess(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
         switch method.rule {
         case .everybody, .byContents: break
         case .anyUser: try requirePermission(call) { $0.anyUserError($1) }

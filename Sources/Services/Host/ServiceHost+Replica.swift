@@ -59,11 +59,11 @@ extension ServiceHost {
     /// If the replica has more work, ``drainInputs(_:)`` continues it.
     public func step(_ input: Replica.Input, now: Instant, boottime: Instant?) -> Replica.Effects? {
         guard let effects = node?.step(input, now: now, boottime: boottime) else { return nil }
-        readFlags()
         if effects.hasMoreWork { inputs.hasMoreWork = true }
         for case .configurationChanged(let configuration) in effects.events {
-            isLearner = configuration.learners.contains(id)
+            condition.isLearner = configuration.learners.contains(id)
         }
+        readFlags()
         return effects
     }
 

@@ -93,20 +93,26 @@ extension ServiceHost {
         let isWrite = if case .write = operation { true } else { false }
         pending.set(.call(call, completion, isWrite: isWrite, growth: growth), for: id.number)
         memory.beginWrite(growth: growth)
-        let timeLimit = loop.now + requestTimeout
-        let deadline = call.deadline.map { min($0, timeLimit) } ?? timeLimit
         inputs.append(
-            Request(id: id, operation: operation, deadline: deadline, requiresLeader: call.requiresLeader))
+            Request(id: id, operation: operation, deadline: deadline(of: call), requiresLeader: call.requiresLeader))
+    }
+
+    /// Until when a wait of the call may last that begins now.
+    @inline(__always)
+    func deadline(of call: Call) -> Instant {
+        let timeLimit = loop.now + requestTimeout
+        return call.deadline.map { min($0, timeLimit) } ?? timeLimit
     }
 
     // MARK: Requests of the member itself
 
     /// Passes a request to the replica that is not the request of a call.
+    @discardableResult
     public func submit(
         _ operation: Request.Operation, deadline: Instant? = nil, requiresLeader: Bool = false,
         usesReserve: Bool = false,
         then completion: @escaping (Reply) -> Void = { _ in }
-    ) {
+    ) -> RequestID {
         internalRequests &+= 1
         // Session 0 is the member itself.
         let id = RequestID(UInt64(internalRequests))
@@ -117,6 +123,7 @@ extension ServiceHost {
         request.usesReserve = usesReserve
         inputs.append(request)
         loop.requestTurn()
+        return id
     }
 
     /// Proposes a command that no client has requested. Its result shows in the state.
@@ -125,6 +132,10 @@ extension ServiceHost {
     // MARK: Results
 
     public func complete(_ completed: RequestResult) {
+        if condition.unmet.contains(.localData), case .readable = completed.result {
+            condition.confirm()
+            readFlags()
+        }
         switch pending.remove(completed.id.number) {
         case nil: break
         case .own(let completion): completion(completed.result)
@@ -152,7 +163,9 @@ extension ServiceHost {
         case (_, .rejected(let rejection)): throw RequestError(rejection)
         case (.response, .applied(let outcome)): try respond(outcome, call)
         case (.write(let body), .applied(let outcome)): try body(outcome)
-        case (.read(let body), .readable): try body()
+        case (.read(let body), .readable):
+            try checkAgain(call)
+            try body()
         case (.response, _), (.write, _), (.read, _):
             throw unexpected("a request has the result of another kind of request")
         }
@@ -184,7 +197,12 @@ extension ServiceHost {
 
     /// Continues a read that was postponed.
     public func resume(_ read: () throws(RequestError) -> Void, _ call: Call) {
-        do throws(RequestError) { try read() } catch { call.fail(error) }
+        do throws(RequestError) {
+            try checkAgain(call)
+            try read()
+        } catch {
+            call.fail(error)
+        }
     }
 
     /// The header of a response that is sent now.

@@ -33,8 +33,9 @@ public final class ServiceHost {
     var buffers = (head: [UInt8](), command: [UInt8](), response: [UInt8]())
     /// The origin of the last audited write, with the number of its connection.
     var lastOrigin: (connection: UInt32, origin: WriteOrigin)?
-    /// Whether the configuration in force has this member as a learner. A learner serves only few requests.
-    var isLearner = false
+    public internal(set) var condition = MemberCondition()
+    var unmetAtLastTurn: MemberRequirements = [.joined, .localData]
+    var deferred: DeferredCalls
 
     private(set) lazy var services = ServiceTable(of: self)
     /// By the number of the ``RequestID``.
@@ -45,8 +46,6 @@ public final class ServiceHost {
     var revisionWaitsSeen = Revision.zero
     /// Users and roles at the last check of the open calls.
     var permissionsVersion = PermissionsVersion()
-    /// The last entry in the log at the start that may restrict access; nil once it is applied or replaced.
-    var awaitedRestriction: (index: LogIndex, term: Term)?
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
     public internal(set) var metrics = RequestMetrics()
@@ -79,20 +78,18 @@ public final class ServiceHost {
         requestTimeout = .seconds(5) + .milliseconds(2 * settings.electionMilliseconds)
         quota = StoreQuota(bytesMax: settings.quotaBytes)
         autoCompaction = AutoCompaction(settings.autoCompaction)
+        deferred = DeferredCalls(bytesMax: min(32 << 20, memoryLimit / 16) + 2 * settings.requestBytesMax)
     }
 
     /// Begins to serve from a replica that has read its log.
     ///
     /// - Parameter entries: those that it has read after its snapshot.
-    public func start(_ node: ReplicaNode, entries: [Entry], clusterID: UInt64) {
-        awaitedRestriction = entries.last {
-            $0.kind == .command && Command.mayRestrictAccess($0.payload.dropFirst(ProposalHeader.byteCount))
-        }.map { ($0.index, $0.term) }
+    public func start(_ node: ReplicaNode, entries: [Entry], clusterID: UInt64, isInitialMember: Bool) {
+        condition = MemberCondition(node, entries: entries, isInitialMember: isInitialMember)
         (id, self.clusterID) = (node.id, clusterID)
         services.watch.watchers = WatchStreams(after: node.state.view)
         self.node = node
         readFlags()
-        isLearner = node.raft.configuration.learners.contains(id)
     }
 
     /// Ends the threads of the services.
@@ -103,6 +100,7 @@ public final class ServiceHost {
 
     /// Call this in each turn, after everything that the turn has applied.
     public func endTurn() {
+        followCondition()
         resumeRevisionWaits()
         checkOpenCalls()
         for service in services.all { service.endTurn() }
@@ -125,10 +123,9 @@ public final class ServiceHost {
         pending.keys { if case .call(_, _, isWrite: true, _) = $1 { true } else { false } }.count
     }
 
-    /// Rejects reads and writes if this member's data differs from the majority's, or if no version of the data has a majority.
+    /// For the later steps of a call that takes long: rejects them after a CORRUPT alarm, or once a migration has begun.
     func checkReliable() throws(RequestError) {
-        if flags.isCorrupt { throw RequestError(EtcdError.corrupt) }
-        // A read may have been admitted before this member applied the start of the migration.
+        if condition.unmet.contains(.noCorruptAlarm) { throw RequestError(EtcdError.corrupt) }
         if isMigrating { throw .closedForMigration }
     }
 }

@@ -47,7 +47,6 @@ final class InspectService: Service {
             overview.user = String(decoding: principal?.user.utf8 ?? [], as: UTF8.self)
             return call.respond(overview.encoded())
         }
-        try member.checkReliable()
         noteTime()
         let listings = try Listings(
             node.state, for: principal, times, at: node.clusterTime(at: member.loop.now), member.header())

@@ -115,7 +115,6 @@ final class KVService: Service {
 
     /// Responds to a transaction that only reads.
     private func respond(_ transaction: Transaction, _ call: Call) throws(RequestError) {
-        try member.checkReliable()
         if let revision = member.revisionToWaitFor(call) {
             return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
                 try respond(transaction, call)
@@ -154,7 +153,6 @@ final class KVService: Service {
 
     private func respond(_ query: RangeQuery, _ call: Call) throws(RequestError) {
         let member = member
-        try member.checkReliable()
         if let revision = member.revisionToWaitFor(call) {
             return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
                 try respond(query, call)
@@ -233,7 +231,6 @@ final class KVService: Service {
     }
 
     private func stream(_ query: RangeQuery, _ call: Call) throws(RequestError) {
-        try member.checkReliable()
         if let revision = member.revisionToWaitFor(call) {
             return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
                 try stream(query, call)

@@ -65,6 +65,7 @@ final class MaintenanceService: Service {
             response.errors.append("memberID:\(raised.alarm.member) alarm:\(kind) ")
         }
         if node.isOutOfSpace { response.errors.append("holdfast: no space left on this member's disk") }
+        if member.condition.isJoining { response.errors.append("holdfast: \(MemberCondition.joiningText)") }
         if member.isMigrating { response.errors.append(RequestError.closedForMigration.message) }
         response.errors += facts.backupProblems.map { "holdfast: \($0)" }
         return response

@@ -101,6 +101,7 @@ extension ServiceHost {
     package func usageOfCalls() -> [TableUsage] {
         waitingCalls + [
             TableUsage(name: "response-bytes", entries: memory.responseBytes),
+            TableUsage(name: "bytes-of-deferred-calls", entries: deferred.share.total),
             TableUsage(name: "batches", entries: services.batches.count),
             TableUsage(name: "reserved-bytes", entries: memory.reserved),
             TableUsage(name: "bytes-of-writes", entries: memory.writesInFlight),

@@ -166,16 +166,3 @@ extension RequestError {
         )
     }
 }
-
-extension EtcdMethod {
-    /// Whether operators need the method while the cluster is the target of an unfinished migration.
-    var isServedDuringMigration: Bool {
-        switch self {
-        case .migrationStatus, .migrationApply, .migrationDigest, .upgradeStatus, .upgradeFinish, .status, .alarm,
-            .moveLeader, .memberList, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .authStatus,
-            .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha, .inspectCluster:
-            true
-        default: false
-        }
-    }
-}

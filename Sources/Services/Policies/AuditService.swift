@@ -107,7 +107,6 @@ final class AuditService: Service {
     }
 
     private func read(_ request: ReadAuditRequest, _ call: Call) throws(RequestError) {
-        try member.checkReliable()
         guard let audit = member.node?.state.audit, let now = member.node?.clusterTime(at: member.loop.now) else {
             return
         }

@@ -14,7 +14,6 @@ extension TopicsService {
 
     /// Requires a linearizable read before: the subscriber then receives everything that was acknowledged before its request.
     func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
-        try member.checkReliable()
         guard let view = member.node?.state.view else { return }
         let user = try member.user(of: call)
         guard subscriptions.share.admits(starts.count, of: user) else {

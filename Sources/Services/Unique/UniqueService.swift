@@ -57,7 +57,6 @@ final class UniqueService: Service {
 
     /// The claims as they are now. Rejects the call if the caller may not read `range`.
     private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader? {
-        try member.checkReliable()
         guard let state = member.node?.state else { return nil }
         try member.requireReadable(range, call)
         return ClaimReader(view: state.view, time: state.time)
@@ -109,7 +108,6 @@ final class UniqueService: Service {
             // This member may not have applied the current policy yet.
             guard attempts > 0 else {
                 return member.read(call) { [unowned self] () throws(RequestError) in
-                    try member.checkReliable()
                     try changeClaims(request, attempts: 1, call)
                 }
             }

@@ -44,6 +44,8 @@ extension WatchService {
         watchers?.reportProgressOfIdle(to: writer)
     }
 
+    func endAll(_ error: RequestError) { for stream in writer.ordered { endWatch(stream, error) } }
+
     func endCallsThatRequireLeader() {
         for stream in writer.ordered where stream.requiresLeader {
             endWatch(stream, RequestError(EtcdError.noLeader))

@@ -231,6 +231,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case unreadableLockLooksFree = 373
     case messagesCheckNoPermission = 374
     case takenItemsCountAsWaiting = 375
+    case joiningMemberServes = 376
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

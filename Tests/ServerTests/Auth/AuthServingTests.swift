@@ -259,24 +259,6 @@ import TimeTestKit
         }
     }
 
-    @Test("calls that wait for what made their tokens are bounded, and give their room back")
-    func waiting() {
-        var waiters = TokenWaiters()
-        let mebibyte = [UInt8](repeating: 0, count: 1 << 20)
-        func add(_ call: UInt64) -> Bool {
-            waiters.add(TokenWaiters.Waiter(method: 0, messages: [mebibyte], isStreaming: false), RequestID(call))
-        }
-        #expect((1...8).map(add) == [true, true, true, true, true, true, true, false])
-        #expect(waiters.remove(RequestID(3))?.messages.count == 1 && waiters.remove(RequestID(3)) == nil)
-        #expect(add(9) && !add(10))
-        // The messages of a streaming call count too.
-        #expect(waiters.remove(RequestID(9)) != nil && waiters.add(mebibyte, to: RequestID(1)) && !add(11))
-        waiters.halfClose(RequestID(1))
-        let streaming = waiters.remove(RequestID(1))
-        #expect(streaming?.messages.count == 2 && streaming?.isHalfClosed == true)
-        #expect(add(12) && add(13) && !add(14))
-    }
-
     @Test("a watcher that was made while authentication was off ends when it is turned on")
     func watchesOfNobody() throws {
         try Self.with { member in

@@ -1,0 +1,105 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Coordination
+public import EtcdAPI
+internal import GRPC
+internal import Raft
+internal import Replica
+
+/// What keeps a member from serving every method. The dispatch of calls, the probes, the status, the page and the backups all ask this.
+public struct MemberCondition {
+    /// Empty for a healthy voter.
+    public private(set) var unmet: MemberRequirements = [.joined, .localData, .permissions]
+
+    /// Whether the member began with the cluster. Its state is then never empty by mistake, only behind.
+    private var isInitialMember = false
+    /// Whether the state is known to contain everything that was committed before this data directory was created.
+    private var isConfirmed = false
+    /// The commit index at the start; nil once it is applied.
+    private var replayEnd: LogIndex?
+    /// The last entry in the log at the start that may restrict access; nil once it is applied or replaced.
+    private(set) var awaitedRestriction: (index: LogIndex, term: Term)?
+    /// Whether the configuration in force has this member as a learner.
+    public internal(set) var isLearner = false
+
+    init() {}
+
+    /// - Parameter entries: those that the member has read after its snapshot.
+    init(_ node: ReplicaNode, entries: [Entry], isInitialMember: Bool) {
+        awaitedRestriction = entries.last {
+            $0.kind == .command && Command.mayRestrictAccess($0.payload.dropFirst(ProposalHeader.byteCount))
+        }.map { ($0.index, $0.term) }
+        (self.isInitialMember, replayEnd) = (isInitialMember, node.raft.commitIndex)
+        isLearner = node.raft.configuration.learners.contains(node.id)
+    }
+
+    /// The member was added to a cluster, and does not have its state yet.
+    public var isJoining: Bool { unmet.contains(.joined) }
+
+    public static let joiningText = "this member is joining the cluster, and has not received its data yet"
+
+    /// Call this when a linearizable read has succeeded.
+    mutating func confirm() { isConfirmed = true }
+
+    /// Call this after each change of the replica.
+    @inline(__always)
+    mutating func update(_ node: borrowing ReplicaNode) {
+        unmet = unmet.isDisjoint(with: [.localData, .permissions]) ? [] : unmetAfterStart(node)
+        if isLearner { unmet.insert(.voter) }
+        if node.state.isMigrating { unmet.insert(.noMigration) }
+        if node.state.alarms.isCorrupt(node.id.rawValue) {
+            unmet.insert(.noCorruptAlarm)
+            if node.state.alarms.doubtsData(of: node.id.rawValue) { unmet.insert(.intactData) }
+        }
+    }
+
+    /// The requirements that stay met for the rest of the process, once they are met.
+    @inline(never)
+    private mutating func unmetAfterStart(_ node: borrowing ReplicaNode) -> MemberRequirements {
+        // The entry that records this directory was committed after the directory was created.
+        if node.state.members[node.id.rawValue]?.incarnation.storeID == node.storeID { isConfirmed = true }
+        #if Mutations
+            if !isConfirmed, !isInitialMember, hasMutation(.joiningMemberServes) { isConfirmed = true }
+        #endif
+        if let end = replayEnd, node.appliedIndex >= end { replayEnd = nil }
+        // The log is applied in slices, and its last entries only when a leader has confirmed them.
+        if let awaited = awaitedRestriction,
+            node.appliedIndex >= awaited.index || node.state.appliedTerm > awaited.term.number
+        {
+            awaitedRestriction = nil
+        }
+        var unmet: MemberRequirements = awaitedRestriction == nil ? [] : .permissions
+        if !isConfirmed, !isInitialMember { unmet.insert(.joined) }
+        if !isConfirmed || replayEnd != nil { unmet.insert(.localData) }
+        return unmet
+    }
+}
+
+extension RequestError {
+    /// The error for a call whose method needs these; nil if the call can wait for them.
+    init?(unmet: MemberRequirements) {
+        if unmet.contains(.voter) {
+            self.init(.notSupportedForLearner)
+        } else if unmet.contains(.permissions) {
+            self = .memberIsStarting
+        } else if !unmet.isDisjoint(with: [.joined, .localData]) {
+            // What the state says about migrations and alarms may be long outdated.
+            return nil
+        } else if unmet.contains(.noMigration) {
+            self = .closedForMigration
+        } else if unmet.contains(.noCorruptAlarm) {
+            self.init(EtcdError.corrupt)
+        } else {
+            self = .corruptData
+        }
+    }
+
+    /// Clients continue a stream at another member after this code.
+    static let corruptData = RequestError(
+        .unavailable, "holdfast: this member has a CORRUPT alarm, so its data may be wrong; use another member")
+
+    static let memberIsJoining = RequestError(
+        .unavailable, "holdfast: \(MemberCondition.joiningText); retry later, or use another member")
+}

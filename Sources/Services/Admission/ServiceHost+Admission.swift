@@ -1,0 +1,124 @@
+internal import Bytes
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import Reactor
+internal import Replica
+
+/// Decides whether a call reaches its service. Every call passes here, whichever way it came in.
+///
+///     condition of the member ─► token ─► permission ─► service ─► linearizable read ─► checkAgain ─► response
+///               ▲                  │
+///               └── deferred ◄─────┘
+///
+/// A deferred call begins again, so it is always admitted by the state on which it acts.
+extension ServiceHost {
+    /// Returns false if the call was deferred.
+    ///
+    /// - Parameters:
+    ///   - message: the call's only request; nil if its requests follow.
+    ///   - hasRead: whether a linearizable read has just succeeded for the call.
+    @inline(__always)
+    func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool) throws(RequestError)
+        -> Bool
+    {
+        let method = ServiceTable.methods[index]
+        let unmet = condition.unmet.intersection(method.needs)
+        if !unmet.isEmpty {
+            if let error = RequestError(unmet: unmet) { throw error }
+            try deferUntilRead(index, message, call)
+            return false
+        }
+        if !hasRead, flags.mayBeBehindToken, services.auth.hasTokenFromAhead(call) {
+            try deferUntilRead(index, message, call)
+            return false
+        }
+        if isAuthEnabled { try checkAccess(method, call) }
+        if !hasRead, method.needs.contains(.currentState) {
+            try deferUntilRead(index, message, call)
+            return false
+        }
+        return true
+    }
+
+    /// For an admitted call that has waited: the state may have changed since.
+    @inline(__always)
+    func checkAgain(_ call: Call) throws(RequestError) {
+        guard isAuthEnabled || !condition.unmet.isEmpty, let index = call.methodIndex else { return }
+        let method = ServiceTable.methods[index]
+        let unmet = condition.unmet.intersection(method.needs)
+        if !unmet.isEmpty { throw RequestError(unmet: unmet) ?? .memberIsStarting }
+        if isAuthEnabled { try checkAccess(method, call) }
+    }
+
+    // MARK: Deferred calls
+
+    /// Keeps the call until ``proceed(_:hasRead:)`` or ``failDeferred(_:_:)``.
+    func keep(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
+        // Callers whose tokens are not known yet have one share together.
+        let user = isAuthEnabled ? (try? principal(of: call))?.user ?? UserName("") : nil
+        let entry = DeferredCalls.Entry(
+            call: call, method: index, user: user, isStreaming: message == nil,
+            messages: message.map { [Array($0)] } ?? [])
+        guard deferred.add(entry) else { throw RequestError(EtcdError.tooManyRequests) }
+        memory.add(message?.count ?? 0)
+    }
+
+    @inline(never)
+    func deferUntilRead(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
+        try keep(index, message, call)
+        let read = submit(.read, deadline: deadline(of: call), requiresLeader: call.requiresLeader) {
+            [unowned self] reply in
+            guard case .rejected(let reason) = reply else { return proceed(call, hasRead: true) }
+            metrics.rejected(isProposal: false, reason)
+            let isLate = reason == .timedOut || reason == .timedOutBeforeHandOver
+            var error = isLate && condition.isJoining ? .memberIsJoining : RequestError(reason)
+            error.outcome = .notApplied
+            failDeferred(call, error)
+        }
+        deferred.setRead(read, of: call)
+    }
+
+    /// Dispatches a deferred call again, with everything that its client has sent.
+    func proceed(_ call: Call, hasRead: Bool) {
+        guard let entry = takeDeferred(call) else { return }
+        if entry.isStreaming { open(entry.method, call, hasRead: hasRead) }
+        for bytes in entry.messages {
+            bytes.withUnsafeBytes { bytes in
+                if entry.isStreaming {
+                    message(entry.method, bytes, call)
+                } else {
+                    request(entry.method, bytes, call, hasRead: hasRead)
+                }
+            }
+        }
+        if entry.isHalfClosed { halfClosed(entry.method, call) }
+    }
+
+    func failDeferred(_ call: Call, _ error: RequestError) { takeDeferred(call)?.call.fail(error) }
+
+    /// Removes a call, and ends the read for which it waits.
+    @discardableResult
+    func takeDeferred(_ call: Call) -> DeferredCalls.Entry? {
+        guard let entry = deferred.remove(call) else { return nil }
+        if let read = entry.read, pending.remove(read.number) != nil { withdraw(read) }
+        return entry
+    }
+
+    /// Acts on changes of the ``condition``. Call this in each turn, before the services end theirs.
+    func followCondition() {
+        let (before, now) = (unmetAtLastTurn, condition.unmet)
+        guard before != now else { return }
+        unmetAtLastTurn = now
+        if now.subtracting(before).contains(.intactData) { services.watch.endAll(.corruptData) }
+        // A member without a leader completes no read, but it may have replayed its log.
+        let gained = before.subtracting(now).intersection([.joined, .localData])
+        guard !gained.isEmpty else { return }
+        for entry in deferred.ordered where entry.read != nil {
+            let needs = ServiceTable.methods[entry.method].needs
+            if !needs.isDisjoint(with: gained), needs.isDisjoint(with: now) { proceed(entry.call, hasRead: false) }
+        }
+        loop.requestTurn()
+    }
+}

@@ -1,0 +1,85 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import HoldfastAPI
+import Protobuf
+import Raft
+import Replica
+import Testing
+
+@testable import Services
+
+/// A call is allowed by the state on which it acts.
+@Suite struct AdmissionTests {
+    private let key = Array("t/a".utf8)
+
+    @Test(arguments: [EtcdMethod.auditRead, .auditRanges, .migrationRules, .memberAdd, .memberUpdate, .leaseTimeToLive])
+    func `a call without a login is rejected if authentication is enabled before it acts`(method: EtcdMethod) throws {
+        let member = try MemberInMemory()
+        try SampleRequests.prepare(member)
+        let before = member.host.node?.raft.configuration
+        let call = try SampleRequests.begin(method, at: member)
+        try #require(call.status == nil)
+        // The read of the call is confirmed after this entry, as on a follower that lags.
+        let waiting = member.host.inputs.takeRequests()
+        try member.apply(.auth(.enable))
+        for request in waiting { member.host.inputs.append(request) }
+        member.finish(call)
+        #expect(call.error?.message == EtcdError.userEmpty.message)
+        #expect(member.host.node?.raft.configuration == before)
+    }
+
+    @Test func `a joining member serves only its status and probes`() throws {
+        let member = try MemberInMemory(joins: true)
+        let calls = try EtcdMethod.allCases.map { try SampleRequests.send($0, to: member) }
+        for _ in 0..<5 { try member.pass(.seconds(2)) }
+        let served = zip(EtcdMethod.allCases, calls).filter { $1.error != .memberIsJoining }.map(\.0)
+        // Each call of a batch has its own error.
+        #expect(Set(served) == [.status, .healthCheck, .healthWatch, .reflection, .reflectionAlpha, .batchesSend])
+        let status = try StatusResponse(
+            decoding: try #require(SampleRequests.send(.status, to: member).responses.first))
+        #expect(status.errors.contains("holdfast: \(MemberCondition.joiningText)"))
+        #expect(member.host.deferred.share.total == 0)
+    }
+
+    @Test func `an initial member that the others have not recognised lists the members, but no keys`() throws {
+        let member = try MemberInMemory(voters: 3)
+        #expect(try member.request(.memberList, MemberListRequest()).status == .ok)
+        let reads = [
+            try member.request(.kvRange, RangeRequest(key: key, serializable: true)),
+            try member.request(.snapshot, SnapshotRequest()),
+        ]
+        for _ in 0..<5 { try member.pass(.seconds(2)) }
+        #expect(reads.allSatisfy { $0.status == .unavailable && $0.responses.isEmpty })
+    }
+
+    @Test func `a member that starts responds only after it has replayed its log`() throws {
+        let earlier = try MemberInMemory()
+        try SampleRequests.prepare(earlier)
+        let member = try MemberInMemory(after: earlier, settles: false)
+        let read = try member.request(.kvRange, RangeRequest(key: key, serializable: true))
+        for _ in 0..<100 where read.status == nil { try member.pass(.milliseconds(100)) }
+        #expect(try read.responses.map { try RangeResponse(decoding: $0).count } == [1])
+    }
+
+    @Test func `deferred calls are bounded, and a cancelled one gives its room back`() throws {
+        let member = try MemberInMemory(joins: true)
+        let put = PutRequest(key: key, value: [UInt8](repeating: 0, count: 1 << 20))
+        let calls = try (0..<40).map { _ in try member.request(.kvPut, put) }
+        #expect(calls.count { $0.status == nil } == 34)
+        #expect(calls.last?.error == RequestError(EtcdError.tooManyRequests))
+        for call in calls { member.host.cancelled(call.call) }
+        member.settle()
+        #expect(member.host.deferred.share.total == 0 && member.host.node?.requestsPending == 0)
+    }
+
+    @Test(arguments: [(UInt64(1), StatusCode?.some(.unavailable)), (Alarm.everyone, nil)])
+    func `watches leave a corrupt member, but continue while an operator stops the writes`(
+        alarmed: UInt64, status: StatusCode?
+    ) throws {
+        let member = try MemberInMemory()
+        let earlier = try SampleRequests.send(.watch, to: member)
+        try member.apply(.alarm(AlarmChange(Alarm(member: alarmed, kind: .corrupt), isRaised: true)))
+        #expect(try [earlier.status, SampleRequests.send(.watch, to: member).status] == [status, status])
+    }
+}
