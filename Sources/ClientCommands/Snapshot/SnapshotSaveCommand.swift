@@ -1,7 +1,6 @@
 internal import Holdfast
-internal import LinuxSystem
 
-/// `snapshot save`: downloads a backup from the first member that sends one.
+/// `snapshot save`: downloads a backup from the first member that proves to be current.
 package struct SnapshotSaveCommand: ClientCommand {
     private static let timeout = Flag(
         "timeout", .durationOrSeconds.limited(to: .seconds(1) ... .seconds(86_400)),
@@ -10,16 +9,21 @@ package struct SnapshotSaveCommand: ClientCommand {
     private static let connectTimeout = Flag(
         "dial-timeout", .timeLimit, "time limit for connecting to one member (default: 5s)")
 
+    private static let ignoresAlarm = Flag("ignore-alarm", "also accept the data of a member that has a CORRUPT alarm")
+
     package static let entry: CommandEntry = {
         var entry = CommandEntry(
             "save", ["FILE"], "download the state of one member into a backup, as etcdctl does",
             details: """
-                Tries the endpoints in their order, until one member sends a backup with a correct SHA-256. Only then is an
-                existing FILE replaced. Variables do not set --timeout here, and the output is the same with any --write-out.
+                Takes the first endpoint whose member proves by a linearizable read that it has every acknowledged write. If none
+                can, as without a quorum, it saves the newest state that a member has, and prints a warning. An existing FILE is
+                replaced only by a backup with a correct SHA-256. Variables do not set --timeout here, and the output is the same with any --write-out.
                 """,
-            flags: [timeout, connectTimeout],
+            flags: [timeout, connectTimeout, ignoresAlarm],
             examples: [.init("snapshot save backup.db --endpoints 10.0.0.1:2379", "back up one member")]
-        ) { line throws(UsageError) in SnapshotSaveCommand(file: try SnapshotPath.read(line.given)) }
+        ) { line throws(UsageError) in
+            SnapshotSaveCommand(file: try SnapshotPath.read(line.given), ignoresAlarm: try line.has(Self.ignoresAlarm))
+        }
         // A time limit that was set for requests is much too short for a backup.
         let variables = (unusedFlags + [ClientOptions.timeout]).flatMap { [$0.variable, $0.etcdctlVariable] }
         entry.ignoredVariables = Set(variables.compactMap(\.self) + ["ETCDCTL_API"])
@@ -59,46 +63,51 @@ package struct SnapshotSaveCommand: ClientCommand {
     }
 
     let file: String
+    let ignoresAlarm: Bool
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let all = try context.options.configuration
         var failures: [String] = []
-        for endpoint in all.endpoints {
-            let addresses: [String]
-            let socket = HoldfastClient.Configuration.socketPath(of: endpoint)
-            switch socket.map({ .success([$0]) }) ?? SocketAddress.resolve(endpoint).map({ $0.map { "\($0)" } }) {
-            case .success(let found): addresses = found
-            case .failure(let failure):
-                failures.append("\(failure)")
-                continue
-            }
-            let scheme = (socket == nil ? "http" : "unix") + (all.isSecure(endpoint) ? "s" : "")
-            // A name may resolve to several members, of which some are down.
-            for address in addresses {
-                var options = context.options
-                options.endpoints = ["\(scheme)://\(address)"]
-                options.security.serverName = all.certificateName(of: endpoint)
-                if !all.isSecure(endpoint) { options.security = .init() }
-                do {
-                    try await save(with: options)
-                    try context.write(Lines("Snapshot saved at \(file)"))
-                    return .done
-                } catch let error as HoldfastError {
-                    let place = error.message.contains(address) ? "" : "\(address): "
-                    failures.append(place + error.message)
+        var unproved: [(source: BackupSource, status: MemberStatus)] = []
+        for source in try BackupSource.all(of: context.options, failures: &failures) {
+            do {
+                switch try await source.probe(ignoresAlarm: ignoresAlarm) {
+                case .current: return try await save(from: source, warning: nil, context)
+                case .unproved(let status): unproved.append((source, status))
                 }
+            } catch let error as HoldfastError {
+                failures.append(source.describe(error))
+            }
+        }
+        for (source, status) in unproved.sorted(by: { $0.status.appliedIndex > $1.status.appliedIndex }) {
+            let warning =
+                "warning: no member that sends a backup has proved to be current; the cluster may have no quorum. The backup has the state of \(source.address), at revision \(status.revision) or later, and may lack acknowledged writes."
+            do {
+                return try await save(from: source, warning: warning, context)
+            } catch let error as HoldfastError {
+                failures.append(source.describe(error))
             }
         }
         throw CommandError(failures.joined(separator: "; "))
     }
 
+    private func save(from source: BackupSource, warning: String?, _ context: CommandContext) async throws -> ExitCode {
+        try await download(with: source.options)
+        if let warning { context.note(warning) }
+        try context.write(Lines("Snapshot saved at \(file)"))
+        return .done
+    }
+
     /// Downloads from one address. Throws a ``HoldfastError`` if another member may succeed.
-    private func save(with options: ClientOptions) async throws {
+    private func download(with options: ClientOptions) async throws {
         var configuration = try options.configuration
         configuration.retries = false
         try await HoldfastClient.connected(with: configuration) { client in
             try await withThrowingTaskGroup(of: Void.self) { race in
-                race.addTask { try await BackupOutput.write(to: file) { try await client.downloadSnapshot($0) } }
+                race.addTask {
+                    try await BackupOutput.write(to: file) {
+                        try await client.downloadSnapshot(ignoresAlarm: ignoresAlarm, $0)
+                    }
+                }
                 race.addTask {
                     try await Task.sleep(for: options.timeout)
                     throw HoldfastError(

@@ -28,10 +28,14 @@ extension HoldfastClient {
 
 extension HoldfastClient {
     /// Downloads a snapshot from one member. The request timeout applies only until the download starts.
-    package func downloadSnapshot(_ receive: ([UInt8]) throws -> Void) async throws {
+    ///
+    /// - Parameter ignoresAlarm: whether a member with a CORRUPT alarm may send it.
+    package func downloadSnapshot(ignoresAlarm: Bool = false, _ receive: ([UInt8]) throws -> Void) async throws {
         let time = try await runtime.awaitRun(within: configuration.requestTimeout)
         let inbox = StreamInbox()
-        let ticket = runtime.open(CallRequest(method: .snapshot, message: [], timeout: time), into: inbox)
+        var request = CallRequest(method: .snapshot, message: [], timeout: time)
+        if ignoresAlarm { request.fields = [("holdfast-ignore-alarm", "1")] }
+        let ticket = runtime.open(request, into: inbox)
         defer { runtime.withdraw(ticket) }
         // etcd reports 0 remaining bytes with the last piece of the database, and again with the hash that follows it.
         var ends = 0

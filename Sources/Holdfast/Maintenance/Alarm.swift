@@ -41,7 +41,11 @@ public struct Alarm: Hashable, Sendable {
 extension HoldfastClient {
     /// Returns all active alarms.
     public func alarms() async throws(HoldfastError) -> [Alarm] {
-        let response: AlarmResponse = try await read(.alarm, AlarmRequest())
+        try await alarms(within: configuration.requestTimeout)
+    }
+
+    package func alarms(within timeout: Duration) async throws(HoldfastError) -> [Alarm] {
+        let response: AlarmResponse = try await read(.alarm, AlarmRequest(), within: timeout)
         return response.alarms.map(Alarm.init)
     }
 

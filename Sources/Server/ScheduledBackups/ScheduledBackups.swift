@@ -5,6 +5,7 @@
 internal import BackupArchive
 internal import Coordination
 internal import Determinism
+internal import EtcdAPI
 internal import LinuxSystem
 internal import MVCC
 internal import Observability
@@ -80,9 +81,9 @@ final class ScheduledBackups {
         schedule.place = (members.firstIndex(of: member.id) ?? 0, max(members.count, 1))
         idleSeconds += 1
         if chunk?.entries.isEmpty == false { writeChunk() } else if idleSeconds >= Self.idleSeconds { confirmIdle() }
-        guard phase == .idle, node.raft.leader != nil, node.state.appliedIndex > 0, !node.state.isApplying,
-            !node.state.isMigrating,
-            !node.state.alarms.isCorrupt(member.id.rawValue), schedule.isDue(at: Self.unixSeconds)
+        guard phase == .idle, node.raft.leader != nil, !node.state.isApplying,
+            member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter)),
+            schedule.isDue(at: Self.unixSeconds)
         else { return }
         save(node.state)
     }

@@ -116,6 +116,12 @@ final class MaintenanceService: Service {
 extension MaintenanceService {
     func snapshot(_ call: Call) throws(RequestError) {
         guard let state = member.node?.state else { return }
+        if member.condition.unmet.contains(.intactData), call.number(of: Self.ignoresAlarmField) != 1 {
+            throw RequestError(
+                .dataLoss,
+                "holdfast: this member has a CORRUPT alarm, so its data may be wrong; use another member, or `holdfast snapshot save --ignore-alarm`"
+            )
+        }
         guard call.memberFacts.backupsBeingSent < Self.backupsMax else {
             throw RequestError(
                 .resourceExhausted,
@@ -123,6 +129,9 @@ extension MaintenanceService {
         }
         call.stream(BackupStreaming(state, clusterID: member.clusterID))
     }
+
+    /// Metadata with the value 1: send a backup in spite of a CORRUPT alarm.
+    private static let ignoresAlarmField = Array("holdfast-ignore-alarm".utf8)
 
     /// Each backup holds a view of the store, so writes need additional memory while it is sent.
     static let backupsMax = 4

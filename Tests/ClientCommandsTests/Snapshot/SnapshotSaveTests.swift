@@ -1,5 +1,6 @@
 import Bytes
 import Coordination
+import EtcdAPI
 import EtcdFiles
 import Holdfast
 import HoldfastTestKit
@@ -30,6 +31,34 @@ extension ServedCommands {
             #expect(failed.code == 1 && failed.errors.contains("127.0.0.1:1: connection refused"))
             #expect(try StoredBackup(file).contents.digest == backup.digest)
             #expect(try folder.names() == ["backup"])
+        }
+
+        @Test func `a corrupt member gives a backup only when asked to ignore its alarm`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                try await server.withClient { client in
+                    let raise = AlarmRequest(
+                        action: .activate, memberID: try await client.status().id.number, alarm: .corrupt)
+                    let _: AlarmResponse = try await client.change(.alarm, raise)
+                    await #expect(throws: HoldfastError.self) { try await client.downloadSnapshot { _ in } }
+                }
+                let refused = await shell.run("snapshot", "save", file)
+                #expect(refused.code == 1 && refused.errors.contains("--ignore-alarm"))
+                let names = try folder.names()
+                #expect(names == [])
+                #expect(await shell.run("snapshot", "save", file, "--ignore-alarm").code == 0)
+            }
+        }
+
+        @Test func `an operator's alarm for all members prevents no backup`() async throws {
+            try await TestServer.run { server in
+                try await server.withClient { client in
+                    let _: AlarmResponse = try await client.change(
+                        .alarm, AlarmRequest(action: .activate, alarm: .corrupt))
+                }
+                let saved = await TestShell(endpoint: server.endpoint).run("snapshot", "save", file)
+                #expect(saved == .init(code: 0, output: "Snapshot saved at \(file)\n"))
+            }
         }
 
         @Test func `a backup with a wrong hash replaces nothing`() async throws {

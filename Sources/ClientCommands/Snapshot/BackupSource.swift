@@ -1,0 +1,79 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import LinuxSystem
+
+/// One address from which `snapshot save` can download a backup.
+struct BackupSource {
+    enum Standing {
+        /// The member has every write that was acknowledged before the probe.
+        case current
+        /// It has data, but no leader has confirmed that it is the newest.
+        case unproved(MemberStatus)
+    }
+
+    /// Enough for an election.
+    private static let proofTimeout = Duration.seconds(5)
+
+    let address: String
+    /// Those of the command, with only this address.
+    let options: ClientOptions
+
+    /// The addresses of all endpoints, in their order. A name may resolve to several members, of which some are down.
+    static func all(of options: ClientOptions, failures: inout [String]) throws -> [BackupSource] {
+        let all = try options.configuration
+        var sources: [BackupSource] = []
+        for endpoint in all.endpoints {
+            let addresses: [String]
+            let socket = HoldfastClient.Configuration.socketPath(of: endpoint)
+            switch socket.map({ .success([$0]) }) ?? SocketAddress.resolve(endpoint).map({ $0.map { "\($0)" } }) {
+            case .success(let found): addresses = found
+            case .failure(let failure):
+                failures.append("\(failure)")
+                continue
+            }
+            let scheme = (socket == nil ? "http" : "unix") + (all.isSecure(endpoint) ? "s" : "")
+            for address in addresses {
+                var own = options
+                own.endpoints = ["\(scheme)://\(address)"]
+                own.security.serverName = all.certificateName(of: endpoint)
+                if !all.isSecure(endpoint) { own.security = .init() }
+                sources.append(BackupSource(address: address, options: own))
+            }
+        }
+        return sources
+    }
+
+    func describe(_ error: HoldfastError) -> String {
+        (error.message.contains(address) ? "" : "\(address): ") + error.message
+    }
+
+    /// Throws a ``HoldfastError`` if the member's data must not be saved, or if it does not respond.
+    ///
+    /// Members of older releases and of etcd send any state that they have, so the command checks for itself.
+    func probe(ignoresAlarm: Bool) async throws -> Standing {
+        var configuration = try options.configuration
+        configuration.retries = false
+        // A member that accepts the connection and then hangs must not use up the hour that a download may take.
+        configuration.requestTimeout = min(options.timeout, configuration.connectTimeout + Self.proofTimeout)
+        return try await HoldfastClient.connected(with: configuration) { client in
+            let status = try await client.status()
+            let alarms: [Alarm]
+            do throws(HoldfastError) {
+                // The list of alarms is a linearizable read, and is served in spite of any alarm.
+                alarms = try await client.alarms(within: min(options.timeout, Self.proofTimeout))
+            } catch {
+                guard status.appliedIndex > 0 else {
+                    throw HoldfastError(
+                        .unavailable, .notApplied, "this member has not received the cluster's data yet")
+                }
+                return .unproved(status)
+            }
+            guard ignoresAlarm || !alarms.contains(Alarm(.corrupt, of: status.id)) else {
+                throw HoldfastError(
+                    .failed, .notApplied,
+                    "this member has a CORRUPT alarm, so its data may be wrong; use another member, or --ignore-alarm")
+            }
+            return .current
+        }
+    }
+}
