@@ -23,6 +23,7 @@ final class RecordedCall {
     /// Metadata of the call.
     var requestID: [UInt8]?
     var fences: [[UInt8]] = []
+    var minRevision: UInt64? = 0
 
     init(_ call: Call, method: Int) { (self.call, self.method) = (call, method) }
 }
@@ -60,6 +61,10 @@ final class RecordingConnection: CallConnection {
     func requestID(of call: CallID) -> RequestIDField {
         calls[call]?.requestID?.withUnsafeBytes { RequestIDField($0) } ?? .absent
     }
+    func hasConditions(_ call: CallID) -> Bool {
+        requestID(of: call) != .absent || !fences(of: call).isEmpty || minRevision(of: call) != 0
+    }
+    func minRevision(of call: CallID) -> UInt64? { calls[call]?.minRevision }
     func fences(of call: CallID) -> [[UInt8]] { calls[call]?.fences ?? [] }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
 

@@ -65,12 +65,7 @@ enum SampleRequests {
     ) throws -> RecordedCall {
         let call = try begin(method, json, at: member, setUp)
         member.finish(call, turns: 5)
-        // Passwords are checked and hashed on another thread.
-        let hasPassword = [.authenticate, .userAdd, .userChangePassword].contains(method)
-        for _ in 0..<3_000 where call.status == nil && hasPassword && member.host.node?.raft.isLeader == true {
-            try member.host.loop.turn(waitingAtMost: .milliseconds(100))
-            member.settle()
-        }
+        if [.authenticate, .userAdd, .userChangePassword].contains(method) { try member.finishPassword(of: call) }
         return call
     }
 
@@ -148,6 +143,14 @@ enum SampleRequests {
 }
 
 extension MemberInMemory {
+    /// Passwords are checked and hashed on another thread.
+    func finishPassword(of call: RecordedCall) throws {
+        for _ in 0..<3_000 where call.status == nil && host.node?.raft.isLeader == true {
+            try host.loop.turn(waitingAtMost: .milliseconds(100))
+            settle()
+        }
+    }
+
     /// Enables authentication for the users of ``SampleRequests``, and returns a token that lasts a minute.
     func logIn(_ user: String) throws -> [UInt8] {
         if !host.isAuthEnabled { try apply(.auth(.enable)) }

@@ -6,7 +6,7 @@ internal import MVCC
 
 extension CoordinationState {
     /// The error for a write with these fences; nil if all of them are valid.
-    func rejection(of fences: [Fence], at time: UInt64) -> RegistryError? {
+    public func rejection(of fences: [Fence], at time: UInt64) -> RegistryError? {
         for fence in fences {
             let current = token(of: fence, at: time)
             guard current != fence.token else { continue }

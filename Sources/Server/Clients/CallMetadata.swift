@@ -24,13 +24,33 @@ extension HeaderList {
         firstIndex(of: field).flatMap { UInt64(String(decoding: value(at: $0), as: UTF8.self)) }
     }
 
+    /// A second ID would have to be ignored, so it is malformed.
     var requestID: RequestIDField {
-        firstIndex(of: ConditionsText.operationField).map { withValue(at: $0) { RequestIDField($0) } } ?? .absent
+        var field = RequestIDField.absent
+        forEachValue(of: ConditionsText.operationField) { field = field == .absent ? RequestIDField($0) : .malformed }
+        return field
     }
 
     var fences: [[UInt8]] {
-        guard firstIndex(of: ConditionsText.fenceField) != nil else { return [] }
-        return (0..<count).filter { name(at: $0) == ConditionsText.fenceField }.map(value(at:))
+        var fences: [[UInt8]] = []
+        forEachValue(of: ConditionsText.fenceField) { fences.append([UInt8]($0)) }
+        return fences
+    }
+
+    /// The highest one; nil if one is malformed.
+    var minRevision: UInt64? {
+        var highest: UInt64? = 0
+        forEachValue(of: ConditionsText.minRevisionField) { value in
+            highest = UInt64(String(decoding: value, as: UTF8.self)).flatMap { number in highest.map { max($0, number) }
+            }
+        }
+        return highest
+    }
+
+    private func forEachValue(of field: [UInt8], _ body: (UnsafeRawBufferPointer) -> Void) {
+        field.withUnsafeBytes { field in
+            for index in 0..<count where withName(at: index, field.isEqual) { withValue(at: index, body) }
+        }
     }
 }
 

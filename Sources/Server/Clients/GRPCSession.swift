@@ -120,6 +120,13 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { ownFields(of: call)?.number(of: field) }
 
+    func hasConditions(_ call: CallID) -> Bool {
+        readMetadata(of: call)
+        return metadata.hasOwnFields
+    }
+
+    func minRevision(of call: CallID) -> UInt64? { ownFields(of: call).map(\.minRevision) ?? 0 }
+
     func requestID(of call: CallID) -> RequestIDField { ownFields(of: call)?.requestID ?? .absent }
 
     func fences(of call: CallID) -> [[UInt8]] { ownFields(of: call)?.fences ?? [] }

@@ -45,7 +45,7 @@ struct GatewayRequest {
         }
     }
 
-    /// `Authorization` is passed on as it is, and `Grpc-Metadata-X` as `x`.
+    /// `Authorization` and `Holdfast-X` are passed on as they are, and `Grpc-Metadata-X` as `x`.
     /// The metadata `grpcgateway-accept` shows services that the call came through the gateway.
     private mutating func takeMetadata(of request: HTTP1Request) throws(GatewayError) {
         var bytes = 0
@@ -79,8 +79,8 @@ struct GatewayRequest {
         "upgrade", "user-agent",
     ]
 
-    private static func metadataName(_ field: String) -> String? {
-        if field == "authorization" { return field }
+    static func metadataName(_ field: String) -> String? {
+        if field == "authorization" || field.hasPrefix("holdfast-") { return field }
         guard field.hasPrefix(prefix) else { return nil }
         let name = String(field.dropFirst(prefix.count))
         return name.isEmpty || name.hasPrefix("grpc") || reserved.contains(name) ? nil : name

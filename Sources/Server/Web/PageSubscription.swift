@@ -31,6 +31,9 @@ struct PageSubscription {
         guard request.body.count <= Self.bodyBytesMax else {
             throw .invalid("the request is larger than \(Self.bodyBytesMax) bytes")
         }
+        // Pages share their calls, so a call has no conditions of its own.
+        guard !request.fields.contains(where: { GatewayRequest.metadataName($0.name)?.hasPrefix("holdfast-") == true })
+        else { throw .invalid("the events of a page take no fencing token, request ID or minimum revision") }
         let token = request.values(of: "authorization").first
         guard token?.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) != false else {
             throw .invalid("the field authorization has characters that are not allowed in metadata")

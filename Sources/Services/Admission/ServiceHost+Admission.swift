@@ -8,9 +8,9 @@ internal import Replica
 
 /// Decides whether a call reaches its service. Every call passes here, whichever way it came in.
 ///
-///     condition of the member ─► token ─► permission ─► service ─► linearizable read ─► checkAgain ─► response
-///               ▲                  │
-///               └── deferred ◄─────┘
+///     condition of the member ─► login ─► permission ─► conditions of the call ─► service ─► read ─► checkAgain
+///               ▲                  │                              │
+///               └── deferred ◄─────┴──────────────────────────────┘
 ///
 /// A deferred call begins again, so it is always admitted by the state on which it acts.
 extension ServiceHost {
@@ -35,11 +35,42 @@ extension ServiceHost {
             return false
         }
         if isAuthEnabled { try checkAccess(method, call) }
+        if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return false }
         if !hasRead, method.needs.contains(.currentState) {
             try deferUntilRead(index, message, call)
             return false
         }
         return true
+    }
+
+    /// Keeps the conditions that the call's log entry will not carry, or rejects the call. Returns false if it was deferred.
+    private func admitConditions(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool)
+        throws(RequestError) -> Bool
+    {
+        if let revision = try revisionToWaitFor(call) {
+            try deferUntil(revision, index, message, call)
+            return false
+        }
+        switch ServiceTable.methods[index].effect {
+        case .conditionalWrite, .login: return true
+        case .batch:
+            try rejectRequestID(of: call, "give each call of the batch its own request_id")
+            return true
+        case .plainWrite: try rejectRequestID(of: call, "send it without one")
+        case .read: break
+        }
+        let fences = try fences(of: call)
+        guard hasRead || fences.isEmpty else {
+            try deferUntilRead(index, message, call)
+            return false
+        }
+        try check(fences, of: call)
+        return true
+    }
+
+    private func rejectRequestID(of call: Call, _ advice: String) throws(RequestError) {
+        guard call.requestIDField != .absent else { return }
+        throw RequestError(.invalidArgument, "holdfast: this method does not support holdfast-request-id; \(advice)")
     }
 
     /// For an admitted call that has waited: the state may have changed since.
@@ -54,12 +85,13 @@ extension ServiceHost {
 
     // MARK: Deferred calls
 
+    /// The user whose share of the waiting calls this one takes. Callers without a known login have one share together.
+    func sharer(of call: Call) -> UserName? { isAuthEnabled ? (try? principal(of: call))?.user ?? UserName("") : nil }
+
     /// Keeps the call until ``proceed(_:hasRead:)`` or ``failDeferred(_:_:)``.
     func keep(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
-        // Callers whose tokens are not known yet have one share together.
-        let user = isAuthEnabled ? (try? principal(of: call))?.user ?? UserName("") : nil
         let entry = DeferredCalls.Entry(
-            call: call, method: index, user: user, isStreaming: message == nil,
+            call: call, method: index, user: sharer(of: call), isStreaming: message == nil,
             messages: message.map { [Array($0)] } ?? [])
         guard deferred.add(entry) else { throw RequestError(EtcdError.tooManyRequests) }
         memory.add(message?.count ?? 0)

@@ -88,12 +88,12 @@ extension AuthService {
         guard let call = passwordCalls.removeValue(forKey: job.id) else { return }
         do throws(RequestError) {
             switch (job.task.goal, result) {
-            case (.addUser(let name), .hashed(let hash)):
-                try member.write(.auth(.addUser(name, .password(hash: hash))), call)
-            case (.changePassword(let name), .hashed(let hash)):
-                try member.write(.auth(.changePassword(name, hash: hash)), call)
+            case (.addUser(let name), .hashed(let hash)): try write(.addUser(name, .password(hash: hash)), call)
+            case (.changePassword(let name), .hashed(let hash)): try write(.changePassword(name, hash: hash), call)
             case (.login(let name, _), .checked(true, let revision)):
-                try requestToken(job.task, for: name, at: revision, call)
+                try member.whileFencesHold(call, as: name) { [unowned self] () throws(RequestError) in
+                    try requestToken(job.task, for: name, at: revision, call)
+                }
             case (.login, .checked(false, let revision)):
                 guard member.node?.state.auth.revision == revision else { return checkAgain(job.task, call) }
                 failures.note(call.peer.origin, now: member.loop.now)
@@ -103,6 +103,13 @@ extension AuthService {
             }
         } catch {
             call.fail(error)
+        }
+    }
+
+    /// A lock may have been lost while the password waited for its hash.
+    private func write(_ command: AuthCommand, _ call: Call) throws(RequestError) {
+        try member.whileFencesHold(call) { [unowned member] () throws(RequestError) in
+            try member.write(.auth(command), call)
         }
     }
 

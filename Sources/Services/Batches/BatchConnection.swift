@@ -24,8 +24,10 @@ final class BatchConnection: CallConnection {
         let minRevision: UInt64
         var hasEnded = false
 
-        init(method: Int, _ call: BatchCall.Borrowed) {
-            (self.method, fences, minRevision) = (method, call.fences, call.minRevision)
+        /// - Parameter shared: the tokens in the metadata of the batch.
+        init(method: Int, _ call: BatchCall.Borrowed, shared: [[UInt8]]) {
+            (self.method, minRevision) = (method, call.minRevision)
+            fences = shared.isEmpty ? call.fences : shared + call.fences.filter { !shared.contains($0) }
             requestID = call.requestID.isEmpty ? .absent : RequestIDField(call.requestID)
         }
 
@@ -146,10 +148,14 @@ final class BatchConnection: CallConnection {
         return parts[place(of: call)].fences
     }
 
-    func number(of field: [UInt8], _ call: CallID) -> UInt64? {
-        let revision = parts[place(of: call)].minRevision
-        return revision > 0 && field == ServiceHost.minRevisionField ? revision : nil
+    func hasConditions(_ call: CallID) -> Bool {
+        let place = place(of: call)
+        if case .absent = parts[place].requestID, parts[place].minRevision == 0 { return !parts[place].fences.isEmpty }
+        return true
     }
+
+    func minRevision(of call: CallID) -> UInt64? { parts[place(of: call)].minRevision }
+    func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
 
     // MARK: Responses
 

@@ -49,6 +49,12 @@ public struct Call: Hashable {
     /// The client's authentication token.
     var token: [UInt8]? { connection.token(of: id) }
 
+    /// False if the call has no request ID, no fencing token and no minimum revision.
+    var hasConditions: Bool { connection.hasConditions(id) }
+
+    /// The lowest revision at which the call may be served: 0 for any, nil if the metadata is malformed.
+    var minRevision: UInt64? { connection.minRevision(of: id) }
+
     /// The request ID of a write.
     var requestIDField: RequestIDField { connection.requestID(of: id) }
 

@@ -17,6 +17,8 @@ public protocol CallConnection: AnyObject {
     func deadline(of call: CallID) -> Instant?
     func requiresLeader(_ call: CallID) -> Bool
     func token(of call: CallID) -> [UInt8]?
+    func hasConditions(_ call: CallID) -> Bool
+    func minRevision(of call: CallID) -> UInt64?
     func requestID(of call: CallID) -> RequestIDField
     func fences(of call: CallID) -> [[UInt8]]
     func number(of field: [UInt8], _ call: CallID) -> UInt64?

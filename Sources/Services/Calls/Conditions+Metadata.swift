@@ -17,6 +17,7 @@ public enum RequestIDField: Hashable, Sendable {
 public enum ConditionsText {
     public static let operationField = Array("holdfast-request-id".utf8)
     public static let fenceField = Array("holdfast-fence".utf8)
+    public static let minRevisionField = Array("holdfast-min-revision".utf8)
 
     /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>;expires=<cluster time in milliseconds>`.
     static func operation(_ value: UnsafeRawBufferPointer) -> (id: ClientRequestID, acknowledged: UInt64)? {

@@ -1,20 +1,30 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
 internal import MVCC
 internal import Protobuf
+internal import Reactor
 internal import Replica
 
 /// Writes that are executed once, and writes that require current fencing tokens.
 extension ServiceHost {
-    /// Rejects the write if the command does not support conditions, and adds the digest for a request ID.
+    /// Adds the digest for a request ID. Removes tokens that the command cannot carry: they were checked before.
     ///
     /// - Parameter content: two requests with the same request ID are the same if this is equal.
     func bind(
         _ conditions: inout Conditions, to command: Command, _ call: Call, _ content: @autoclosure () -> [UInt8]
     ) throws(RequestError) {
-        if !command.mayHaveConditions { try rejectConditions(of: call) }
+        guard command.mayHaveConditions else {
+            guard call.methodIndex.map({ ServiceTable.methods[$0].effect }) != .conditionalWrite else {
+                throw unexpected("the command of a conditional write cannot carry conditions")
+            }
+            return conditions = Conditions()
+        }
         guard let id = conditions.operation else { return }
         try checkShare(for: id, call)
         var digest = StableHash()
@@ -22,21 +32,39 @@ extension ServiceHost {
         conditions.digest = digest.value
     }
 
-    /// Writes that are not a single command: they may take several, or none.
-    static func isServedWithoutConditions(_ method: EtcdMethod) -> Bool {
-        switch method {
-        case .lock, .electionCampaign, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader,
-            .migrationApply, .upgradeFinish, .auditConfigure, .quotasSet, .quotasClear:
-            true
-        default: false
-        }
+    /// The fencing tokens of a call. Rejects it if its conditions are malformed.
+    func fences(of call: Call) throws(RequestError) -> [Fence] {
+        guard call.hasConditions else { return [] }
+        var conditions = Conditions()
+        try readConditions(of: call, into: &conditions)
+        return conditions.fences
     }
 
-    /// Rejects a call with conditions that would not be checked, instead of ignoring them.
-    func rejectConditions(of call: Call) throws(RequestError) {
-        guard call.requestIDField != .absent || !call.fences.isEmpty else { return }
-        throw RequestError(
-            .invalidArgument, "holdfast: this method does not support holdfast-request-id or holdfast-fence")
+    /// Rejects a call whose tokens are not valid in the present state. Only after a linearizable read is that the cluster's state.
+    ///
+    /// - Parameter user: whose permissions count; nil for the caller's.
+    func check(_ fences: [Fence], of call: Call, as user: UserName? = nil) throws(RequestError) {
+        guard !fences.isEmpty, let state = node?.state, let time = node?.clusterTime(at: loop.now) else { return }
+        if isAuthEnabled {
+            let caller = if let user { Principal(user, at: state.auth.revision) } else { try principal(of: call) }
+            if let denial = state.auth.readError(fences, caller) { throw RequestError(denial) }
+        }
+        #if Mutations
+            if state.rejection(of: fences, at: time) != nil, hasMutation(.plainWriteIgnoresFences) { return }
+        #endif
+        if let rejection = state.rejection(of: fences, at: time) { throw RequestError(rejection) }
+    }
+
+    /// Runs `body` if the call's tokens are still valid. For a call that has taken long since it was admitted.
+    func whileFencesHold(
+        _ call: Call, as user: UserName? = nil, _ body: @escaping () throws(RequestError) -> Void
+    ) throws(RequestError) {
+        let fences = try fences(of: call)
+        guard !fences.isEmpty else { return try body() }
+        read(call) { [unowned self] () throws(RequestError) in
+            try check(fences, of: call, as: user)
+            try body()
+        }
     }
 
     /// Fills empty conditions from the call's metadata. Rejects the write if they are malformed.
@@ -47,7 +75,7 @@ extension ServiceHost {
         case .malformed:
             throw RequestError(
                 .invalidArgument,
-                "holdfast: holdfast-request-id must be c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"
+                "holdfast: holdfast-request-id must be given once, as c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"
             )
         }
         let fences = call.fences

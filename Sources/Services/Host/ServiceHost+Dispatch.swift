@@ -17,7 +17,6 @@ extension ServiceHost {
         let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
             guard try admit(methodIndex, message, call, hasRead: hasRead) else { return }
-            if Self.isServedWithoutConditions(method) { try rejectConditions(of: call) }
             try services[methodIndex].request(method, message, call)
         } catch {
             call.fail(error)

@@ -2,59 +2,62 @@ internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
+internal import GRPC
 internal import MVCC
 internal import Reactor
 internal import Replica
 
 /// Reads that are not older than what their client has seen elsewhere: its own writes, and earlier reads of other members.
 ///
-/// The client sends that revision in the metadata `holdfast-min-revision`, with any kind of read, and the read waits until this member has
+/// The client sends that revision in the metadata `holdfast-min-revision`, with any method, and the call waits until this member has
 /// applied it. So a client's reads never go back in time, whichever member serves them, and serializable reads need no leader for that.
 extension ServiceHost {
-    /// A waiting read.
+    /// A deferred call that waits for a revision.
     struct RevisionWait {
         var call: Call
         var user: UserName?
         var revision: Revision
         var deadline: Instant
-        var read: () throws(RequestError) -> Void
     }
-
-    static let minRevisionField = Array("holdfast-min-revision".utf8)
 
     /// The revision that this member must apply before it may serve the call; nil if it may serve the call now.
-    func revisionToWaitFor(_ call: Call) -> Revision? {
-        guard let number = call.number(of: Self.minRevisionField) else { return nil }
-        let revision = Revision(Int64(clamping: number))
-        guard let present = node?.state.revision, present < revision else { return nil }
-        return revision
+    @inline(__always)
+    func revisionToWaitFor(_ call: Call) throws(RequestError) -> Revision? {
+        guard let number = call.minRevision else {
+            throw RequestError(
+                .invalidArgument, "holdfast: holdfast-min-revision must be a revision, in decimal digits")
+        }
+        guard number > 0, let present = node?.state.revision, present.number < number else { return nil }
+        return Revision(Int64(clamping: number))
     }
 
-    /// Runs `read` once this member has applied the revision.
-    func wait(
-        for revision: Revision, _ call: Call, _ read: @escaping () throws(RequestError) -> Void
-    ) throws(RequestError) {
-        let user = try user(of: call)
+    @inline(never)
+    func deferUntil(_ revision: Revision, _ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call)
+        throws(RequestError)
+    {
+        let user = sharer(of: call)
         guard revisionWaitShare.admits(of: user) else { throw RequestError(EtcdError.tooManyRequests) }
+        try keep(index, message, call)
         revisionWaitShare.add(1, of: user)
-        let wait = RevisionWait(call: call, user: user, revision: revision, deadline: deadline(of: call), read: read)
+        let wait = RevisionWait(call: call, user: user, revision: revision, deadline: deadline(of: call))
         revisionWaits.set(wait, for: call.requestID.number)
     }
 
-    /// Resumes the reads whose revision has been applied in this turn.
+    /// Resumes the calls whose revision has been applied in this turn.
     func resumeRevisionWaits() {
         guard !revisionWaits.isEmpty, let present = node?.state.revision, present != revisionWaitsSeen else { return }
         revisionWaitsSeen = present
-        for wait in takeRevisionWaits(where: { $0.revision <= present }) { resume(wait.read, wait.call) }
+        for wait in takeRevisionWaits(where: { $0.revision <= present }) { proceed(wait.call, hasRead: false) }
+        if inputs.hasRequests { loop.requestTurn() }
     }
 
-    /// Ends the reads whose deadline has passed.
+    /// Ends the calls whose deadline has passed.
     func expireRevisionWaits() {
         endRevisionWaits(RequestError(EtcdError.timeoutWaitAppliedIndex)) { [now = loop.now] in $0.deadline <= now }
     }
 
     func endRevisionWaits(_ error: RequestError, where isOver: (RevisionWait) -> Bool) {
-        for wait in takeRevisionWaits(where: isOver) { wait.call.fail(error) }
+        for wait in takeRevisionWaits(where: isOver) { failDeferred(wait.call, error) }
     }
 
     func cancelRevisionWait(_ call: Call) { _ = takeRevisionWait(call.requestID.number) }

@@ -106,20 +106,17 @@ final class KVService: Service {
         #if Mutations
             if hasMutation(.readOnlyTransactionSkipsReadIndex) { return try respond(transaction, call) }
         #endif
-        if transaction.isSerializable {
+        // No log entry will check the tokens.
+        let fences = try member.fences(of: call)
+        if transaction.isSerializable, fences.isEmpty { return try respond(transaction, call) }
+        member.read(call) { [unowned self] () throws(RequestError) in
+            try member.check(fences, of: call)
             try respond(transaction, call)
-        } else {
-            member.read(call) { [unowned self] () throws(RequestError) in try respond(transaction, call) }
         }
     }
 
     /// Responds to a transaction that only reads.
     private func respond(_ transaction: Transaction, _ call: Call) throws(RequestError) {
-        if let revision = member.revisionToWaitFor(call) {
-            return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
-                try respond(transaction, call)
-            }
-        }
         if call.hasUnreadResponses {
             return call.whenResponsesAreRead { [unowned self] () throws(RequestError) in
                 try respond(transaction, call)
@@ -153,11 +150,6 @@ final class KVService: Service {
 
     private func respond(_ query: RangeQuery, _ call: Call) throws(RequestError) {
         let member = member
-        if let revision = member.revisionToWaitFor(call) {
-            return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
-                try respond(query, call)
-            }
-        }
         if call.hasUnreadResponses {
             return call.whenResponsesAreRead { [unowned self] () throws(RequestError) in try respond(query, call) }
         }
@@ -231,11 +223,6 @@ final class KVService: Service {
     }
 
     private func stream(_ query: RangeQuery, _ call: Call) throws(RequestError) {
-        if let revision = member.revisionToWaitFor(call) {
-            return try member.wait(for: revision, call) { [unowned self] () throws(RequestError) in
-                try stream(query, call)
-            }
-        }
         try requireStreamable(query.range, call)
         guard let view = member.node?.state.view else { return }
         member.metrics.ranges &+= 1

@@ -14,7 +14,7 @@ extension LeaseService {
     func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
         guard member.node != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
-        keepAlives.open(LeaseStream(call))
+        keepAlives.open(LeaseStream(call, fences: try member.fences(of: call)))
         call.beginResponse()
     }
 
@@ -38,10 +38,11 @@ extension LeaseService {
         stream.ask()
     }
 
-    /// Permissions are checked for each renewal, because users, roles and a lease's keys change while a stream is open.
+    /// Tokens and permissions are checked for each renewal, because locks, users, roles and a lease's keys change while a stream is open.
     private func renewalError(_ lease: LeaseID, on stream: LeaseStream) -> RequestError? {
-        guard member.isAuthEnabled, let attached = member.node?.state.leases.attached else { return nil }
         do throws(RequestError) {
+            try member.check(stream.fences, of: stream.call)
+            guard member.isAuthEnabled, let attached = member.node?.state.leases.attached else { return nil }
             try member.requirePermission(stream.call) { $0.renewalError(lease, attached, $1) }
             return nil
         } catch {

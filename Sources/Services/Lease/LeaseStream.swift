@@ -1,3 +1,4 @@
+internal import Coordination
 internal import GRPC
 internal import HTTP2
 internal import Replica
@@ -7,6 +8,8 @@ final class LeaseStream {
     let call: Call
     /// Identifies the call among those of all sessions.
     let id: RequestID
+    /// The fencing tokens of the call, on which each renewal depends.
+    let fences: [Fence]
     /// How many keepalives have no response yet.
     private var waiting = 0
     /// The client sends no more requests. The stream ends with the last response.
@@ -23,8 +26,8 @@ final class LeaseStream {
     /// Requests that are already on their way cause fewer bytes than this. The stream of a client that exceeds its flow-control window is ended.
     private static let untakenBytesMax = 1 << 20
 
-    init(_ call: Call) {
-        self.call = call
+    init(_ call: Call, fences: [Fence]) {
+        (self.call, self.fences) = (call, fences)
         id = call.requestID
     }
 

@@ -75,7 +75,6 @@ final class PartitionsService: Service {
         let request: ReportLoadsRequest = try member.decode(message)
         let group = Array(request.group.utf8)
         guard PartitionLimits.isGroup(group) else { throw .partitionGroup }
-        try member.rejectConditions(of: call)
         try member.requireWritable([PartitionGroup.range(of: group).key], call)
         try loads.admit(request, bytes: message.count)
         call.memberFacts.sendToPeers(loadReport: message)

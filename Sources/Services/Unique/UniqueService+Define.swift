@@ -24,14 +24,6 @@ extension UniqueService {
         guard let requested = request.namespace else {
             throw RequestError(.invalidArgument, "holdfast: namespace is required")
         }
-        var conditions = Conditions()
-        try member.readConditions(of: call, into: &conditions)
-        guard conditions.isEmpty else {
-            throw RequestError(
-                .invalidArgument,
-                "holdfast: this method does not support holdfast-request-id or holdfast-fence; its version prevents a second execution"
-            )
-        }
         let (name, next) = (Array(requested.name.utf8), try requested.namespace())
         guard let view = member.node?.state.view else { return }
         let key = ClaimName.namespaceKey(name)
@@ -135,7 +127,7 @@ extension UniqueService {
             let command = UniqueCommand.index(namespace: change.name, standstill: change.standstill, forms)
             return try member.write(.registry(.unique(command), nil), call) {
                 [unowned self] outcome throws(RequestError) in
-                _ = try outcome.success()
+                do throws(RequestError) { _ = try outcome.success() } catch { return try giveUp(change, error, call) }
                 var change = change
                 change.stoodStill(at: outcome.revision)
                 try proceed(change)
@@ -144,7 +136,10 @@ extension UniqueService {
         let definition = UniqueDefinition(
             change.name, change.new, standstill: change.standstill, claims: change.claims, blocks: change.blocks)
         try member.write(.registry(.unique(.define(definition)), nil), call) {
-            [unowned member] outcome throws(RequestError) in
+            [unowned self] outcome throws(RequestError) in
+            if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .staleToken {
+                return try giveUp(change, RequestError(rejection), call)
+            }
             guard case .registry(let result) = try outcome.success(),
                 case .unique(.namespace(let version)) = result.result
             else { return try member.respond(outcome, call) }
@@ -162,7 +157,9 @@ extension UniqueService {
     ) throws(RequestError) {
         guard change.standstill > .zero else { throw rejection }
         let same = UniqueDefinition(change.name, change.old, standstill: change.standstill)
-        try member.write(.registry(.unique(.define(same)), nil), call) { _ throws(RequestError) in throw rejection }
+        // Without the call's tokens: a stale one may be the reason, and must not leave the namespace locked.
+        let unlock = try member.authorised(.registry(.unique(.define(same)), nil), call)
+        try member.propose(unlock, call, .write { _ throws(RequestError) in throw rejection })
     }
 }
 

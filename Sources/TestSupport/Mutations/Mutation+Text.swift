@@ -203,6 +203,7 @@ extension Mutation {
         case .balancesNoise: "partitions move whenever a member has more than the mean load"
         case .listingSkipsReadIndex: "a linearizable list of locks, queues or messages is read from a stale member"
         case .joiningMemberServes: "a member that is joining serves calls from its empty state"
+        case .plainWriteIgnoresFences: "a change of users or policies is applied with a stale fencing token"
         case .unreadableLockLooksFree: "a lock that the user may not read is listed as free"
         case .messagesCheckNoPermission: "the list of a topic's messages checks no permission"
         case .takenItemsCountAsWaiting: "the list of queues counts taken items as waiting too"

@@ -232,6 +232,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case messagesCheckNoPermission = 374
     case takenItemsCountAsWaiting = 375
     case joiningMemberServes = 376
+    case plainWriteIgnoresFences = 377
 
     public var needsWholeRuns: Bool { rawValue > 300 }
 

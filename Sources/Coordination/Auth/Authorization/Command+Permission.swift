@@ -60,6 +60,15 @@ extension Command {
     }
 }
 
+extension AuthStore {
+    /// The error if the principal may not read what these fences belong to.
+    public func readError(_ fences: [Fence], _ principal: Principal?) -> AuthError? {
+        // Every user may grant a lease, so only the fences count.
+        let command = Command.conditional(Conditions(fences: fences), .grantLease(.none, TimeToLive(seconds: 1)))
+        return rejection(of: command, by: principal) { _ in [] }
+    }
+}
+
 extension Fence {
     fileprivate func allEffects(_ permitted: (KeyAccess) -> Bool) -> Bool {
         switch resource {
