@@ -388,6 +388,6 @@ extension HoldfastClient {
     {
         var request = request
         request.command = Command.migration(command).encode()
-        return try await changeWithoutID(.migrationApply, request)
+        return try await changeWithoutID(.migrationApply, request, isFenced: false)
     }
 }

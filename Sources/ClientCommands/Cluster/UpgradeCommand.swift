@@ -30,14 +30,15 @@ struct UpgradeCommand: ClientCommand {
         do {
             // Both calls can be repeated.
             response = try await context.withClient {
-                try await $0.ask(finishes ? .upgradeFinish : .upgradeStatus, UpgradeRequest())
+                guard finishes else { return try await $0.ask(.upgradeStatus, UpgradeRequest()) }
+                return try await $0.changeRepeatably(.upgradeFinish, UpgradeRequest())
             }
         } catch let error as HoldfastError where error.code == .unsupported {
             throw CommandError(
                 "a member at these endpoints runs an older release, or etcd: upgrade it, or ask another member. Nothing was changed."
             )
         } catch let error as HoldfastError where finishes {
-            let isCertain = [.failedPrecondition, .permissionDenied].contains(error.code)
+            let isCertain = [.failedPrecondition, .permissionDenied, .staleToken].contains(error.code)
             let effect =
                 isCertain ? "Nothing was changed." : "The level may have been raised: see `holdfast upgrade status`."
             throw CommandError("\(error.code): \(error.message)\n\(effect)")

@@ -20,10 +20,23 @@ extension HoldfastClient {
         return try await write(method, message, id: id, takesID: takesID)
     }
 
-    /// Sends a write request as a client of etcd does.
-    package func changeWithoutID<Response: ProtobufMessage>(
+    /// Sends a write request that may be executed twice, so it is retried without a request ID.
+    package func changeRepeatably<Response: ProtobufMessage>(
         _ method: EtcdMethod, _ message: some ProtobufMessage
-    ) async throws(HoldfastError) -> Response { try await write(method, message, takesID: false) }
+    ) async throws(HoldfastError) -> Response {
+        var request = CallRequest(method: method, message: message.encoded(), timeout: configuration.requestTimeout)
+        (request.isFenced, request.takesID) = (true, false)
+        return try decode(try await send(request))
+    }
+
+    /// Sends a write request as a client of etcd does.
+    ///
+    /// - Parameter isFenced: false for a cluster that cannot be the one of the task's fencing tokens.
+    package func changeWithoutID<Response: ProtobufMessage>(
+        _ method: EtcdMethod, _ message: some ProtobufMessage, isFenced: Bool = true
+    ) async throws(HoldfastError) -> Response {
+        try await write(method, message, grants: isFenced ? .current : FencingContext(), takesID: false)
+    }
 }
 
 extension HoldfastClient {

@@ -128,7 +128,7 @@ extension HoldfastClient {
         var request = CallRequest(
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
             timeout: timeout ?? configuration.requestTimeout)
-        request.isWrite = true
+        (request.isWrite, request.isFenced) = (true, true)
         request.takesID = takesID
         request.isRepeatable = false
         request.fields = fields
@@ -142,7 +142,8 @@ extension HoldfastClient {
     /// Whether writes of this task wait for a quota's rate. Long-running calls set it, which would otherwise repeat much more than the write.
     @TaskLocal static var waitsForRate = false
 
-    private func send(_ request: CallRequest, id: RequestID?, isFinal: Bool) async throws(HoldfastError) -> CallResponse
+    func send(_ request: CallRequest, id: RequestID? = nil, isFinal: Bool = false) async throws(HoldfastError)
+        -> CallResponse
     {
         // A member delays each such rejection by 250 ms.
         var attemptsAfterCancellation = isFinal ? 20 : 0
@@ -151,6 +152,9 @@ extension HoldfastClient {
                 if let id { return try await perform(request, named: id) }
                 return try await runtime.perform(request, isFinal: isFinal)
             } catch {
+                if request.isFenced, !request.takesID, error.rejectsTokensForMethod {
+                    return try await sendAfterCheckingTokens(request)
+                }
                 if Task.isCancelled { attemptsAfterCancellation -= 1 }
                 guard Self.waitsForRate, error.isWriteRate, error.outcome == .notApplied || id != nil,
                     attemptsAfterCancellation >= 0
@@ -159,7 +163,7 @@ extension HoldfastClient {
         }
     }
 
-    private func decode<Response: ProtobufMessage>(_ response: CallResponse) throws(HoldfastError) -> Response {
+    func decode<Response: ProtobufMessage>(_ response: CallResponse) throws(HoldfastError) -> Response {
         do throws(ProtobufError) {
             return try Response(decoding: response.message, limits: .response)
         } catch {

@@ -11,6 +11,8 @@ struct CallRequest: Sendable {
     var isWrite = false
     /// Whether the write can have a request ID. Without one, it is not retried if it may have been applied.
     var takesID = true
+    /// Whether the call carries the fencing tokens of ``grants``.
+    var isFenced = false
     /// The request ID that the application has chosen, with its expiry.
     var namedID: String?
     /// Whether executing the call twice is safe, even without a request ID.

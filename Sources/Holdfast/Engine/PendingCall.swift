@@ -48,7 +48,7 @@ final class PendingCall {
 
     var idText: String? { id?.text ?? request.namedID }
 
-    var fences: [String] { request.isWrite && request.takesID ? request.grants.tokens.map { "\($0)" } : [] }
+    var fences: [String] { request.isFenced ? request.grants.tokens.map { "\($0)" } : [] }
 
     var metadata: Metadata {
         var metadata = Metadata()
