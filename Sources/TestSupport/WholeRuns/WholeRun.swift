@@ -56,8 +56,9 @@ package final class WholeRun: WorkloadHost {
         // No stored seed of other workloads has these remainders, so their runs stay the same.
         let hasRegistries = world.options.seed % 14 == 10 || world.options.seed % 15 == 7
         let listings: [any Workload.Type] = [9, 16].contains(world.options.seed % 18) ? [ListingWorkload.self] : []
+        let fenced: [any Workload.Type] = world.options.seed % 21 == 13 ? [FencedChangeWorkload.self] : []
         return drawn.filter { $0 != always } + [always] + light + (hasRegistries ? WorkloadMix.registryKinds : [])
-            + listings.filter(fits) + (plan.replacesCluster ? [SequenceWorkload.self] : [])
+            + (listings + fenced).filter(fits) + (plan.replacesCluster ? [SequenceWorkload.self] : [])
     }
 
     private func play() async throws {

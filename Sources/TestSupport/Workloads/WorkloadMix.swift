@@ -2,7 +2,7 @@ package import Holdfast
 
 /// Workloads that run beside each other in all client processes.
 package struct WorkloadMix: Sendable {
-    /// All but the journal and the sequences, which are for runs that lose their cluster, and those for unequal limits and listings.
+    /// All but the journal and the sequences, which are for runs that lose their cluster, and those for unequal limits, listings and fenced changes.
     package static let kinds: [any Workload.Type] = [
         RegisterWorkload.self, LockWorkload.self, ElectionWorkload.self, PartitionWorkload.self, QueueWorkload.self,
         BankWorkload.self, TopicWorkload.self, NameWorkload.self, RequestIDWorkload.self, PermissionWorkload.self,

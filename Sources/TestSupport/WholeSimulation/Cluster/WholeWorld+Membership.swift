@@ -38,12 +38,29 @@ extension WholeWorld {
             try await insist {
                 if try await listed() == nil { try await client.addMember(peerURLs: [url], asLearner: throughLearner) }
             }
+            var known = Revision(0)
+            try await insist { known = try await client.get("any").revision }
             member.wipe()
             (member.joins, member.holds) = (true, member.holds - 1)
             member.start()
+            checkJoining(member, has: known)
             try await insist { if let new = try await listed(), new.isLearner { try await client.promote(new.id) } }
             member.isBeingReplaced = false
             count(.configurationChanges)
+        }
+    }
+
+    /// Reads from a new member without a login, as soon as it listens. It must not respond from a state from before it was added.
+    private func checkJoining(_ member: MemberService, has known: Revision) {
+        launchBesideScript { [self, endpoint = member.endpoint, name = member.machine.name, needsLogin = user != nil] in
+            let revision = try? await HoldfastClient.connected(to: [endpoint]) {
+                try await $0.get("any", .local).revision
+            }
+            guard let revision else { return }
+            if needsLogin { violate(.r1, "\(name) has served a client without a login while it joined") }
+            if revision < known {
+                violate(.k4, "\(name) has responded at revision \(revision), but was added at \(known)")
+            }
         }
     }
 
