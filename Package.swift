@@ -41,183 +41,244 @@ extension Target {
     }
 }
 
-func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict)
+func module(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil, exclude: [String] = [])
+    -> Target
+{
+    .target(name: name, dependencies: dependencies, path: path, exclude: exclude, swiftSettings: strict)
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
+func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil) -> Target {
+    .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: strict)
+}
+
+func tests(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil, exclude: [String] = []) -> Target {
     // The line tables are enough for failures and backtraces, and tests build faster without the rest.
     let settings = strict + [.unsafeFlags(["-Xfrontend", "-gline-tables-only"])]
-    return .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: settings)
+    return .testTarget(name: name, dependencies: dependencies, path: path, exclude: exclude, swiftSettings: settings)
 }
 
-/// A module that tests the product. It is not part of the server, and has its own folder.
-func testSupport(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
-    .target(name: name, dependencies: dependencies, path: path ?? "Sources/TestSupport/\(name)", swiftSettings: strict)
+/// Each of the targets has a folder with its name there.
+func inFolder(_ folder: String, _ targets: [Target]) -> [Target] {
+    for target in targets { target.path = "\(folder)/\(target.name)" }
+    return targets
 }
 
-/// Known bugs, compiled only with the trait of the same name. See Sources/TestSupport/Mutations/Mutations.docc.
+/// Known bugs, compiled only with the trait of the same name. See Sources/Base/Mutations/Mutations.docc.
 let mutations: Target.Dependency = .target(name: "Mutations", condition: .when(traits: ["Mutations"]))
 
-// MARK: System and basic types
+// MARK: Layers
 
-let basics: [Target] = [
-    testSupport("Mutations"),
-    .target(name: "CLinux"),
+let base = inFolder(
+    "Sources/Base",
+    [
+        module("Mutations"),
+        .target(name: "CLinux"),
+        .target(name: "CUnicode", exclude: ["generate.py", "tables.inc"]),
+        module("Bytes", ["CLinux", mutations]),
+        module("Determinism"),
+        module("Identifiers"),
+        module("Observability"),
+        module("Arguments", ["Bytes"]).unoptimised,
+        module("JSON", ["Bytes"]),
+        module("YAML").unoptimised,
+        module("Security", ["JSON", "Bytes"]),
+        module("UnicodeNames", ["CUnicode"]),
+    ])
+
+let linux = inFolder(
+    "Sources/Linux",
+    [
+        module("LinuxSystem", ["CLinux", "Bytes"]),
+        .target(name: "COpenSSL"),
+        .target(name: "CZlib"),
+        module("TLS", ["COpenSSL", "LinuxSystem", "Bytes"]),
+        module("Reactor", ["TLS", "LinuxSystem", "Bytes", "Determinism"]),
+    ])
+
+let protocols = inFolder(
+    "Sources/Protocols",
+    [
+        module("HPACK", ["Bytes"]),
+        module("HTTP1", ["Bytes"]),
+        module("HTTP2", ["HPACK", "Bytes"]),
+        module("GRPC", ["HTTP2", "HPACK", "Bytes"]),
+        module("WebSocket", ["Bytes"]),
+        module("Protobuf", ["Bytes"]),
+    ])
+
+let api = inFolder(
+    "Sources/API",
+    [
+        module("EtcdCoreAPI", ["Protobuf"]),
+        // Its `Protos`, and `Sources/EtcdAPI` and `Sources/HoldfastAPI`, are links for scripts that know the path of `holdfast.proto`.
+        module("EtcdAPI", ["EtcdCoreAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
+        module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
+        module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
+    ])
+
+let core = inFolder(
+    "Sources/Core",
+    [
+        module("Raft", ["Determinism", "Bytes", "Identifiers", mutations]),
+        module("MVCC", ["Bytes", mutations]),
+        module("Coordination", ["MVCC", "Bytes", "UnicodeNames", mutations]),
+        module("Storage", ["Raft", "Bytes", mutations]),
+        module("Replica", ["Raft", "Storage", "Coordination", "MVCC", "Determinism", "Bytes", mutations]),
+    ])
+
+let member = inFolder(
+    "Sources/Member",
+    [
+        .target(name: "CWebPage", exclude: ["Files"]),
+        module("WebPage", ["CWebPage"]).unoptimised,
+        module("Transport", ["Bytes", "Determinism", "Identifiers", "LinuxSystem", "Reactor", "TLS"]),
+        module(
+            "ServerConfiguration",
+            [
+                "Arguments", "Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security",
+                "TLS",
+                "YAML",
+            ]
+        ).unoptimised,
+        module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
+        module(
+            "Services",
+            [
+                "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem",
+                "MVCC",
+                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
+                "EtcdFiles", "Storage", mutations,
+            ]),
+        module(
+            "BackupArchive",
+            ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica", mutations]
+        )
+        .optimisedForSize,
+        module(
+            "Server",
+            [
+                "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1",
+                "HTTP2",
+                "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
+                "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
+                "WebPage", "BackupArchive", mutations,
+            ]),
+    ])
+
+let client = inFolder(
+    "Sources/Client",
+    [
+        module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
+        module(
+            "Holdfast",
+            [
+                "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
+                "Bytes", "HoldfastAPI", mutations,
+            ]),
+        module("HoldfastFoundation", ["Holdfast"]),
+    ])
+
+let commands = inFolder(
+    "Sources/Commands",
+    [
+        module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
+        module("Supervision", ["Holdfast", mutations]).unoptimised,
+        module(
+            "LiveMigration",
+            ["Coordination", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI", "MVCC", "Protobuf", mutations]
+        ).optimisedForSize,
+        module(
+            "Mirroring",
+            [
+                "Coordination", "EtcdAPI", "Holdfast", "HoldfastAPI", "LinuxSystem", "LiveMigration", "MVCC",
+                "Protobuf",
+                mutations,
+            ]
+        ).optimisedForSize,
+        module(
+            "ClientCommands",
+            [
+                "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
+                "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "Supervision",
+                "Determinism",
+            ]
+        )
+        .optimisedForSize,
+        module(
+            "ServerCommands",
+            [
+                "Arguments", "BackupArchive", "Bytes", "ClientCommands", "Coordination", "EtcdFiles", "Forwarder",
+                "JSON",
+                "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration",
+            ]
+        ).unoptimised,
+        program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"])
+            .selfContained,
+    ])
+
+let simulation = inFolder(
+    "Sources/Simulation",
+    [
+        module("StorageTestKit", ["Storage", "Determinism"]),
+        // Checks histories of clients. Shares no code with the product.
+        module("Linearizability"),
+        module("ModelChecking", ["Raft", "Bytes"]),
+        module(
+            "Simulation",
+            [
+                "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
+                "Bytes", "StorageTestKit", "Arguments",
+            ]),
+        .target(name: "CSimulation"),
+        module(
+            "WholeSimulation",
+            [
+                "Bytes", "CLinux", "Coordination", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem",
+                "Observability", "Raft", "Replica", "Server", "ServerConfiguration", "Services", "Simulation",
+                "Storage",
+                "StorageTestKit", "Transport",
+            ]),
+        module(
+            "Workloads", ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf", "Supervision"]
+        ).unoptimised,
+        module(
+            "WholeRuns",
+            [
+                "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
+                "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration",
+                "Simulation",
+                "WholeSimulation", "Workloads",
+            ]
+        ).unoptimised,
+        module(
+            "HoldfastTestKit",
+            ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server", "Simulation", "WholeSimulation"]),
+        program(
+            "SimulateCLI",
+            [
+                "Arguments", "LinuxSystem", "Simulation", "ModelChecking", "Bytes", "WholeRuns", "WholeSimulation",
+                mutations,
+            ]
+        ).selfContained,
+    ])
+
+// MARK: `cluster` and `chaos`
+
+let tools: [Target] = [
+    module(
+        "LocalCluster", ["Arguments", "Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf"],
+        path: "cluster/Core"
+    )
+    .unoptimised,
+    program(
+        "cluster",
+        ["EtcdAPI", "Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "Transport"],
+        path: "cluster/Program"
+    )
+    .unoptimised.selfContained,
     .target(name: "CFaultInjection", path: "chaos/Kernel"),
-    .target(name: "COpenSSL"),
-    .target(name: "CZlib"),
-    .target(name: "CWebPage", exclude: ["Files"]),
-    .target(name: "CUnicode", exclude: ["generate.py", "tables.inc"]),
-    module("Bytes", ["CLinux", mutations]),
-    module("Determinism"),
-    module("Identifiers"),
-    module("LinuxSystem", ["CLinux", "Bytes"]),
-]
-
-// MARK: Pure cores
-
-let cores: [Target] = [
-    module("Raft", ["Determinism", "Bytes", "Identifiers", mutations]),
-    module("MVCC", ["Bytes", mutations]),
-    module("UnicodeNames", ["CUnicode"]),
-    module("Coordination", ["MVCC", "Bytes", "UnicodeNames", mutations]),
-    module("Storage", ["Raft", "Bytes", mutations]),
-    module("Replica", ["Raft", "Storage", "Coordination", "MVCC", "Determinism", "Bytes", mutations]),
-    module("HPACK", ["Bytes"]),
-    module("HTTP1", ["Bytes"]),
-    module("HTTP2", ["HPACK", "Bytes"]),
-    module("GRPC", ["HTTP2", "HPACK", "Bytes"]),
-    module("Protobuf", ["Bytes"]),
-    module("EtcdCoreAPI", ["Protobuf"]),
-    // Its `Protos` is a link for scripts that know the former place of `holdfast.proto`.
-    module("EtcdAPI", ["EtcdCoreAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
-    module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
-    module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
-    module("JSON", ["Bytes"]),
-    module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
-    module("WebSocket", ["Bytes"]),
-    module("Security", ["JSON", "Bytes"]),
-    module("YAML").unoptimised,
-    module("Arguments", ["Bytes"]).unoptimised,
-    module("WebPage", ["CWebPage"]).unoptimised,
-    module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
-]
-
-// MARK: Shells
-
-let shells: [Target] = [
-    module("TLS", ["COpenSSL", "LinuxSystem", "Bytes"]),
-    module("Reactor", ["TLS", "LinuxSystem", "Bytes", "Determinism"]),
-    module("Transport", ["Bytes", "Determinism", "Identifiers", "LinuxSystem", "Reactor", "TLS"]),
-    module("Observability"),
+    module("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"], path: "chaos/Network"),
     module(
-        "ServerConfiguration",
-        [
-            "Arguments", "Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security", "TLS",
-            "YAML",
-        ]
-    ).unoptimised,
-    module(
-        "Services",
-        [
-            "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
-            "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
-            "EtcdFiles", "Storage", mutations,
-        ]),
-    module(
-        "BackupArchive",
-        ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica", mutations]
-    )
-    .optimisedForSize,
-    module(
-        "Server",
-        [
-            "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1", "HTTP2",
-            "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
-            "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
-            "WebPage", "BackupArchive", mutations,
-        ]),
-    module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
-    module(
-        "Holdfast",
-        [
-            "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
-            "Bytes", "HoldfastAPI", mutations,
-        ]),
-    module("HoldfastFoundation", ["Holdfast"]),
-    module("Supervision", ["Holdfast", mutations]).unoptimised,
-    module(
-        "LiveMigration",
-        ["Coordination", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI", "MVCC", "Protobuf", mutations]
-    ).optimisedForSize,
-    module(
-        "Mirroring",
-        [
-            "Coordination", "EtcdAPI", "Holdfast", "HoldfastAPI", "LinuxSystem", "LiveMigration", "MVCC", "Protobuf",
-            mutations,
-        ]
-    ).optimisedForSize,
-    module(
-        "ClientCommands",
-        [
-            "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-            "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "Supervision",
-            "Determinism",
-        ]
-    )
-    .optimisedForSize,
-    module(
-        "ServerCommands",
-        [
-            "Arguments", "BackupArchive", "Bytes", "ClientCommands", "Coordination", "EtcdFiles", "Forwarder", "JSON",
-            "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration",
-        ]
-    ).unoptimised,
-    module("LocalCluster", ["Arguments", "Bytes", "EtcdAPI", "GRPC", "HTTP2", "LinuxSystem", "Protobuf"])
-        .unoptimised,
-]
-
-// MARK: Test support
-
-let support: [Target] = [
-    testSupport("TimeTestKit"),
-    testSupport("TLSTestKit", ["TLS", "LinuxSystem"]),
-    testSupport("MVCCTestKit", ["MVCC"]),
-    testSupport("StorageTestKit", ["Storage", "Determinism"]),
-    // Checks histories of clients. Shares no code with the product.
-    testSupport("Linearizability"),
-    testSupport("ModelChecking", ["Raft", "Bytes"]),
-    testSupport(
-        "Simulation",
-        [
-            "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
-            "Bytes", "StorageTestKit", "Arguments",
-        ]),
-    .target(name: "CSimulation", path: "Sources/TestSupport/CSimulation"),
-    testSupport(
-        "WholeSimulation",
-        [
-            "Bytes", "CLinux", "Coordination", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem",
-            "Observability", "Raft", "Replica", "Server", "ServerConfiguration", "Services", "Simulation", "Storage",
-            "StorageTestKit", "Transport",
-        ]),
-    testSupport(
-        "Workloads", ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf", "Supervision"]
-    ).unoptimised,
-    testSupport(
-        "WholeRuns",
-        [
-            "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
-            "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration", "Simulation",
-            "WholeSimulation", "Workloads",
-        ]
-    ).unoptimised,
-    testSupport(
-        "HoldfastTestKit",
-        ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server", "Simulation", "WholeSimulation"]),
-    testSupport("FaultyNetwork", ["Determinism", "LinuxSystem", "Reactor"], path: "chaos/Network"),
-    testSupport(
         "ChaosCore",
         [
             "Arguments", "ClientCore", "Determinism", "FaultyNetwork", "GRPC", "JSON", "Linearizability", "LinuxSystem",
@@ -225,43 +286,6 @@ let support: [Target] = [
         ],
         path: "chaos/Core"
     ).optimisedForSize,
-    // Fuzz targets for all parsers. See Sources/TestSupport/Fuzzing/Fuzzing.docc.
-    testSupport(
-        "Fuzzing",
-        [
-            "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft", "Storage",
-            "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
-            "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
-            "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
-            "Observability", "Forwarder", "ServerCommands", "Arguments",
-        ]
-    ).unoptimised,
-]
-
-// MARK: Programs
-
-func program(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil, exclude: [String] = []) -> Target
-{
-    .executableTarget(name: name, dependencies: dependencies, path: path, exclude: exclude, swiftSettings: strict)
-}
-
-let programs: [Target] = [
-    program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"]).selfContained,
-    program(
-        "cluster",
-        ["EtcdAPI", "Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "Transport"],
-        path: "cluster",
-        exclude: ["helm", "monitoring", "package"]
-    )
-    .unoptimised.selfContained,
-    program(
-        "SimulateCLI",
-        [
-            "Arguments", "LinuxSystem", "Simulation", "ModelChecking", "Bytes", "WholeRuns", "WholeSimulation",
-            mutations,
-        ],
-        path: "Sources/TestSupport/SimulateCLI"
-    ).selfContained,
     program(
         "chaos",
         [
@@ -269,103 +293,172 @@ let programs: [Target] = [
             "Arguments", "ChaosCore", "Determinism", "Workloads", mutations,
         ],
         path: "chaos/Program"),
-    program("WorkersCLI", ["Holdfast"], path: "Sources/TestSupport/WorkersCLI").unoptimised,
-    program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"], path: "Sources/TestSupport/FuzzCLI"),
 ]
 
 // MARK: Tests
 
-let testTargets: [Target] = [
-    tests("BytesTests", ["Bytes"]),
-    tests("MutationsTests", ["Mutations"]),
-    tests("DeterminismTests", ["Determinism"]),
-    tests("SecurityTests", ["Security", "Bytes"]),
-    tests("LinuxSystemTests", ["LinuxSystem", "TimeTestKit"]),
-    tests(
-        "SimulationTests",
-        [
-            "Arguments", "Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC",
-            "StorageTestKit",
-        ],
-        exclude: ["Seeds"]),
-    tests(
-        "WholeSimulationTests", ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Simulation", "WholeRuns", "Workloads"]),
-    tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
-    tests("RaftTests", ["Raft", "ModelChecking", "Determinism", "Bytes"], exclude: ["Transcripts", "Vectors"]),
-    tests("MVCCTests", ["MVCC", "MVCCTestKit", "Bytes"]),
-    tests("UnicodeNamesTests", ["UnicodeNames", "Bytes"]),
-    tests("CoordinationTests", ["Coordination", "MVCC", "MVCCTestKit", "Bytes"]),
-    tests("StorageTests", ["Storage", "StorageTestKit", "Raft", "Determinism"]),
-    tests(
-        "ReplicaTests",
-        ["Replica", "Raft", "Storage", "StorageTestKit", "Coordination", "MVCC", "Determinism", "Bytes"],
-        exclude: ["Fixtures"]),
-    tests("HPACKTests", ["HPACK"]),
-    tests("HTTP2Tests", ["HTTP2", "HPACK"]),
-    tests("HTTP1Tests", ["HTTP1", "Determinism"]),
-    tests("GRPCTests", ["GRPC", "HTTP2", "HPACK"]),
-    tests("ProtobufTests", ["Protobuf"]),
-    tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
-    tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
-    tests("LiveMigrationTests", ["LiveMigration", "Coordination", "Determinism", "MVCC"]),
-    tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
-    tests("JSONTests", ["JSON"]),
-    tests("YAMLTests", ["YAML"]),
-    tests(
-        "ArgumentsTests",
-        [
-            "Arguments", "ChaosCore", "ClientCommands", "Forwarder", "LocalCluster", "ServerCommands",
-            "ServerConfiguration", "Simulation",
-        ]),
-    tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
-    tests("WebSocketTests", ["WebSocket"]),
-    tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),
-    tests("ReactorTests", ["Reactor", "TLS", "TLSTestKit", "LinuxSystem", "Determinism", "TimeTestKit"]),
-    tests(
-        "TransportTests",
-        ["Transport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit", "Identifiers"]),
-    tests(
-        "ServicesTests",
-        [
-            "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
-            "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "Services",
-            "Storage", "StorageTestKit", "Bytes", "Gateway", "JSON", "MVCCTestKit",
-        ]),
-    tests(
-        "ServerTests",
-        [
-            "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft", "Replica",
-            "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security", "TLS",
-            "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles", "JSON",
-            "Arguments", "Forwarder",
-        ]),
-    tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
-    tests(
-        "HoldfastTests",
-        [
-            "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation", "HoldfastTestKit",
-            "LinuxSystem",
-            "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
-        ]),
-    tests(
-        "ClientCommandsTests",
-        [
-            "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS", "TLSTestKit",
-            "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
-            "HoldfastAPI",
-        ]),
-    // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
-    .testTarget(
-        name: "ReleasedAPITests", dependencies: ["Holdfast", "HoldfastTestKit", "TimeTestKit"],
-        swiftSettings: strict + [.treatWarning("DeprecatedDeclaration", as: .warning)]),
-    tests("FaultyNetworkTests", ["FaultyNetwork", "LinuxSystem", "TimeTestKit", "Determinism"]),
-    tests("ObservabilityTests", ["Observability"]),
-    tests("LocalClusterTests", ["LocalCluster", "EtcdAPI", "GRPC", "LinuxSystem", "Protobuf", "TimeTestKit"]),
-    tests("ChaosCoreTests", ["ChaosCore", "FaultyNetwork", "EtcdAPI", "GRPC", "LinuxSystem", "LocalCluster"]),
-    tests("LinearizabilityTests", ["Linearizability", "Determinism"]),
-    tests("FuzzingTests", ["Fuzzing", "Storage"], exclude: ["Findings"]),
-    tests("TidyTests", []),
-]
+let support = inFolder(
+    "Tests/Support",
+    [
+        module("TimeTestKit"),
+        module("TLSTestKit", ["TLS", "LinuxSystem"]),
+        module("MVCCTestKit", ["MVCC"]),
+        // Fuzz targets for all parsers. See Tests/Support/Fuzzing/Fuzzing.docc.
+        module(
+            "Fuzzing",
+            [
+                "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft",
+                "Storage",
+                "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
+                "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
+                "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
+                "Observability", "Forwarder", "ServerCommands", "Arguments",
+            ]
+        ).unoptimised,
+        program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"]),
+        program("WorkersCLI", ["Holdfast"]).unoptimised,
+        tests("FuzzingTests", ["Fuzzing", "Storage"], exclude: ["Findings"]),
+    ])
+
+let baseTests = inFolder(
+    "Tests/Base",
+    [
+        tests("BytesTests", ["Bytes"]),
+        tests("MutationsTests", ["Mutations"]),
+        tests("DeterminismTests", ["Determinism"]),
+        tests("SecurityTests", ["Security", "Bytes"]),
+        tests("UnicodeNamesTests", ["UnicodeNames", "Bytes"]),
+        tests("JSONTests", ["JSON"]),
+        tests("YAMLTests", ["YAML"]),
+        tests(
+            "ArgumentsTests",
+            [
+                "Arguments", "ChaosCore", "ClientCommands", "Forwarder", "LocalCluster", "ServerCommands",
+                "ServerConfiguration", "Simulation",
+            ]),
+        tests("ObservabilityTests", ["Observability"]),
+    ])
+
+let linuxTests = inFolder(
+    "Tests/Linux",
+    [
+        tests("LinuxSystemTests", ["LinuxSystem", "TimeTestKit"]),
+        tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),
+        tests("ReactorTests", ["Reactor", "TLS", "TLSTestKit", "LinuxSystem", "Determinism", "TimeTestKit"]),
+    ])
+
+let protocolsTests = inFolder(
+    "Tests/Protocols",
+    [
+        tests("HPACKTests", ["HPACK"]),
+        tests("HTTP2Tests", ["HTTP2", "HPACK"]),
+        tests("HTTP1Tests", ["HTTP1", "Determinism"]),
+        tests("GRPCTests", ["GRPC", "HTTP2", "HPACK"]),
+        tests("ProtobufTests", ["Protobuf"]),
+        tests("WebSocketTests", ["WebSocket"]),
+    ])
+
+let apiTests = inFolder(
+    "Tests/API",
+    [
+        tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
+        tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
+    ])
+
+let coreTests = inFolder(
+    "Tests/Core",
+    [
+        tests("RaftTests", ["Raft", "ModelChecking", "Determinism", "Bytes"], exclude: ["Transcripts", "Vectors"]),
+        tests("MVCCTests", ["MVCC", "MVCCTestKit", "Bytes"]),
+        tests("CoordinationTests", ["Coordination", "MVCC", "MVCCTestKit", "Bytes"]),
+        tests("StorageTests", ["Storage", "StorageTestKit", "Raft", "Determinism"]),
+        tests(
+            "ReplicaTests",
+            ["Replica", "Raft", "Storage", "StorageTestKit", "Coordination", "MVCC", "Determinism", "Bytes"],
+            exclude: ["Fixtures"]),
+    ])
+
+let memberTests = inFolder(
+    "Tests/Member",
+    [
+        tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
+        tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
+        tests(
+            "TransportTests",
+            ["Transport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit", "Identifiers"]),
+        tests(
+            "ServicesTests",
+            [
+                "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
+                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration",
+                "Services",
+                "Storage", "StorageTestKit", "Bytes", "Gateway", "JSON", "MVCCTestKit",
+            ]),
+        tests(
+            "ServerTests",
+            [
+                "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft",
+                "Replica",
+                "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security",
+                "TLS",
+                "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles", "JSON",
+                "Arguments", "Forwarder",
+            ]),
+    ])
+
+let clientTests = inFolder(
+    "Tests/Client",
+    [
+        tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
+        tests(
+            "HoldfastTests",
+            [
+                "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation",
+                "HoldfastTestKit",
+                "LinuxSystem",
+                "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
+            ]),
+        // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
+        .testTarget(
+            name: "ReleasedAPITests", dependencies: ["Holdfast", "HoldfastTestKit", "TimeTestKit"],
+            swiftSettings: strict + [.treatWarning("DeprecatedDeclaration", as: .warning)]),
+    ])
+
+let commandsTests = inFolder(
+    "Tests/Commands",
+    [
+        tests("LiveMigrationTests", ["LiveMigration", "Coordination", "Determinism", "MVCC"]),
+        tests(
+            "ClientCommandsTests",
+            [
+                "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS",
+                "TLSTestKit",
+                "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
+                "HoldfastAPI",
+            ]),
+        tests("LocalClusterTests", ["LocalCluster", "EtcdAPI", "GRPC", "LinuxSystem", "Protobuf", "TimeTestKit"]),
+    ])
+
+let simulationTests = inFolder(
+    "Tests/Simulation",
+    [
+        tests(
+            "SimulationTests",
+            [
+                "Arguments", "Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC",
+                "StorageTestKit",
+            ],
+            exclude: ["Seeds"]),
+        tests(
+            "WholeSimulationTests",
+            ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Simulation", "WholeRuns", "Workloads"]),
+        tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
+        tests("FaultyNetworkTests", ["FaultyNetwork", "LinuxSystem", "TimeTestKit", "Determinism"]),
+        tests("ChaosCoreTests", ["ChaosCore", "FaultyNetwork", "EtcdAPI", "GRPC", "LinuxSystem", "LocalCluster"]),
+        tests("LinearizabilityTests", ["Linearizability", "Determinism"]),
+    ])
+
+let tidyTests = [tests("TidyTests", [], path: "Tests/Tidy")]
 
 let package = Package(
     name: "holdfast",
@@ -386,5 +479,10 @@ let package = Package(
         .trait(name: "Zoo", description: "The former name of Mutations.", enabledTraits: ["Mutations"]),
     ],
     dependencies: [],
-    targets: basics + cores + shells + support + programs + testTargets
+    targets: Array(
+        [
+            base, linux, protocols, api, core, member, client, commands, simulation, tools, support, baseTests,
+            linuxTests, protocolsTests, apiTests, coreTests, memberTests, clientTests, commandsTests, simulationTests,
+            tidyTests,
+        ].joined())
 )

@@ -15,7 +15,7 @@ class PackageError(Exception):
 
 def unicode_licence():
     """The notice at the head of the Unicode tables, which must accompany the program."""
-    tables = Path(__file__).parents[2] / "Sources/CUnicode/tables.inc"
+    tables = Path(__file__).parents[2] / "Sources/Base/CUnicode/tables.inc"
     return "".join(line[3:] + "\n" for line in tables.read_text(encoding="utf-8").partition("\n\n")[0].splitlines())
 
 

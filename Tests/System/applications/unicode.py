@@ -115,7 +115,7 @@ def test_import_with_quota(lab: Lab) -> None:
 
 
 def test_tables_are_generated(_: Lab) -> None:
-    folder = ROOT / "Sources/CUnicode"
+    folder = ROOT / "Sources/Base/CUnicode"
     expect("generate.py prints tables.inc", run(folder / "generate.py") == (folder / "tables.inc").read_text())
 
 

@@ -8,7 +8,7 @@ SIMULATE = programs.built("simulate")
 
 
 def test_stored_seeds(_: Lab) -> None:
-    lines = (ROOT / "Tests/SimulationTests/Seeds").read_text().splitlines()
+    lines = (ROOT / "Tests/Simulation/SimulationTests/Seeds").read_text().splitlines()
     stored = [line.split(maxsplit=2) for line in lines if line and not line.startswith("#")]
     failed = [f"seed {seed}, profile {profile}: {cause}" for seed, profile, cause in stored
               if attempt(SIMULATE, "--seed", seed, "--profile", profile, seconds=3600).returncode != 0]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from harness import ROOT, Lab, expect, run
 
-PAGE = ROOT / "Sources/Holdfast/Holdfast.docc/GettingStarted.md"
+PAGE = ROOT / "Sources/Client/Holdfast/Holdfast.docc/GettingStarted.md"
 
 
 def found(pattern: str) -> str:

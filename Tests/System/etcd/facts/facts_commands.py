@@ -1,5 +1,5 @@
 """Facts about the command for users, against a member of the same program: etcdctl beside `holdfast`. What only a Swift program sees of our
-library is tested in Tests/HoldfastTests."""
+library is tested in Tests/Client/HoldfastTests."""
 
 import concurrent.futures
 import os

@@ -1,0 +1,23 @@
+/// Code that handles a request never stops the member: it returns `ServiceHost.unexpected`.
+enum AbortCheck {
+    private static let aborts = ["unreachable(", "invariant(", "fatalError(", "precondition", "assert("]
+    private static let folders = ["Services", "Server/Clients", "Server/Gateway", "Server/Health", "Server/Web"]
+    /// It runs once, at the start.
+    private static let exempt = "Sources/Member/Services/ServiceTable.swift"
+
+    static func violations(in repository: Repository) -> [String] {
+        repository.sources.flatMap { file in
+            guard file.path != exempt, folders.contains(where: { file.path.hasPrefix("Sources/Member/\($0)/") }) else {
+                return [String]()
+            }
+            // A mutation is in no build for users.
+            var isMutation = false
+            return file.codeLines.enumerated().flatMap { number, line in
+                if line.contains("#if Mutations") { isMutation = true }
+                if line.contains("#endif") || line.contains("#else") { isMutation = false }
+                return aborts.filter { !isMutation && line.contains($0) }
+                    .map { "\(file.path):\(number + 1) can abort with \($0)" }
+            }
+        }
+    }
+}
