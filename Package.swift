@@ -81,7 +81,7 @@ let base = inFolder(
         module("Arguments", ["Bytes"]).unoptimised,
         module("JSON", ["Bytes"]),
         module("YAML").unoptimised,
-        module("Security", ["JSON", "Bytes"]),
+        module("Credentials", ["JSON", "Bytes"]),
         module("UnicodeNames", ["CUnicode"]),
     ])
 
@@ -109,11 +109,11 @@ let protocols = inFolder(
 let api = inFolder(
     "Sources/API",
     [
-        module("EtcdCoreAPI", ["Protobuf"]),
+        module("CoreMessages", ["Protobuf"]),
         // Its `Protos`, and `Sources/EtcdAPI` and `Sources/HoldfastAPI`, are links for scripts that know the path of `holdfast.proto`.
-        module("EtcdAPI", ["EtcdCoreAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
+        module("EtcdAPI", ["CoreMessages", "Protobuf"], exclude: ["Protos"]).unoptimised,
         module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
-        module("Gateway", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
+        module("JSONAPI", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
     ])
 
 let core = inFolder(
@@ -131,11 +131,11 @@ let member = inFolder(
     [
         .target(name: "CWebPage", exclude: ["Files"]),
         module("WebPage", ["CWebPage"]).unoptimised,
-        module("Transport", ["Bytes", "Determinism", "Identifiers", "LinuxSystem", "Reactor", "TLS"]),
+        module("PeerTransport", ["Bytes", "Determinism", "Identifiers", "LinuxSystem", "Reactor", "TLS"]),
         module(
             "ServerConfiguration",
             [
-                "Arguments", "Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Security",
+                "Arguments", "Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Credentials",
                 "TLS",
                 "YAML",
             ]
@@ -146,7 +146,7 @@ let member = inFolder(
             [
                 "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem",
                 "MVCC",
-                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration", "TLS",
+                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Credentials", "ServerConfiguration", "TLS",
                 "EtcdFiles", "Storage", mutations,
             ]),
         module(
@@ -157,10 +157,11 @@ let member = inFolder(
         module(
             "Server",
             [
-                "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Gateway", "HPACK", "HTTP1",
+                "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "JSONAPI", "HPACK", "HTTP1",
                 "HTTP2",
                 "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
-                "Services", "Storage", "TLS", "Transport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI", "Protobuf",
+                "Services", "Storage", "TLS", "PeerTransport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI",
+                "Protobuf",
                 "WebPage", "BackupArchive", mutations,
             ]),
     ])
@@ -182,7 +183,7 @@ let commands = inFolder(
     "Sources/Commands",
     [
         module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
-        module("Supervision", ["Holdfast", mutations]).unoptimised,
+        module("ChildPrograms", ["Holdfast", mutations]).unoptimised,
         module(
             "LiveMigration",
             ["Coordination", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI", "MVCC", "Protobuf", mutations]
@@ -199,7 +200,7 @@ let commands = inFolder(
             "ClientCommands",
             [
                 "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-                "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "Supervision",
+                "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "ChildPrograms",
                 "Determinism",
             ]
         )
@@ -236,10 +237,11 @@ let simulation = inFolder(
                 "Bytes", "CLinux", "Coordination", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem",
                 "Observability", "Raft", "Replica", "Server", "ServerConfiguration", "Services", "Simulation",
                 "Storage",
-                "StorageTestKit", "Transport",
+                "StorageTestKit", "PeerTransport",
             ]),
         module(
-            "Workloads", ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf", "Supervision"]
+            "Workloads",
+            ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf", "ChildPrograms"]
         ).unoptimised,
         module(
             "WholeRuns",
@@ -272,7 +274,7 @@ let tools: [Target] = [
     .unoptimised,
     program(
         "cluster",
-        ["EtcdAPI", "Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "Transport"],
+        ["EtcdAPI", "Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "PeerTransport"],
         path: "cluster/Program"
     )
     .unoptimised.selfContained,
@@ -307,9 +309,10 @@ let support = inFolder(
         module(
             "Fuzzing",
             [
-                "ClientCommands", "Holdfast", "LocalCluster", "Server", "Transport", "TLS", "Replica", "Raft",
+                "ClientCommands", "Holdfast", "LocalCluster", "Server", "PeerTransport", "TLS", "Replica", "Raft",
                 "Storage",
-                "StorageTestKit", "Coordination", "MVCC", "WebSocket", "Gateway", "JSON", "YAML", "Security", "EtcdAPI",
+                "StorageTestKit", "Coordination", "MVCC", "WebSocket", "JSONAPI", "JSON", "YAML", "Credentials",
+                "EtcdAPI",
                 "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
                 "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
                 "Observability", "Forwarder", "ServerCommands", "Arguments",
@@ -326,7 +329,7 @@ let baseTests = inFolder(
         tests("BytesTests", ["Bytes"]),
         tests("MutationsTests", ["Mutations"]),
         tests("DeterminismTests", ["Determinism"]),
-        tests("SecurityTests", ["Security", "Bytes"]),
+        tests("CredentialsTests", ["Credentials", "Bytes"]),
         tests("UnicodeNamesTests", ["UnicodeNames", "Bytes"]),
         tests("JSONTests", ["JSON"]),
         tests("YAMLTests", ["YAML"]),
@@ -362,7 +365,7 @@ let apiTests = inFolder(
     "Tests/API",
     [
         tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
-        tests("GatewayTests", ["Gateway", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
+        tests("JSONAPITests", ["JSONAPI", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
     ])
 
 let coreTests = inFolder(
@@ -384,22 +387,22 @@ let memberTests = inFolder(
         tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
         tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
         tests(
-            "TransportTests",
-            ["Transport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit", "Identifiers"]),
+            "PeerTransportTests",
+            ["PeerTransport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit", "Identifiers"]),
         tests(
             "ServicesTests",
             [
                 "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
-                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Security", "ServerConfiguration",
+                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Credentials", "ServerConfiguration",
                 "Services",
-                "Storage", "StorageTestKit", "Bytes", "Gateway", "JSON", "MVCCTestKit",
+                "Storage", "StorageTestKit", "Bytes", "JSONAPI", "JSON", "MVCCTestKit",
             ]),
         tests(
             "ServerTests",
             [
                 "Server", "LinuxSystem", "Observability", "Bytes", "Coordination", "Determinism", "MVCC", "Raft",
                 "Replica",
-                "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "Gateway", "Security",
+                "Reactor", "LocalCluster", "EtcdAPI", "GRPC", "HTTP2", "HPACK", "Protobuf", "JSONAPI", "Credentials",
                 "TLS",
                 "TimeTestKit", "HTTP1", "HoldfastAPI", "ServerConfiguration", "Services", "EtcdFiles", "JSON",
                 "Arguments", "Forwarder",

@@ -3,7 +3,7 @@ internal import LinuxSystem
 internal import LocalCluster
 internal import Server
 internal import ServerConfiguration
-internal import Transport
+internal import PeerTransport
 
 /// `cluster`: runs a Holdfast cluster on this machine with one command.
 ///

@@ -1,1 +1,1 @@
-@_exported public import EtcdCoreAPI
+@_exported public import CoreMessages

@@ -1,5 +1,5 @@
 internal import Arguments
-public import Security
+public import Credentials
 
 /// The tokens that users get when they log in with their password: `--auth-token` and its options.
 public enum TokenSettings: Hashable, Sendable {

@@ -112,7 +112,7 @@ import TimeTestKit
     }
 
     @Test("every route of the JSON gateway leads to a method") func routes() {
-        let now = Set(EtcdMethod.allCases.flatMap(\.gatewayPaths))
+        let now = Set(EtcdMethod.allCases.flatMap(\.jsonPaths))
         #expect(words(Self.routes).filter { !now.contains($0) } == [])
     }
 
@@ -120,7 +120,7 @@ import TimeTestKit
     @Test("every field of log lines is still written") func logFields() throws {
         let root = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         var code = ""
-        for module in ["Server", "Services", "Transport"] {
+        for module in ["Server", "Services", "PeerTransport"] {
             let folder = root.appending(path: "Sources/Member/\(module)")
             let files = try FileManager.default.subpathsOfDirectory(atPath: folder.path).filter {
                 $0.hasSuffix(".swift")

@@ -8,7 +8,7 @@ import MVCC
 import Protobuf
 import Raft
 import Replica
-import Security
+import Credentials
 import Testing
 
 @testable import Services

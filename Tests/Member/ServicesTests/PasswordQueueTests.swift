@@ -3,7 +3,7 @@ import Determinism
 import GRPC
 import LinuxSystem
 import Replica
-import Security
+import Credentials
 import Testing
 
 @testable import Services

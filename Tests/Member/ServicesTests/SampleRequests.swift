@@ -1,7 +1,7 @@
 import Coordination
 import EtcdAPI
 import GRPC
-import Gateway
+import JSONAPI
 import Raft
 import Reactor
 import Replica
@@ -11,7 +11,7 @@ import Testing
 
 /// A request of each method that is valid in the state that ``SampleRequests/prepare(_:)`` makes. A new method does not compile without one.
 enum SampleRequests {
-    private static let transcoder = GatewayTranscoder()
+    private static let transcoder = JSONTranscoder()
 
     // Bytes in base64: the keys `t/a`, `t/new`, `t/lock`, `t/e` and `t/e/1`, and the prefix `t/`.
     private static let (key, newKey, lock, election, leaderKey) = ("dC9h", "dC9uZXc=", "dC9sb2Nr", "dC9l", "dC9lLzE=")

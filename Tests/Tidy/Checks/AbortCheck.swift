@@ -1,7 +1,7 @@
 /// Code that handles a request never stops the member: it returns `ServiceHost.unexpected`.
 enum AbortCheck {
     private static let aborts = ["unreachable(", "invariant(", "fatalError(", "precondition", "assert("]
-    private static let folders = ["Services", "Server/Clients", "Server/Gateway", "Server/Health", "Server/Web"]
+    private static let folders = ["Services", "Server/Clients", "Server/JSON", "Server/Health", "Server/Web"]
     /// It runs once, at the start.
     private static let exempt = "Sources/Member/Services/ServiceTable.swift"
 

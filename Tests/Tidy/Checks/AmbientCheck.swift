@@ -6,8 +6,8 @@ enum AmbientCheck {
         ".randomElement()", ".random()", "Task.sleep", "DispatchQueue",
     ]
     private static let simulated: Set = [
-        "Holdfast", "ClientCore", "Services", "Server", "Reactor", "Transport", "BackupArchive", "Mirroring",
-        "LiveMigration", "Supervision", "Workloads",
+        "Holdfast", "ClientCore", "Services", "Server", "Reactor", "PeerTransport", "BackupArchive", "Mirroring",
+        "LiveMigration", "ChildPrograms", "Workloads",
     ]
     /// The one place that waits in real time.
     private static let clock = "Sources/Client/Holdfast/Client/HoldfastClock.swift"

@@ -3,8 +3,8 @@
 /// A row is `| path | JSON paths | tests | scripts |`, each in back quotes: tests are files of `Tests`, scripts files of the system
 /// tests `compat` and `registries`.
 enum MethodTableCheck {
-    static let list = "Sources/API/EtcdCoreAPI/Methods/EtcdMethod.swift"
-    static let gatewayList = "Sources/API/EtcdCoreAPI/Methods/EtcdMethod+Gateway.swift"
+    static let list = "Sources/API/CoreMessages/Methods/EtcdMethod.swift"
+    static let gatewayList = "Sources/API/CoreMessages/Methods/EtcdMethod+Gateway.swift"
     static let page = "Sources/Member/Services/Services.docc/Methods.md"
 
     static func violations(in repository: Repository) -> [String] {

@@ -3,8 +3,8 @@ enum ModuleLayers {
     /// Pure values and the basic types below them: no I/O, no clock, no threads, no Foundation.
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
-        "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "Gateway", "Linearizability", "Security", "YAML",
-        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "EtcdCoreAPI", "UnicodeNames",
+        "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "JSONAPI", "Linearizability", "Credentials", "YAML",
+        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "CoreMessages", "UnicodeNames",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -35,22 +35,22 @@ enum ModuleLayers {
         "HTTP2": ["HPACK", "Bytes"],
         "GRPC": ["HTTP2", "HPACK", "Bytes"],
         "Protobuf": ["Bytes"],
-        "EtcdCoreAPI": ["Protobuf", "Bytes"],
-        "EtcdAPI": ["EtcdCoreAPI", "Protobuf", "Bytes"],
+        "CoreMessages": ["Protobuf", "Bytes"],
+        "EtcdAPI": ["CoreMessages", "Protobuf", "Bytes"],
         "HoldfastAPI": ["EtcdAPI", "Protobuf", "Bytes"],
         "EtcdFiles": ["Coordination", "MVCC", "EtcdAPI", "Protobuf", "Bytes"],
         "JSON": ["Bytes"],
-        "Gateway": ["EtcdAPI", "HoldfastAPI", "JSON", "Protobuf", "Bytes"],
+        "JSONAPI": ["EtcdAPI", "HoldfastAPI", "JSON", "Protobuf", "Bytes"],
         "WebSocket": ["Bytes"],
         "Linearizability": [],
-        "Security": ["JSON", "Bytes"],
+        "Credentials": ["JSON", "Bytes"],
         "YAML": [],
         "Arguments": ["Bytes"],
         "COpenSSL": [],
         "CZlib": [],
         "TLS": ["COpenSSL", "LinuxSystem", "Bytes"],
         "Reactor": ["TLS", "LinuxSystem", "Bytes", "Determinism"],
-        "Transport": ["Identifiers", "Bytes", "Determinism", "LinuxSystem", "Reactor", "TLS"],
+        "PeerTransport": ["Identifiers", "Bytes", "Determinism", "LinuxSystem", "Reactor", "TLS"],
         "Observability": ["Bytes"],
     ]
 }

@@ -11,7 +11,7 @@ extension HeaderList {
         return indexes.hasLeader != nil || indexes.token != nil || indexes.hasOwnFields
     }
 
-    /// The auth token, from gRPC metadata or from a gateway's header field. It is `likely` if that has the same bytes.
+    /// The auth token, from gRPC metadata or from a header field of a JSON request. It is `likely` if that has the same bytes.
     fileprivate func token(at index: Int, likely: [UInt8]?) -> [UInt8] {
         withValue(at: index) { value in
             let token = value.hasPrefix("Bearer ") ? UnsafeRawBufferPointer(rebasing: value[7...]) : value

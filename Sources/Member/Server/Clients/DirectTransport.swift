@@ -5,7 +5,7 @@ internal import LinuxSystem
 internal import Reactor
 internal import Services
 
-/// gRPC over a socket or a gateway link of the caller's event loop.
+/// gRPC over a socket or a JSON link of the caller's event loop.
 final class DirectTransport: CallTransport {
     private let carrier: SessionCarrier
     private var server: ServerConnection
@@ -33,7 +33,7 @@ final class DirectTransport: CallTransport {
 
     var peer: SocketAddress { carrier.peer }
 
-    /// Calls of the gateway have none, because they arrived over HTTP.
+    /// Calls of the JSON API have none, because they arrived over HTTP.
     var certifiedName: String? {
         if case .socket(let connection) = carrier { connection.peerName } else { nil }
     }

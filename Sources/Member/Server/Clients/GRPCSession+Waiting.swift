@@ -37,7 +37,7 @@ extension GRPCSession {
         return others + min(all - others, bytes) <= member.grpcLimits.transport.sendQueueBytesMax - Self.crowdedBytes
     }
 
-    var responseCopies: Int { isOfGateway ? GatewayLink.copies : 1 }
+    var responseCopies: Int { isOfJSONClient ? JSONLink.copies : 1 }
 
     var hasStalledLately: Bool { stalledAt.map { member.loop.now < $0 + .seconds(60) } ?? false }
 

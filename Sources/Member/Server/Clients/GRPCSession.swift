@@ -34,9 +34,9 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// When a call was last ended because the client did not read it.
     var stalledAt: Instant?
     /// The link whose calls this session serves, if its client speaks JSON.
-    weak var gateway: GatewayLink? { didSet { isOfGateway = true } }
+    weak var jsonLink: JSONLink? { didSet { isOfJSONClient = true } }
     /// Reading a weak reference costs more than a response.
-    private(set) var isOfGateway = false
+    private(set) var isOfJSONClient = false
 
     init(number: UInt32, transport: any CallTransport, scope: HTTPSession.Scope, member: MemberServer) {
         self.number = number
@@ -60,9 +60,9 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func writable(_ connection: Reactor.Connection) { markDirty() }
 
-    /// The gateway's side of the connection: it can take more output, or it has been closed.
-    func gatewayIsWritable() { markDirty() }
-    func gatewayIsGone() { end() }
+    /// The JSON API's side of the connection: it can take more output, or it has been closed.
+    func jsonClientIsWritable() { markDirty() }
+    func jsonClientIsGone() { end() }
 
     func closed(_ connection: Reactor.Connection, _ reason: CloseReason) { end() }
 
@@ -149,7 +149,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     /// Sends a response. If it is the stored result of an earlier attempt, a trailer says so.
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
-        if isOfGateway { gateway?.expect(responseOf: message.count) }
+        if isOfJSONClient { jsonLink?.expect(responseOf: message.count) }
         var trailing: Metadata?
         if replay != .none {
             trailing = Metadata()

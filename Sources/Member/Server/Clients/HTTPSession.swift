@@ -1,6 +1,6 @@
 internal import Determinism
 internal import EtcdAPI
-internal import Gateway
+internal import JSONAPI
 internal import HTTP1
 internal import LinuxSystem
 internal import Reactor
@@ -10,7 +10,7 @@ internal import Services
 internal import WebSocket
 
 /// Health, metrics and calls as JSON: a connection that speaks HTTP/1.1, or one request over HTTP/2.
-final class HTTPSession: ConnectionHandler, GatewayClient {
+final class HTTPSession: ConnectionHandler, JSONClient {
     /// Which requests a connection serves.
     enum Scope {
         case everything
@@ -43,7 +43,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
     /// Fields for every response to the current request: those of CORS, or those of the web page.
     private var commonFields: [HTTP1Field] = []
     /// Created on demand: most connections never use it.
-    private(set) lazy var link = GatewayLink(member: member, owner: self)
+    private(set) lazy var link = JSONLink(member: member, owner: self)
     private var hasLink = false
     /// Whether the response is the web page's stream of events, which lasts until the client disconnects.
     private var isPage = false
@@ -180,7 +180,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         }
     }
 
-    func respond(_ rejection: GatewayError) {
+    func respond(_ rejection: JSONAPIError) {
         respond(HTTP1Response(status: rejection.httpStatus, fields: [.json], body: rejection.body))
     }
 
@@ -216,7 +216,7 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
         }
     }
 
-    func endStream(_ rejection: GatewayError?) {
+    func endStream(_ rejection: JSONAPIError?) {
         if let rejection { write(rejection.line) }
         switch carrier {
         case .connection: carryOut(machine.endStream(now: member.loop.now.nanoseconds))
@@ -268,14 +268,14 @@ final class HTTPSession: ConnectionHandler, GatewayClient {
             return respond(rejection)
         }
         if scope != .probes, member.settings.servesWebPage,
-            let route = PageRoute(request.path, member.gateway.routes)
+            let route = PageRoute(request.path, member.json.routes)
         {
             commonFields = member.pageFields
             if case .call = route { hasLink = true }
             return member.serve(route, request, of: self)
         }
         commonFields = member.settings.origins.fields(for: request)
-        hasLink = hasLink || GatewayRoutes.claims(request.path)
+        hasLink = hasLink || JSONRoutes.claims(request.path)
         if hasLink { machine.watchForEnd() }
         member.respond(request, of: self)
     }

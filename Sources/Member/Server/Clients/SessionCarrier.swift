@@ -1,16 +1,16 @@
 internal import LinuxSystem
 internal import Reactor
 
-/// The transport of a gRPC session: a client's socket, or the JSON gateway in this process.
+/// The transport of a gRPC session: a client's socket, or the JSON API in this process.
 enum SessionCarrier {
     case socket(Connection)
-    case gateway(GatewayLink)
+    case json(JSONLink)
 
     /// Whether to generate no more output for now. The session is notified when that has changed.
     var isCongested: Bool {
         switch self {
         case .socket(let connection): connection.isCongested
-        case .gateway(let link): link.isCongested
+        case .json(let link): link.isCongested
         }
     }
 
@@ -18,7 +18,7 @@ enum SessionCarrier {
     var peer: SocketAddress {
         switch self {
         case .socket(let connection): connection.peer
-        case .gateway(let link): link.peer
+        case .json(let link): link.peer
         }
     }
 
@@ -26,7 +26,7 @@ enum SessionCarrier {
     var ownedBytes: Int {
         switch self {
         case .socket: 0
-        case .gateway(let link): link.pendingBytes
+        case .json(let link): link.pendingBytes
         }
     }
 
@@ -34,14 +34,14 @@ enum SessionCarrier {
     func withOutput(_ body: (inout [UInt8]) -> Void) {
         switch self {
         case .socket(let connection): connection.withOutput(body)
-        case .gateway(let link): link.withInput(body)
+        case .json(let link): link.withInput(body)
         }
     }
 
     func setReadingPaused(_ isPaused: Bool) {
         switch self {
         case .socket(let connection): isPaused ? connection.pauseReading() : connection.resumeReading()
-        case .gateway(let link): link.isSendingPaused = isPaused
+        case .json(let link): link.isSendingPaused = isPaused
         }
     }
 
@@ -49,7 +49,7 @@ enum SessionCarrier {
     func close(afterAbuse wasAbused: Bool) {
         switch self {
         case .socket(let connection): wasAbused ? connection.closeAfterLinger() : connection.closeAfterFlush()
-        case .gateway: break
+        case .json: break
         }
     }
 }

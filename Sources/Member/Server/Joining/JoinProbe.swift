@@ -3,7 +3,7 @@ internal import LinuxSystem
 internal import Raft
 internal import Reactor
 internal import ServerConfiguration
-internal import Transport
+internal import PeerTransport
 
 /// Asks the listed members for this member's identity, in rounds.
 ///

@@ -5,7 +5,7 @@ internal import Raft
 internal import Reactor
 internal import Replica
 internal import Services
-internal import Transport
+internal import PeerTransport
 
 /// Finds peers that have moved to addresses which this member's log does not have yet.
 extension MemberServer {

@@ -1,6 +1,6 @@
 internal import Observability
 internal import Raft
-package import Transport
+package import PeerTransport
 
 /// The network faults that `cluster` has injected, as they affect one member.
 package struct InjectedLinkFaults: Sendable {

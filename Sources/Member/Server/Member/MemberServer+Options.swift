@@ -4,7 +4,7 @@ internal import Replica
 internal import ServerConfiguration
 internal import Services
 internal import Storage
-internal import Transport
+internal import PeerTransport
 
 /// Options for the parts of a member, derived from its settings.
 extension MemberServer {

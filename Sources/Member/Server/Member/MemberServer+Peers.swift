@@ -7,7 +7,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
-internal import Transport
+internal import PeerTransport
 
 /// The connections to the other members.
 extension MemberServer {
@@ -35,7 +35,7 @@ extension MemberServer {
         }
         links.handler = self
         links.admission = { [unowned self] peer in
-            self.host.node?.rejectionReason(for: Sender(peer)).map { Transport.HandshakeError($0) }
+            self.host.node?.rejectionReason(for: Sender(peer)).map { PeerTransport.HandshakeError($0) }
         }
         links.account = { [unowned self] in self.account() }
         self.links = links
@@ -92,7 +92,7 @@ extension MemberServer {
             "rejected a peer and closed its connection",
             [
                 "peer": .identifier(peerRejection.sender.member.rawValue),
-                "because": .text(Transport.HandshakeError(peerRejection.because).description),
+                "because": .text(PeerTransport.HandshakeError(peerRejection.because).description),
             ])
         links?.dropIncoming(from: peerRejection.sender.member)
     }
@@ -171,7 +171,7 @@ extension MemberServer: PeerLinksHandler {
         host.enqueue(message, from: Sender(sender))
     }
 
-    func rejected(by member: MemberID, because rejection: Transport.HandshakeError) {
+    func rejected(by member: MemberID, because rejection: PeerTransport.HandshakeError) {
         log.warn(
             "peer rejected the connection",
             ["peer": .identifier(member.rawValue), "because": .text(String(describing: rejection))])
@@ -188,7 +188,7 @@ extension Sender {
     }
 }
 
-extension Transport.HandshakeError {
+extension PeerTransport.HandshakeError {
     fileprivate init(_ rejectionReason: PeerRejectionReason) {
         switch rejectionReason {
         case .removed: self = .removed
@@ -201,7 +201,7 @@ extension Transport.HandshakeError {
 
 extension PeerRejectionReason {
     /// Nil for errors that do not question this member's right to take part in the cluster.
-    fileprivate init?(_ rejection: Transport.HandshakeError) {
+    fileprivate init?(_ rejection: PeerTransport.HandshakeError) {
         switch rejection {
         case .removed: self = .removed
         case .wrongStore: self = .otherStore

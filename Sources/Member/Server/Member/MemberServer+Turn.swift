@@ -21,7 +21,7 @@ extension MemberServer {
         limitChanges.observeTurn?(host)
         backups?.collect()
         flushSessions()
-        advanceGateways()
+        advanceJSONLinks()
         connectionThreads?.send()
         sendCommitIndexes()
         backlog.endTurn()

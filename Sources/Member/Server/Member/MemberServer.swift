@@ -14,7 +14,7 @@ internal import ServerConfiguration
 internal import Services
 internal import Storage
 internal import TLS
-internal import Transport
+internal import PeerTransport
 
 /// One member of a cluster: connects the replica in its ``host`` to disk, peers and clients, on one event loop.
 ///
@@ -84,9 +84,9 @@ final class MemberServer {
     private(set) var backups: ScheduledBackups?
     var overviewState = OverviewState()
     private(set) lazy var pages = PageFeeds(member: self)
-    let gateway = GatewayServices()
+    let json = JSONAPIServices()
     /// Gateway links that received responses in this turn.
-    var gatewaysWithInput: [GatewayLink] = []
+    var jsonLinksWithInput: [JSONLink] = []
     var sessions: [UInt32: GRPCSession] = [:]
     var webSessions: [UInt32: HTTPSession] = [:]
     private var nextSession: UInt32 = MemberServer.firstSession

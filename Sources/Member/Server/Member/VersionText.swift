@@ -2,7 +2,7 @@ internal import Coordination
 internal import LinuxSystem
 internal import ServerConfiguration
 internal import Storage
-internal import Transport
+internal import PeerTransport
 
 /// The output of `holdfast version`: the release, its commit, and the newest formats that it reads and writes.
 public enum VersionText {

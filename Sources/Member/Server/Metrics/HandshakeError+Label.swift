@@ -1,6 +1,6 @@
-internal import Transport
+internal import PeerTransport
 
-extension Transport.HandshakeError {
+extension PeerTransport.HandshakeError {
     /// The reason's label in `holdfast_peer_rejections_total`.
     var label: String {
         switch self {

@@ -9,7 +9,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
-internal import Transport
+internal import PeerTransport
 
 /// `/metrics`: counters, and values that are read on request. Names, types and labels that etcd has mean the same here.
 /// Metrics of etcd that do not apply to this server are left out.

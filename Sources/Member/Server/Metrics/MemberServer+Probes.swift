@@ -1,6 +1,6 @@
 internal import LinuxSystem
 internal import Raft
-internal import Transport
+internal import PeerTransport
 
 /// Measures round-trip times and clock offsets of the peers.
 extension MemberServer {

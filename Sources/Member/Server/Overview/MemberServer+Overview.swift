@@ -9,7 +9,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
-internal import Transport
+internal import PeerTransport
 
 /// The state of ``MemberServer/overview()``.
 struct OverviewState {

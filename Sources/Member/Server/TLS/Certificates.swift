@@ -3,7 +3,7 @@ internal import Observability
 internal import Reactor
 internal import ServerConfiguration
 internal import TLS
-internal import Transport
+internal import PeerTransport
 
 /// The TLS contexts of a member for clients and peers: its certificates, and the CAs that it trusts.
 final class Certificates {

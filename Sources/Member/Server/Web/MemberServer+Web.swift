@@ -1,5 +1,5 @@
 internal import Coordination
-internal import Gateway
+internal import JSONAPI
 internal import HTTP1
 internal import Raft
 internal import Replica
@@ -10,7 +10,7 @@ internal import WebPage
 extension MemberServer {
     @_optimize(none)
     func serve(_ route: PageRoute, _ request: HTTP1Request, of session: HTTPSession) {
-        do throws(GatewayError) {
+        do throws(JSONAPIError) {
             switch route {
             case .unknown: session.respond(.text(404, "404 page not found\n"))
             case .file(let file) where request.method == "GET" || request.method == "HEAD":
@@ -24,8 +24,8 @@ extension MemberServer {
             // Pages of other origins can send this type only after a CORS preflight, which fails here.
             case _ where request.values(of: "content-type") != ["application/json"]:
                 session.respond(.text(415, "holdfast: the Content-Type must be application/json\n"))
-            case .events: try pages.add(PageSubscription(request, gateway), of: session)
-            case .call(let method): session.link.start(try GatewayRequest(method, request, gateway.transcoder))
+            case .events: try pages.add(PageSubscription(request, json), of: session)
+            case .call(let method): session.link.start(try JSONRequest(method, request, json.transcoder))
             }
         } catch {
             session.respond(error)

@@ -1,7 +1,7 @@
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
-internal import Gateway
+internal import JSONAPI
 internal import HTTP1
 internal import JSON
 internal import LinuxSystem
@@ -9,7 +9,7 @@ internal import Reactor
 
 /// Repeats the calls that open pages have subscribed to, and pushes what has changed.
 ///
-/// Each call passes through the gateway, so the user's token and permissions are checked every time.
+/// Each call passes through the JSON API, so the user's token and permissions are checked every time.
 /// The member repeats at most one call per ``pace``: many different pages are updated less often, and cost no more.
 final class PageFeeds {
     static let pagesMax = 1_000
@@ -24,9 +24,9 @@ final class PageFeeds {
     init(member: MemberServer) { self.member = member }
 
     /// Responds to the session with a stream that lasts until ``remove(_:)``.
-    func add(_ subscription: PageSubscription, of session: HTTPSession) throws(GatewayError) {
+    func add(_ subscription: PageSubscription, of session: HTTPSession) throws(JSONAPIError) {
         guard pages.count < Self.pagesMax else {
-            throw GatewayError(
+            throw JSONAPIError(
                 code: StatusCode.resourceExhausted.rawValue,
                 message: "holdfast: this member already serves its maximum of \(Self.pagesMax) web pages")
         }
@@ -62,7 +62,7 @@ final class PageFeeds {
 }
 
 /// One call, its last response, and the pages that receive it.
-private final class PageFeed: GatewayClient {
+private final class PageFeed: JSONClient {
     private struct Subscriber {
         let session: HTTPSession
         /// The position of the call in the page's subscription.
@@ -76,9 +76,9 @@ private final class PageFeed: GatewayClient {
     let peer: SocketAddress
     private let call: PageSubscription.Call
     private unowned let member: MemberServer
-    private lazy var link = GatewayLink(member: member, owner: self)
+    private lazy var link = JSONLink(member: member, owner: self)
     private var subscribers: [Subscriber] = []
-    private var last: Result<ResponsePieces, GatewayError>?
+    private var last: Result<ResponsePieces, JSONAPIError>?
     /// When to repeat the call; nil while it is in progress.
     private(set) var due: Instant? = Instant(nanoseconds: 0)
 
@@ -105,7 +105,7 @@ private final class PageFeed: GatewayClient {
 
     func checkDeadlines() { link.checkDeadlines() }
 
-    private func publish(_ result: Result<ResponsePieces, GatewayError>) {
+    private func publish(_ result: Result<ResponsePieces, JSONAPIError>) {
         let earlier = (try? last?.get()) ?? ResponsePieces()
         let isSame =
             switch (last, result) {
@@ -130,7 +130,7 @@ private final class PageFeed: GatewayClient {
         for (session, event) in writes { session.write(event) }
     }
 
-    private static func data(_ result: Result<ResponsePieces, GatewayError>, from earlier: ResponsePieces) -> [UInt8] {
+    private static func data(_ result: Result<ResponsePieces, JSONAPIError>, from earlier: ResponsePieces) -> [UInt8] {
         switch result {
         case .success(let pieces): pieces.edits(from: earlier).encoded
         case .failure(let error):
@@ -138,7 +138,7 @@ private final class PageFeed: GatewayClient {
         }
     }
 
-    // MARK: GatewayClient
+    // MARK: JSONClient
 
     var isCongested: Bool { false }
     var pendingBytes: Int { 0 }
@@ -146,12 +146,12 @@ private final class PageFeed: GatewayClient {
     func respond(_ response: HTTP1Response) {
         guard response.body.count <= Self.responseBytesMax else {
             let message = "holdfast: the response has more than the \(Self.responseBytesMax) bytes that a page shows"
-            return respond(GatewayError(code: StatusCode.resourceExhausted.rawValue, message: message))
+            return respond(JSONAPIError(code: StatusCode.resourceExhausted.rawValue, message: message))
         }
         publish(.success(ResponsePieces(response.body)))
     }
 
-    func respond(_ rejection: GatewayError) {
+    func respond(_ rejection: JSONAPIError) {
         publish(.failure(rejection))
         // Clients without a login must not take the places of users' pages.
         guard rejection.code == StatusCode.unauthenticated.rawValue || rejection.message == EtcdError.userEmpty.message
@@ -162,5 +162,5 @@ private final class PageFeed: GatewayClient {
     // A page subscribes only to methods with one response.
     func beginStream() {}
     func write(_ line: [UInt8]) {}
-    func endStream(_ rejection: GatewayError?) {}
+    func endStream(_ rejection: JSONAPIError?) {}
 }

@@ -1,5 +1,5 @@
 internal import EtcdAPI
-internal import Gateway
+internal import JSONAPI
 internal import HTTP1
 internal import WebPage
 
@@ -24,7 +24,7 @@ enum PageRoute: Equatable {
 
     /// Nil for a path that does not belong to the page.
     @_optimize(none)
-    init?(_ path: String, _ routes: GatewayRoutes) {
+    init?(_ path: String, _ routes: JSONRoutes) {
         guard path == "/" || path.hasPrefix("/ui/") else { return nil }
         if path == "/ui/events" {
             self = .events

@@ -7,7 +7,7 @@ internal import MVCC
 internal import Protobuf
 internal import Reactor
 internal import Replica
-internal import Security
+internal import Credentials
 internal import ServerConfiguration
 
 /// From a password to a token or a hash:

@@ -4,7 +4,7 @@ internal import LinuxSystem
 internal import Raft
 internal import Reactor
 internal import Replica
-internal import Security
+internal import Credentials
 internal import ServerConfiguration
 
 /// Tokens: who sent a call, and calls whose tokens this member does not know yet.

@@ -1,5 +1,5 @@
 internal import Coordination
-internal import Security
+internal import Credentials
 
 /// A password that must be checked or hashed. That is done on a separate thread.
 struct PasswordTask: Sendable {

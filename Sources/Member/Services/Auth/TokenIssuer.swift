@@ -1,5 +1,5 @@
 internal import LinuxSystem
-internal import Security
+internal import Credentials
 internal import ServerConfiguration
 internal import TLS
 

@@ -7,7 +7,7 @@ internal import MVCC
 internal import Raft
 internal import Reactor
 internal import Replica
-internal import Security
+internal import Credentials
 
 /// Checks the permissions of callers.
 extension ServiceHost {

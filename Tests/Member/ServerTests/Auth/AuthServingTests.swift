@@ -6,7 +6,7 @@ import LinuxSystem
 import Observability
 import Protobuf
 import Replica
-import Security
+import Credentials
 import Testing
 import TimeTestKit
 

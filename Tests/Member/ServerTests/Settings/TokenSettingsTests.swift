@@ -1,4 +1,4 @@
-import Security
+import Credentials
 import Testing
 
 @testable import Server

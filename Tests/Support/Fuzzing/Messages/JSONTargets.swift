@@ -1,5 +1,5 @@
 internal import EtcdAPI
-internal import Gateway
+internal import JSONAPI
 internal import HoldfastAPI
 internal import JSON
 internal import Protobuf
@@ -136,7 +136,7 @@ enum JSONTargets {
 
     // MARK: Gateway
 
-    private static let transcoder = GatewayTranscoder()
+    private static let transcoder = JSONTranscoder()
     private static let table = TranscodingTable()
 
     @Sendable

@@ -1,5 +1,5 @@
 internal import EtcdAPI
-internal import Gateway
+internal import JSONAPI
 internal import HoldfastAPI
 internal import JSON
 internal import Protobuf
@@ -41,7 +41,7 @@ enum ProtobufTargets {
         return written
     }
 
-    private static let transcoder = GatewayTranscoder()
+    private static let transcoder = JSONTranscoder()
 
     /// Any response of a member must be convertible to valid JSON.
     private static func checkJSON(of response: [UInt8], _ method: EtcdMethod) throws {

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import Raft
 internal import Replica
-internal import Transport
+internal import PeerTransport
 
 /// The byte stream between two members.
 ///

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Security
+internal import Credentials
 internal import Server
 
 /// Authentication tokens, and password hashes.

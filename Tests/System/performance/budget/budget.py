@@ -21,10 +21,10 @@ PROFILES = ROOT / ".build/budget"
 STAGES = {
     "sockets": ["Reactor", "LinuxSystem", "TLS"],
     "HTTP/2 and gRPC": ["HPACK", "HTTP2", "GRPC"],
-    "protobuf": ["Protobuf", "EtcdCoreAPI", "EtcdAPI", "HoldfastAPI"],
+    "protobuf": ["Protobuf", "CoreMessages", "EtcdAPI", "HoldfastAPI"],
     "services": ["Services", "Server", "Observability"],
     "replica": ["Replica"],
-    "Raft and peers": ["Raft", "Transport"],
+    "Raft and peers": ["Raft", "PeerTransport"],
     "log": ["Storage"],
     "state machine": ["Coordination", "MVCC", "UnicodeNames"],
 }

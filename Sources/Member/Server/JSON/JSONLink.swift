@@ -1,0 +1,305 @@
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import JSONAPI
+internal import HTTP1
+internal import HTTP2
+internal import LinuxSystem
+internal import Reactor
+internal import ServerConfiguration
+
+/// The JSON API for one ``JSONClient``: a gRPC client of this member in the same process, without a socket.
+///
+///     JSONClient ── request ─► ClientConnection ═ bytes ═► GRPCSession ─► the member
+///     JSONClient ◄ responses ─ ClientConnection ◄═ bytes ═ GRPCSession ◄─┘
+///
+/// So a JSON call is served exactly as one over gRPC: with the same dispatch, metadata, deadlines, flow control and cancellation.
+/// Responses are passed on at the end of a turn, after all sessions have produced their output, so that no method is called while it runs.
+final class JSONLink {
+    private unowned let member: MemberServer
+    /// The address of the HTTP connection's client.
+    let peer: SocketAddress
+    /// Weak: the gRPC session may use the owner once more after the HTTP connection was closed.
+    private weak var owner: (any JSONClient)?
+    private var client: ClientConnection
+    private var session: GRPCSession?
+    private var knownMethods: [EtcdMethod: ClientConnection.MethodID] = [:]
+    private var current: Exchange? {
+        didSet { if oldValue != nil, current == nil { letNextBegin() } }
+    }
+    /// A call that waits until others have ended.
+    private var held: Held?
+    private var input: [UInt8] = []
+    private var isAdvancing = false
+    private var expectedBytes = 0
+    /// How many connections have been made. Output for one of them is not valid for the next.
+    private var connections = 0
+    /// The member accepts no more bytes for now.
+    var isSendingPaused = false {
+        didSet { if oldValue, !isSendingPaused { member.jsonLinksWithInput.append(self) } }
+    }
+
+    /// The call in progress. The connection has one at a time.
+    private struct Exchange {
+        var call: CallID
+        var method: EtcdMethod
+        var hasBegun = false
+        /// The response of a method that has only one.
+        var result: [UInt8]?
+    }
+
+    private struct Held {
+        var request: JSONRequest
+        var ticket: UInt64
+        var since: Instant
+
+        func isOverdue(at now: Instant) -> Bool {
+            request.timeoutNanoseconds.map { since + .nanoseconds(Int64(clamping: $0)) <= now } ?? false
+        }
+    }
+
+    init(member: MemberServer, owner: any JSONClient) {
+        self.member = member
+        self.owner = owner
+        peer = owner.peer
+        client = Self.makeClient(now: member.loop.now.nanoseconds)
+    }
+
+    private static func makeClient(now: UInt64) -> ClientConnection {
+        var limits = GRPC.Limits()
+        // Every response of the member is passed on, whatever its size.
+        limits.messageBytesMax = Int(Int32.max)
+        limits.largeMessageBytesMax = Int(Int32.max)
+        return ClientConnection(authority: "gateway", userAgent: "holdfast-gateway", limits: limits, now: now)
+    }
+
+    // MARK: From the HTTP connection
+
+    /// Whether the call ends when its client disconnects. That is so for calls without a time limit.
+    var endsWithClient: Bool {
+        switch current?.method ?? held?.request.method {
+        case nil: false
+        case .lock, .electionCampaign: true
+        case .some(let method): method.streaming != .unary
+        }
+    }
+
+    func start(_ request: JSONRequest) {
+        switch member.json.calls.begin(self, limit: member.settings.streamsMax) {
+        case .open: begin(request)
+        case .waiting(let ticket): held = Held(request: request, ticket: ticket, since: member.loop.now)
+        }
+    }
+
+    /// A call has ended: the next one in the queue begins in the event loop's next turn.
+    private func letNextBegin() {
+        guard let next = member.json.calls.end() else { return }
+        member.loop.schedule(after: .zero) { next.beginHeld() }
+    }
+
+    private func beginHeld() {
+        // The client may have disconnected meanwhile.
+        guard let held = held.take() else { return letNextBegin() }
+        begin(held.request)
+        owner?.maySendMore()
+    }
+
+    private func begin(_ request: JSONRequest) {
+        if session == nil || !client.acceptsCalls { connect() }
+        let method = methodID(request.method)
+        let now = member.loop.now.nanoseconds
+        guard
+            let call = client.start(
+                method, metadata: request.metadata, timeoutNanoseconds: request.timeoutNanoseconds, now: now)
+        else {
+            letNextBegin()
+            owner?.respond(JSONAPIError(code: StatusCode.unavailable.rawValue, message: "too many concurrent calls"))
+            return
+        }
+        current = Exchange(call: call, method: request.method)
+        for message in request.messages { client.send(call, message) }
+        if !request.staysOpen { client.halfClose(call) }
+        pump()
+    }
+
+    /// Whether a call that stays open accepts further requests.
+    enum Room {
+        case hasRoom
+        /// None before ``JSONClient/maySendMore()`` is called.
+        case isFull
+        /// The last request was not accepted.
+        case isOver
+    }
+
+    /// Sends more requests of a call that stays open.
+    func emit(_ messages: [[UInt8]]) -> Room {
+        if held != nil {
+            held?.request.messages += messages
+            return .isFull
+        }
+        guard let call = current?.call else { return .hasRoom }
+        var room = Room.hasRoom
+        for message in messages {
+            switch client.send(call, message) {
+            case .accepted, .gone: break
+            case .congested: room = .isFull
+            case .rejected: return .isOver
+            }
+        }
+        pump()
+        return room
+    }
+
+    /// The client reads again.
+    func resume() {
+        session?.jsonClientIsWritable()
+        member.loop.requestTurn()
+    }
+
+    /// The client has disconnected.
+    func close() {
+        if let held = held.take() { member.json.calls.leave(held.ticket) }
+        current = nil
+        session?.jsonClientIsGone()
+        session = nil
+    }
+
+    func checkDeadlines() {
+        if let held, held.isOverdue(at: member.loop.now) {
+            self.held = nil
+            member.json.calls.leave(held.ticket)
+            owner?.respond(
+                JSONAPIError(code: StatusCode.deadlineExceeded.rawValue, message: "context deadline exceeded"))
+        }
+        client.checkDeadlines(now: member.loop.now.nanoseconds)
+        advance()
+    }
+
+    private func connect() {
+        session?.jsonClientIsGone()
+        client = Self.makeClient(now: member.loop.now.nanoseconds)
+        knownMethods = [:]
+        input = []
+        isSendingPaused = false
+        connections += 1
+        session = member.makeGRPCSession(.json(self))
+        session?.jsonLink = self
+        member.loop.requestTurn()
+    }
+
+    private func methodID(_ method: EtcdMethod) -> ClientConnection.MethodID {
+        if let known = knownMethods[method] { return known }
+        let made = client.method(method.path)
+        knownMethods[method] = made
+        return made
+    }
+
+    // MARK: From the session
+
+    var isCongested: Bool { owner?.isCongested ?? false }
+
+    /// Output of the session that waits for the client. Small amounts are not counted, because there is no notification when they have been sent.
+    var pendingBytes: Int { expectedBytes + (isCongested ? owner?.pendingBytes ?? 0 : 0) }
+
+    /// How many times its size a response takes at most, until it waits as JSON in the client's connection.
+    static let copies = 6
+
+    /// Counts that memory for a large response, which needs several turns to get here.
+    func expect(responseOf bytes: Int) {
+        if bytes > 64 << 10 { expectedBytes = (Self.copies - 1) * bytes }
+    }
+
+    /// Lends the buffer for the member's output.
+    func withInput(_ body: (inout [UInt8]) -> Void) {
+        let wasEmpty = input.isEmpty
+        body(&input)
+        if wasEmpty, !input.isEmpty { member.jsonLinksWithInput.append(self) }
+    }
+
+    /// Processes the member's output, and sends the responses in it.
+    func advance() {
+        // A response may start the next request, which calls this method again.
+        guard !isAdvancing else { return }
+        isAdvancing = true
+        var bytes: [UInt8] = []
+        swap(&bytes, &input)
+        bytes.withUnsafeBytes { buffer in
+            var rest = buffer
+            let connection = connections
+            while connection == connections, let event = client.poll(&rest, now: member.loop.now.nanoseconds) {
+                take(event)
+            }
+        }
+        isAdvancing = false
+        pump()
+    }
+
+    private func pump() {
+        guard !isAdvancing, !isSendingPaused, let session, client.pendingOutputBytes > 0 else { return }
+        var bytes: [UInt8] = []
+        client.takeOutput(into: &bytes, now: member.loop.now.nanoseconds)
+        bytes.withUnsafeBytes { session.receive($0) }
+        member.loop.requestTurn()
+    }
+
+    private func take(_ event: ClientEvent) {
+        switch event {
+        case .message(let call, let message): received(message, call)
+        case .finished(let call, let status, _): finished(status, call)
+        case .closed:
+            session?.jsonClientIsGone()
+            session = nil
+        case .writable(let call):
+            if call == current?.call { owner?.maySendMore() }
+        case .ready, .metadata, .goAway: break
+        }
+    }
+
+    // MARK: Responses
+
+    private func received(_ message: UnsafeRawBufferPointer, _ call: CallID) {
+        guard var exchange = current, exchange.call == call else { return }
+        var json: [UInt8] = []
+        do throws(TranscodingError) {
+            if exchange.method.streaming == .unary {
+                try member.json.transcoder.append(message, of: exchange.method, to: &json)
+                exchange.result = json
+                current = exchange
+            } else {
+                try member.json.transcoder.appendLine(message, of: exchange.method, to: &json)
+                begin()
+                owner?.write(json)
+            }
+        } catch {
+            client.cancel(call)
+            finished(Status(.internal, "holdfast: cannot write the response as JSON: \(error)"), call)
+        }
+    }
+
+    /// The head of a stream is sent with its first message, so that a call which fails before has the HTTP status of its error.
+    private func begin() {
+        guard current?.hasBegun == false else { return }
+        current?.hasBegun = true
+        owner?.beginStream()
+    }
+
+    private func finished(_ status: Status, _ call: CallID) {
+        guard let exchange = current, exchange.call == call else { return }
+        let rejection = JSONAPIError(code: status.code.rawValue, message: status.message)
+        let isStream = exchange.method.streaming != .unary
+        if status.code == .ok, isStream { begin() }
+        let hasBegun = current?.hasBegun == true
+        if expectedBytes > 0 {
+            expectedBytes = 0
+            resume()
+        }
+        current = nil
+        if hasBegun {
+            owner?.endStream(status.code == .ok ? nil : rejection)
+        } else if status.code == .ok {
+            owner?.respond(HTTP1Response(status: 200, fields: [.json], body: exchange.result ?? Array("{}".utf8)))
+        } else {
+            owner?.respond(rejection)
+        }
+    }
+}

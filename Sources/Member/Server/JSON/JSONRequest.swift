@@ -1,0 +1,94 @@
+internal import Bytes
+internal import EtcdAPI
+internal import GRPC
+internal import JSONAPI
+internal import HTTP1
+internal import JSON
+
+/// A request to the JSON API, as a gRPC call.
+struct JSONRequest {
+    var method: EtcdMethod
+    var messages: [[UInt8]]
+    var metadata = Metadata()
+    var timeoutNanoseconds: UInt64?
+    /// Whether further requests follow in the same call.
+    var staysOpen = false
+
+    /// Limits for the header fields that become metadata: their bytes and their number. A request beyond them is rejected.
+    static let metadataBytesMax = 8_192
+    static let metadataFieldsMax = 32
+
+    init(method: EtcdMethod, messages: [[UInt8]], timeoutNanoseconds: UInt64) {
+        (self.method, self.messages, self.timeoutNanoseconds) = (method, messages, timeoutNanoseconds)
+    }
+
+    init(_ method: EtcdMethod, _ request: HTTP1Request, _ transcoder: JSONTranscoder) throws(JSONAPIError) {
+        self.method = method
+        messages = try Self.messages(of: method, in: request.body, transcoder)
+        if let text = request.values(of: "grpc-timeout").first {
+            guard let timeout = Timeout.nanoseconds(in: text) else {
+                throw .invalid("invalid grpc-timeout: \(text.prefix(16))")
+            }
+            timeoutNanoseconds = timeout
+        }
+        try takeMetadata(of: request)
+    }
+
+    /// The requests in a body, or in one message of a stream.
+    static func messages(
+        of method: EtcdMethod, in body: [UInt8], _ transcoder: JSONTranscoder
+    ) throws(JSONAPIError) -> [[UInt8]] {
+        do throws(JSONError) {
+            return try transcoder.requests(of: method, in: body)
+        } catch {
+            throw .invalid(error.description)
+        }
+    }
+
+    /// `Authorization` and `Holdfast-X` are passed on as they are, and `Grpc-Metadata-X` as `x`.
+    /// The metadata `grpcgateway-accept` shows services that the call came through the JSON API.
+    private mutating func takeMetadata(of request: HTTP1Request) throws(JSONAPIError) {
+        var bytes = 0
+        var count = 0
+        for field in request.fields {
+            guard let name = Self.metadataName(field.name) else { continue }
+            bytes += name.utf8.count + field.value.utf8.count
+            count += 1
+            guard bytes <= Self.metadataBytesMax, count <= Self.metadataFieldsMax else {
+                throw .invalid("too many header fields for the metadata of a call")
+            }
+            guard field.value.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
+                throw .invalid("the field \(field.name) has characters that are not allowed in metadata")
+            }
+            if name.hasSuffix("-bin") {
+                guard let value = Base64.standard.decode(Array(field.value.utf8)) else {
+                    throw .invalid("the field \(field.name) is not base64")
+                }
+                metadata.append(name, value)
+            } else {
+                metadata.append(name, field.value, isSensitive: name == "authorization" || name == "token")
+            }
+        }
+        metadata.append("grpcgateway-accept", "application/json")
+    }
+
+    private static let prefix = "grpc-metadata-"
+    /// Names with a meaning for HTTP/2 or gRPC.
+    private static let reserved: Set = [
+        "connection", "content-type", "host", "keep-alive", "proxy-connection", "te", "trailer", "transfer-encoding",
+        "upgrade", "user-agent",
+    ]
+
+    static func metadataName(_ field: String) -> String? {
+        if field == "authorization" || field.hasPrefix("holdfast-") { return field }
+        guard field.hasPrefix(prefix) else { return nil }
+        let name = String(field.dropFirst(prefix.count))
+        return name.isEmpty || name.hasPrefix("grpc") || reserved.contains(name) ? nil : name
+    }
+}
+
+extension JSONAPIError {
+    static func invalid(_ message: String) -> JSONAPIError {
+        JSONAPIError(code: StatusCode.invalidArgument.rawValue, message: message)
+    }
+}

@@ -1,0 +1,174 @@
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import JSONAPI
+internal import HTTP1
+internal import LinuxSystem
+internal import Reactor
+internal import WebSocket
+
+/// One call as JSON over WebSocket, as in etcd's gateway. Each message from the client contains requests.
+/// Each response is a text message, with what would be a line over HTTP/1.1. The connection ends with the call.
+final class WebSocketSession: JSONClient {
+    private unowned let member: MemberServer
+    private let connection: Connection
+    private let method: EtcdMethod
+    /// The initial request. Its header fields become metadata of the call.
+    private var request: HTTP1Request
+    private var machine: WebSocketConnection
+    private lazy var link = JSONLink(member: member, owner: self)
+    private var hasBegun = false
+    /// The response to a ping, held back while the client does not read.
+    private var heldPong: [UInt8]?
+    /// When to close the connection of a client that does not respond to the close frame.
+    private var closesAt: Instant?
+    private var lastSentAt: Instant
+
+    private static let closeTimeout: Duration = .seconds(5)
+    /// Proxies commonly close a connection that is silent for a minute.
+    private static let pingInterval: Duration = .seconds(30)
+
+    init(
+        _ method: EtcdMethod, _ request: HTTP1Request, token: String?, on connection: Connection,
+        of member: MemberServer
+    ) {
+        self.member = member
+        self.connection = connection
+        self.method = method
+        self.request = request
+        if let token {
+            self.request.fields.removeAll { $0.name == "authorization" }
+            self.request.fields.append(HTTP1Field("authorization", "Bearer \(token)"))
+        }
+        var limits = WebSocketLimits()
+        limits.messageBytesMax = member.httpLimits.bodyBytesMax
+        machine = WebSocketConnection(limits: limits)
+        lastSentAt = member.loop.now
+    }
+
+    /// A bidirectional stream begins at once, any other call with its only request.
+    func start() {
+        request.body = []
+        if method.streaming == .bidirectional { begin() }
+    }
+
+    // MARK: From the client
+
+    /// Returns whether the bytes completed a message.
+    func received(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        let step = machine.receive(bytes)
+        if let pong = step.pong {
+            if connection.isCongested { heldPong = pong } else { send(pong) }
+        }
+        for message in step.messages where machine.isOpen { take(message) }
+        if !step.write.isEmpty { send(step.write) }
+        if step.isOver {
+            link.close()
+            connection.closeAfterFlush()
+        }
+        return !step.messages.isEmpty || step.pong != nil
+    }
+
+    private func take(_ message: [UInt8]) {
+        guard method.streaming == .bidirectional else {
+            // Messages after the only request of a call are ignored.
+            guard !hasBegun else { return }
+            request.body = message
+            return begin()
+        }
+        do throws(JSONAPIError) {
+            let messages = try JSONRequest.messages(of: method, in: message, member.json.transcoder)
+            switch link.emit(messages) {
+            case .hasRoom: break
+            case .isFull: connection.pauseReading()
+            case .isOver:
+                throw JSONAPIError(
+                    code: StatusCode.resourceExhausted.rawValue, message: "too many requests are waiting")
+            }
+        } catch {
+            respond(error)
+        }
+    }
+
+    private func begin() {
+        hasBegun = true
+        do throws(JSONAPIError) {
+            var call = try JSONRequest(method, request, member.json.transcoder)
+            call.staysOpen = method.streaming == .bidirectional
+            link.start(call)
+        } catch {
+            respond(error)
+        }
+    }
+
+    func writable() {
+        if let pong = heldPong.take(), machine.isOpen { send(pong) }
+        link.resume()
+    }
+
+    /// The connection was closed.
+    func closed() { link.close() }
+
+    func checkDeadlines(now: Instant) {
+        link.checkDeadlines()
+        if let closesAt, closesAt <= now { return connection.close() }
+        if machine.isOpen, !connection.isCongested, lastSentAt + Self.pingInterval <= now {
+            send(WebSocketConnection.pingFrame)
+        }
+    }
+
+    // MARK: Responses
+
+    var peer: SocketAddress { connection.peer }
+    var isCongested: Bool { connection.isCongested }
+    var pendingBytes: Int { connection.pendingOutputBytes }
+
+    func maySendMore() { connection.resumeReading() }
+
+    func respond(_ response: HTTP1Response) {
+        write(response.body)
+        end(.normal)
+    }
+
+    func respond(_ rejection: JSONAPIError) {
+        write(rejection.body)
+        end(rejection.closeCode)
+    }
+
+    func beginStream() {}
+
+    func write(_ line: [UInt8]) {
+        guard machine.isOpen else { return }
+        send(WebSocketConnection.textFrame(line.last == 0x0A ? line.dropLast() : line[...]))
+    }
+
+    func endStream(_ rejection: JSONAPIError?) {
+        if let rejection { write(rejection.line) }
+        end(rejection?.closeCode ?? .normal)
+    }
+
+    private func end(_ code: WebSocketCloseCode) {
+        guard machine.isOpen else { return }
+        send(machine.close(code))
+        // If an invalid request has ended the call, it is still open in the member.
+        link.close()
+        connection.resumeReading()
+        closesAt = member.loop.now + Self.closeTimeout
+    }
+
+    private func send(_ bytes: [UInt8]) {
+        connection.write(bytes)
+        lastSentAt = member.loop.now
+    }
+}
+
+extension JSONAPIError {
+    /// Shows clients whether the same request can succeed later.
+    fileprivate var closeCode: WebSocketCloseCode {
+        switch httpStatus {
+        case 503: .tryAgainLater
+        case 500...: .internalError
+        default: .policyViolation
+        }
+    }
+}
