@@ -5,20 +5,26 @@
 
 import PackageDescription
 
-let strict: [SwiftSetting] = [
-    .swiftLanguageMode(.v6),
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("InternalImportsByDefault"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-    .treatAllWarnings(as: .error),
-    // Backtraces need only the line tables, and release builds take less time without the rest.
-    .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
-    // Two passes of LLVM that are not worth their time: one checks the compiler itself, the other finds little to vectorise.
-    .unsafeFlags(["-Xfrontend", "-disable-llvm-verify", "-Xllvm", "-vectorize-slp=false"]),
-    // The run-time checks of exclusive access cost time on every request. Debug builds and those with mutations keep them.
-    .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
-    .unsafeFlags(["-enforce-exclusivity=checked"], .when(traits: ["Mutations"])),
-]
+/// Set by `.ci/run`. A user's newer compiler may have further warnings, and must still build the package.
+let isChecked = Context.environment["HOLDFAST_STRICT_BUILD"] == "1"
+
+let checks: [SwiftSetting] =
+    isChecked ? [.treatAllWarnings(as: .error)] : [.unsafeFlags(["-Xfrontend", "-disable-llvm-verify"])]
+
+let strict: [SwiftSetting] =
+    checks + [
+        .swiftLanguageMode(.v6),
+        .enableUpcomingFeature("ExistentialAny"),
+        .enableUpcomingFeature("InternalImportsByDefault"),
+        .enableUpcomingFeature("MemberImportVisibility"),
+        // Backtraces need only the line tables, and release builds take less time without the rest.
+        .unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
+        // This pass of LLVM finds too little to vectorise to be worth its time.
+        .unsafeFlags(["-Xllvm", "-vectorize-slp=false"]),
+        // The run-time checks of exclusive access cost time on every request. Debug builds and those with mutations keep them.
+        .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
+        .unsafeFlags(["-enforce-exclusivity=checked"], .when(traits: ["Mutations"])),
+    ]
 
 extension Target {
     /// For code that runs seldom, or only calls optimised code. Optimising it would take three quarters of its build time.
