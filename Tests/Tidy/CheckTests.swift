@@ -21,7 +21,9 @@ import Testing
 
     @Test("an import that goes up or sideways in the module layers is found")
     func planImport() {
-        let files = ["Sources/Core/MVCC/A.swift": "import Raft\n", "Sources/Core/Raft/B.swift": "public import Bytes\n"]
+        let files = [
+            "Sources/Core/MVCC/A.swift": "import Raft\n", "Sources/Core/Raft/B.swift": "public import Bytes\n",
+        ]
         #expect(
             ImportCheck.violations(in: Repository(sample: files)) == [
                 "Sources/Core/MVCC/A.swift imports Raft, which the floor plan puts out of MVCC's reach"
@@ -173,7 +175,8 @@ import Testing
     @Test("a program may print, and so may what is not in Sources")
     func programsPrint() {
         let files = [
-            "Sources/Commands/HoldfastCLI/Main.swift": "@main struct Main {}\n", "Sources/Commands/HoldfastCLI/B.swift": "print(a)\n",
+            "Sources/Commands/HoldfastCLI/Main.swift": "@main struct Main {}\n",
+            "Sources/Commands/HoldfastCLI/B.swift": "print(a)\n",
             "Tests/Core/RaftTests/C.swift": "print(a)\n", "chaos/D.swift": "print(a)\n",
         ]
         #expect(LeftoverCheck.violations(in: Repository(sample: files)) == [])
@@ -194,31 +197,6 @@ import Testing
         #expect(DocumentationCheck.violations(in: repository) == [])
         repository.pages["Raft"] = "# ``Draft``\n\n" + rest
         #expect(DocumentationCheck.violations(in: repository).count == 1)
-    }
-
-    // MARK: Methods
-
-    @Test("a method without a row is found, and so is a row that names what is not there")
-    func methodTable() {
-        let list = "enum EtcdMethod: String {\n    case put = \"/KV/Put\"\n    case get = \"/KV/Get\"\n}\n"
-        let gateway = "        case .put: [\"/v3/put\", \"/v3/write\"]\n        case .get, .other: []\n"
-        var repository = Repository(sample: [
-            MethodTableCheck.list: list, MethodTableCheck.gatewayList: gateway, "Tests/KVTests/PutTests.swift": "\n",
-        ])
-        #expect(MethodTableCheck.violations(in: repository).count == 1)
-        repository.scripts = ["kv.py"]
-        let put = "| `/KV/Put` | `/v3/put`, `/v3/write` | `PutTests` | `kv.py` |\n"
-        repository.articles[MethodTableCheck.page] = put + "| `/KV/Get` | | | `kv.py` |\n"
-        #expect(MethodTableCheck.violations(in: repository) == [])
-        for (row, count) in [
-            ("", 1), ("| `/KV/Get` | | | |\n", 1), ("| `/KV/Get` | | `GetTests` | `kv.py` |\n", 1),
-            ("| `/KV/Get` | | | `get.py` |\n", 1), ("| `/KV/Get` | `/v3/get` | | `kv.py` |\n", 1),
-            ("| `/KV/Nope` | | `PutTests` | |\n", 2), (put, 2),
-        ] {
-            repository.articles[MethodTableCheck.page] = put + row
-            #expect(MethodTableCheck.violations(in: repository).count == count, "\(row)")
-        }
-        #expect(MethodTableCheck.violations(in: Repository(sample: [:])).count == 1)
     }
 
     // MARK: Sizes

@@ -49,9 +49,6 @@ import Testing
     @Test("pages refer to what exists")
     func pageReferences() { #expect(PageCheck.violations(in: repository) == []) }
 
-    @Test("every method that a client may call is in the table of methods, with tests that are there")
-    func methodTable() { #expect(MethodTableCheck.violations(in: repository) == []) }
-
     @Test("nothing uses a mutation without the trait")
     func mutationSites() { #expect(MutationCheck.violations(in: repository) == []) }
 

@@ -1,19 +1,20 @@
 public import EtcdAPI
+internal import HoldfastAPI
 
 /// Maps the JSON API's HTTP paths to API methods.
 public struct JSONRoutes: Sendable {
-    private let methods: [String: EtcdMethod]
+    private let methods: [String: AnyMethod]
 
     public init() {
-        var methods: [String: EtcdMethod] = [:]
-        for method in EtcdMethod.allCases {
+        var methods: [String: AnyMethod] = [:]
+        for method in AnyMethod.all {
             for path in method.jsonPaths { methods[path] = method }
         }
         self.methods = methods
     }
 
     /// The method at `path`. As in etcd, `/v3beta/…` is an alias of `/v3/…`: clients for etcd 3.3 use it.
-    public func method(at path: String) -> EtcdMethod? {
+    public func method(at path: String) -> AnyMethod? {
         guard path.hasPrefix(Self.olderPrefix) else { return methods[path] }
         return methods["/v3/" + path.dropFirst(Self.olderPrefix.count)]
     }

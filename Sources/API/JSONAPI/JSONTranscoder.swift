@@ -16,7 +16,7 @@ public struct JSONTranscoder: Sendable {
     ///
     /// An empty body is a request without fields for a unary method, and no request for a stream.
     /// As in etcd, bytes after the single request of a unary method are ignored.
-    public func requests(of method: EtcdMethod, in body: [UInt8]) throws(JSONError) -> [[UInt8]] {
+    public func requests(of method: AnyMethod, in body: [UInt8]) throws(JSONError) -> [[UInt8]] {
         try body.withUnsafeBufferPointer { buffer throws(JSONError) in
             var reader = JSONReader(UnsafeRawBufferPointer(buffer))
             guard method.streaming == .bidirectional else {
@@ -33,9 +33,9 @@ public struct JSONTranscoder: Sendable {
         }
     }
 
-    private func request(of method: EtcdMethod, from reader: inout JSONReader) throws(JSONError) -> [UInt8] {
+    private func request(of method: AnyMethod, from reader: inout JSONReader) throws(JSONError) -> [UInt8] {
         var bytes: [UInt8] = []
-        try table.read(message(method.messages.request), from: &reader, into: &bytes)
+        try table.read(message(method.messageNames.request), from: &reader, into: &bytes)
         return bytes
     }
 
@@ -46,14 +46,14 @@ public struct JSONTranscoder: Sendable {
 
     /// Appends an encoded response as a JSON object.
     public func append(
-        _ response: UnsafeRawBufferPointer, of method: EtcdMethod, to json: inout [UInt8]
+        _ response: UnsafeRawBufferPointer, of method: AnyMethod, to json: inout [UInt8]
     ) throws(TranscodingError) {
-        try table.write(message(method.messages.response), response, to: &json)
+        try table.write(message(method.messageNames.response), response, to: &json)
     }
 
     /// Appends one response of a stream, as a line.
     public func appendLine(
-        _ response: UnsafeRawBufferPointer, of method: EtcdMethod, to json: inout [UInt8]
+        _ response: UnsafeRawBufferPointer, of method: AnyMethod, to json: inout [UInt8]
     ) throws(TranscodingError) {
         json.appendJSON(#"{"result":"#)
         try append(response, of: method, to: &json)

@@ -72,7 +72,7 @@ package struct EtcdSource: MigrationSource {
 
     package func isCompacted(_ revision: MVCC.Revision) async throws -> Bool {
         do throws(HoldfastError) {
-            let _: RangeResponse = try await client.ask(.kvRange, Self.probe(at: revision.number))
+            _ = try await client.ask(.kvRange, Self.probe(at: revision.number))
             return false
         } catch {
             guard error.code == .compacted else { throw ClusterFailure.source(error) }
@@ -161,11 +161,11 @@ package struct EtcdSource: MigrationSource {
 
     package func setAlarm(_ id: UInt64, isRaised: Bool) async throws {
         let request = AlarmRequest(action: isRaised ? .activate : .deactivate, memberID: id, alarm: alarm)
-        let _: AlarmResponse = try await ask(.alarm, request)
+        _ = try await ask(.alarm, request)
     }
 
-    private func ask<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: some ProtobufMessage
+    private func ask<Request, Response>(
+        _ method: Method<Request, Response>, _ request: Request
     ) async throws(ClusterFailure) -> Response {
         do throws(HoldfastError) { return try await client.ask(method, request) } catch {
             throw ClusterFailure.source(error)

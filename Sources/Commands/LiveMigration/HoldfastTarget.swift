@@ -29,8 +29,8 @@ package struct HoldfastTarget: MigrationTarget {
         return RangeDigest(end: response.rangeEnd, count: Int(Int32(clamping: response.count)), hash: response.hash)
     }
 
-    private func ask<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: some ProtobufMessage
+    private func ask<Request, Response>(
+        _ method: Method<Request, Response>, _ request: Request
     ) async throws(ClusterFailure) -> Response {
         do throws(HoldfastError) { return try await client.ask(method, request) } catch { throw .target(error) }
     }

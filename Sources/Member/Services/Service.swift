@@ -1,25 +1,17 @@
 internal import Coordination
-internal import EtcdAPI
-internal import GRPC
 
 /// One gRPC service of a member. It owns everything that its calls need, and runs on the member's event loop.
 ///
 /// To add a service, write a type that conforms to this protocol and list it in ``ServiceTable/types``.
 ///
-///     one request:       request ─► … ─► call.respond │ call.fail
-///     several requests:  open ─► message … ─► halfClosed ─► call.finish │ call.fail
+///     one request:       route ─► … ─► call.respond │ call.fail
+///     several requests:  route ─► message … ─► halfClosed ─► call.finish │ call.fail
 ///     at any time:       cancelled
 protocol Service: AnyObject, SendableMetatype {
-    /// The methods of which this service gets the calls.
-    static var methods: [EtcdMethod] { get }
-
     init(_ member: ServiceHost)
 
-    /// A call whose only request has arrived. An error ends the call.
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError)
-
-    /// A call whose requests follow, each with ``message(_:_:)``. An error ends the call.
-    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError)
+    /// The methods that this service serves, with their handlers. It is read once.
+    var routes: [Route] { get }
 
     /// A request of an open call.
     func message(_ message: UnsafeRawBufferPointer, _ call: Call)
@@ -51,14 +43,6 @@ protocol Service: AnyObject, SendableMetatype {
 }
 
 extension Service {
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        throw RequestError(.unimplemented, "holdfast: this method is not supported")
-    }
-
-    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
-        throw RequestError(.unimplemented, "holdfast: this streaming method is not supported")
-    }
-
     func message(_ message: UnsafeRawBufferPointer, _ call: Call) {}
     func halfClosed(_ call: Call) {}
     func cancelled(_ call: Call) {}

@@ -1,6 +1,7 @@
 internal import Bytes
-public import EtcdAPI
+internal import EtcdAPI
 public import GRPC
+internal import HoldfastAPI
 
 /// The services of a member.
 public final class ServiceTable {
@@ -12,19 +13,25 @@ public final class ServiceTable {
         QuotasService.self, BatchService.self,
     ]
 
-    /// The supported methods. All others fail with `Unimplemented`. Sessions refer to a method by its place in this list.
-    public static let methods: [EtcdMethod] = types.flatMap { $0.methods }
-
-    /// The same for the gRPC server.
+    /// The methods for the gRPC server. Sessions refer to a method by its place in ``AnyMethod/all``.
     public static var grpcMethods: MethodTable {
         MethodTable(
-            methods.map {
+            AnyMethod.all.map {
                 MethodTable.Method(service: String($0.service), name: String($0.name), kind: .init($0.streaming))
             })
     }
 
+    /// The columns of a method's row that admission reads for each call. Reading these counts no references.
+    struct Rules {
+        let access: AnyMethod.Access
+        let effect: MethodEffect
+        let needs: MemberRequirements
+    }
+
     let all: [any Service]
-    /// The service of each method in ``methods``.
+    // In the order of ``AnyMethod/all``.
+    let rules = AnyMethod.all.map { Rules(access: $0.access, effect: $0.effect, needs: $0.needs) }
+    let handlers: [Route.Handler]
     private let byMethod: [any Service]
 
     // Services that others need.
@@ -41,7 +48,15 @@ public final class ServiceTable {
     init(of member: ServiceHost) {
         let all = Self.types.map { $0.init(member) }
         self.all = all
-        byMethod = zip(Self.types, all).flatMap { type, service in type.methods.map { _ in service } }
+        let routes = all.flatMap { service in service.routes.map { (route: $0, service: service) } }
+        invariant(routes.count == AnyMethod.all.count, "each route is for a method of the table, and no method has two")
+        let ordered = AnyMethod.all.map { method in
+            guard let found = routes.first(where: { $0.route.method == method }) else {
+                unreachable("every method has a route")
+            }
+            return found
+        }
+        (handlers, byMethod) = (ordered.map(\.route.handler), ordered.map(\.service))
         auth = Self.find(in: all)
         watch = Self.find(in: all)
         lease = Self.find(in: all)

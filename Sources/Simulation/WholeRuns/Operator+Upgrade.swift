@@ -26,7 +26,9 @@ extension Operator {
         try await world.injectFaults(for: time / 4)
     }
 
-    private func expectLevel(of release: CommandSet, after method: EtcdMethod, _ situation: String) async throws {
+    private func expectLevel(
+        of release: CommandSet, after method: Method<UpgradeRequest, UpgradeResponse>, _ situation: String
+    ) async throws {
         let end = world.elapsed + .seconds(60)
         try await world.withRecoveredCluster { client in
             while true {

@@ -18,8 +18,8 @@ package final class AuditWorkload: Workload {
             Self.prefix.bytes, Self.prefix.bytes, [10, 1_000][host.choose(below: 2)]
         )
         quota.writesPerSecond = [0, 0, 3][host.choose(below: 3)]
-        let _: PolicyResponse = try await client.change(.auditConfigure, range)
-        let _: PolicyResponse = try await client.change(.quotasSet, quota)
+        _ = try await client.change(.auditConfigure, range)
+        _ = try await client.change(.quotasSet, quota)
     }
 
     package func work(_ worker: Worker) async throws {
@@ -59,7 +59,7 @@ package final class AuditWorkload: Workload {
             transaction.success = [RequestOp(request: .put(PutRequest(key: key.bytes, value: value.bytes)))]
             (request.name, request.transaction) = ("\(key)", transaction.encoded())
             request.lease = try await client.grantLease(timeToLive: .seconds(2)).id.number
-            let _: AcquireResponse = try await client.change(.locksAcquire, request)
+            _ = try await client.changeWithoutID(.locksAcquire, request)
         }
         return key
     }

@@ -55,7 +55,7 @@ package final class DelayWorkload: Workload {
         var request = AcquireRequest()
         (request.name, request.lease, request.tryOnly) = ("delayed-\(name)", lease.number, true)
         request.delayMilliseconds = UInt64(Self.delay / .milliseconds(1))
-        let response: AcquireResponse = try await client.change(.locksAcquire, request)
+        let response: AcquireResponse = try await client.changeWithoutID(.locksAcquire, request)
         return response.token
     }
 

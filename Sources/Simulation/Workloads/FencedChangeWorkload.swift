@@ -40,7 +40,7 @@ package final class FencedChangeWorkload: Workload {
         default:
             var quota = TenantQuota()
             (quota.prefix, quota.keys) = (Array("fenced/".utf8), 1_000)
-            let _: PolicyResponse = try await client.change(.quotasSet, quota)
+            _ = try await client.change(.quotasSet, quota)
         }
     }
 }

@@ -37,7 +37,7 @@ package final class InspectionWorkload: Workload {
         case 1:
             var request = ClearTableRequest()
             request.table = worker.pick(["waiting-calls", "waiting-calls", "tokens", "client-ids"])
-            let _: PolicyResponse = try await client.change(.quotasClear, request)
+            _ = try await client.change(.quotasClear, request)
             host.log("emptied \(request.table)")
         case 2:
             let (before, revision) = (authRevision.value, try await client.users.status().revision)

@@ -51,7 +51,7 @@ package final class LockWorkload: Workload {
             guard let holder = try await worker.client.lockStatus(request.name).holders.first else { return }
             request.token = holder.token
             try await holders.evict(holder.token) {
-                let _: PlaceResponse = try await worker.client.change(.locksRelease, request)
+                _ = try await worker.client.changeWithoutID(.locksRelease, request)
             }
         }
     }

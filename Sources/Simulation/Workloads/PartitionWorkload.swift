@@ -88,7 +88,7 @@ package final class PartitionWorkload: Workload {
             (request.group, request.member) = ("group", table.memberNumber(owning: number))
             (request.partitions, request.epochs) = ([UInt64(number)], [table[number].epoch - 1])
             do {
-                let _: PartitionsResponse = try await worker.client.change(.partitionsRelease, request)
+                _ = try await worker.client.changeWithoutID(.partitionsRelease, request)
             } catch let error as HoldfastError where error.kind == .notFound || error.code == .notOwner {
                 worker.host.logFailure(error)
             }

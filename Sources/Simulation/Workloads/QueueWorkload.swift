@@ -31,7 +31,7 @@ package final class QueueWorkload: Workload {
         case 2 where !host.hasTinyStore: return try await park(client)
         default: return
         }
-        let _: PolicyResponse = try await client.change(.quotasSet, quota)
+        _ = try await client.change(.quotasSet, quota)
     }
 
     /// Adds old items, and marks nearly all as taken.

@@ -42,7 +42,7 @@ package final class RecipeWorkload: Workload {
         var request = AllocateRequest()
         (request.sequence, request.count) = ("invoices", UInt64(1 + worker.draw(below: 3)))
         requested.change { [count = request.count] in $0 += Int(count) }
-        let first = (try await worker.client.change(.uniqueAllocate, request) as AllocateResponse).first
+        let first = (try await worker.client.changeWithoutID(.uniqueAllocate, request) as AllocateResponse).first
         for number in first..<first + request.count {
             let isNew = numbers.change { $0.insert(number).inserted }
             if !isNew || number > requested.value {

@@ -77,7 +77,7 @@ package final class RemovalWorkload: Workload {
         var (change, request) = (ClaimChange(), ChangeClaimsRequest())
         (change.namespace, change.owner, change.drawnCharacters) = (name, "drawn", 8)
         request.changes = [change]
-        let response: ClaimsResponse = try await client.change(.uniqueChange, request)
+        let response: ClaimsResponse = try await client.changeWithoutID(.uniqueChange, request)
         let owner = try await names.find(response.claims.first?.value ?? "none")?.owner
         expect(owner == "drawn", .oneOwner, "a random code in \(name) has the owner \(owner ?? "none")")
     }

@@ -14,7 +14,7 @@ package final class SequenceWorkload: Workload {
         try await worker.takeTurns(every: .seconds(1)) {
             var request = AllocateRequest()
             (request.sequence, request.count) = ("orders-\(worker.draw(below: 1 + Int(host.now / .seconds(10))))", 1)
-            let number = (try await worker.client.change(.uniqueAllocate, request) as AllocateResponse).first
+            let number = (try await worker.client.changeWithoutID(.uniqueAllocate, request) as AllocateResponse).first
             if !taken.change({ $0[request.sequence, default: []].insert(UInt64(number)).inserted }) {
                 host.violate(.once, "sequence \(request.sequence) gave \(number) twice")
             }

@@ -46,14 +46,14 @@ package final class SharedLockWorkload: Workload {
             guard let response: LockResponse = try await wait(.lock, request, worker) else { return }
             unlock.key = response.key
             try await occupy("mutex")
-            let _: UnlockResponse = try await worker.client.change(.unlock, unlock)
+            _ = try await worker.client.changeWithoutID(.unlock, unlock)
         default: try await lead(in: session, worker) { try await occupy("office") }
         }
     }
 
     /// Nil if the call has lost its key while it waited: its lease has ended, or a member has ended an earlier attempt with the same key.
-    private func wait<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: some ProtobufMessage, _ worker: Worker
+    private func wait<Request, Response>(
+        _ method: Method<Request, Response>, _ request: Request, _ worker: Worker
     ) async throws(HoldfastError) -> Response? {
         do {
             return try await worker.client.change(method, request) as Response
@@ -75,12 +75,12 @@ package final class SharedLockWorkload: Workload {
         guard let elected: CampaignResponse = try await wait(.electionCampaign, campaign, worker) else { return }
         proclaim.leader = elected.leader
         do throws(HoldfastError) {
-            let _: ProclaimResponse = try await worker.client.change(.electionProclaim, proclaim)
+            _ = try await worker.client.changeWithoutID(.electionProclaim, proclaim)
             let found: LeaderResponse = try await worker.client.ask(.electionLeader, question)
             if found.kv?.value != proclaim.value, session.remaining > .zero {
                 host.violate(.oneHolder, "\(worker.name) leads, and the election names another")
             }
-            let _: LeaderResponse = try await worker.client.ask(.electionObserve, question)
+            _ = try await worker.client.ask(.electionObserve, question)
         } catch {
             // etcd's errors for a leader that is gone have no code.
             if session.remaining == .zero { return }
@@ -88,7 +88,7 @@ package final class SharedLockWorkload: Workload {
         }
         try await body()
         resign.leader = proclaim.leader
-        let _: ResignResponse = try await worker.client.change(.electionResign, resign)
+        _ = try await worker.client.changeWithoutID(.electionResign, resign)
     }
 
     private func passFence(_ worker: Worker) async throws {

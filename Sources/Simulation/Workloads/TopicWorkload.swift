@@ -55,7 +55,7 @@ package final class TopicWorkload: Workload {
         (request.topic, request.consumer, request.token) = (
             "news", "idle", max(1, highest + 2 - Int64(worker.draw(below: 4)))
         )
-        let _: CommitResponse = try await worker.client.change(.topicsCommit, request)
+        _ = try await worker.client.changeWithoutID(.topicsCommit, request)
         if request.token < highest {
             host.violate(.fencing, "token \(request.token) has committed after token \(highest)")
         }

@@ -125,8 +125,8 @@ import Testing
     @Test("of two queries in one request of reflection only the last one stays")
     func secondQuery() throws {
         // list_services with an argument, then file_by_filename.
-        let request = try ReflectionRequest(decoding: [0x3A, 1, 0x61, 0x1A, 1, 0x62])
-        #expect(request == ReflectionRequest(query: .fileByName("b")))
-        #expect(try ReflectionRequest(decoding: request.encoded()) == request)
+        let request = try ServerReflectionRequest(decoding: [0x3A, 1, 0x61, 0x1A, 1, 0x62])
+        #expect(request == ServerReflectionRequest(query: .fileByName("b")))
+        #expect(try ServerReflectionRequest(decoding: request.encoded()) == request)
     }
 }

@@ -9,24 +9,24 @@ import Testing
 @Suite struct JSONAPITests {
     private let transcoder = JSONTranscoder()
 
-    private func requests(_ method: EtcdMethod, _ body: String) throws -> [[UInt8]] {
+    private func requests(_ method: AnyMethod, _ body: String) throws -> [[UInt8]] {
         try transcoder.requests(of: method, in: Array(body.utf8))
     }
 
     @Test("each path is that of one method, and only streams of ranges, health and reflection have none")
     func routes() {
         let routes = JSONRoutes()
-        let paths = EtcdMethod.allCases.flatMap(\.jsonPaths)
+        let paths = AnyMethod.all.flatMap(\.jsonPaths)
         #expect(paths.filter { $0.hasPrefix("/v3/") }.count == 51)
         #expect(Set(paths).count == paths.count)
-        for method in EtcdMethod.allCases {
+        for method in AnyMethod.all {
             for path in method.jsonPaths {
                 #expect(routes.method(at: path) == method)
                 #expect(JSONRoutes.claims(path))
             }
         }
         #expect(
-            EtcdMethod.allCases.filter { $0.jsonPaths.isEmpty && $0.package != "holdfast.v1" }
+            AnyMethod.all.filter { $0.jsonPaths.isEmpty && $0.package != "holdfast.v1" }
                 == [.kvRangeStream, .healthCheck, .healthWatch, .reflection, .reflectionAlpha])
         #expect(routes.method(at: "/v3/kv/range/") == nil)
         #expect(routes.method(at: "/v3/maintenance/transfer-leadership") == .moveLeader)

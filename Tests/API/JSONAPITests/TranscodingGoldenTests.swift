@@ -35,9 +35,9 @@ import Testing
 
     @Test("every method's messages are there, and every type that a field names")
     func references() {
-        for method in EtcdMethod.allCases {
-            #expect(APISchema.message(method.messages.request) != nil, "\(method)")
-            #expect(APISchema.message(method.messages.response) != nil, "\(method)")
+        for method in AnyMethod.all {
+            #expect(APISchema.message(method.messageNames.request) != nil, "\(method)")
+            #expect(APISchema.message(method.messageNames.response) != nil, "\(method)")
         }
         for message in APISchema.files.flatMap(\.messages) {
             let numbers = message.fields.map(\.number)

@@ -1,5 +1,6 @@
 import EtcdAPI
 import Foundation
+import HoldfastAPI
 import Testing
 import TimeTestKit
 
@@ -112,7 +113,7 @@ import TimeTestKit
     }
 
     @Test("every route of the JSON gateway leads to a method") func routes() {
-        let now = Set(EtcdMethod.allCases.flatMap(\.jsonPaths))
+        let now = Set(AnyMethod.all.flatMap(\.jsonPaths))
         #expect(words(Self.routes).filter { !now.contains($0) } == [])
     }
 

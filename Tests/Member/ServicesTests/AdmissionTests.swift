@@ -13,8 +13,8 @@ import Testing
 @Suite struct AdmissionTests {
     private let key = Array("t/a".utf8)
 
-    @Test(arguments: [EtcdMethod.auditRead, .auditRanges, .migrationRules, .memberAdd, .memberUpdate, .leaseTimeToLive])
-    func `a call without a login is rejected if authentication is enabled before it acts`(method: EtcdMethod) throws {
+    @Test(arguments: [AnyMethod.auditRead, .auditRanges, .migrationRules, .memberAdd, .memberUpdate, .leaseTimeToLive])
+    func `a call without a login is rejected if authentication is enabled before it acts`(method: AnyMethod) throws {
         let member = try MemberInMemory()
         try SampleRequests.prepare(member)
         let before = member.host.node?.raft.configuration
@@ -31,9 +31,9 @@ import Testing
 
     @Test func `a joining member serves only its status and probes`() throws {
         let member = try MemberInMemory(joins: true)
-        let calls = try EtcdMethod.allCases.map { try SampleRequests.send($0, to: member) }
+        let calls = try AnyMethod.all.map { try SampleRequests.send($0, to: member) }
         for _ in 0..<5 { try member.pass(.seconds(2)) }
-        let served = zip(EtcdMethod.allCases, calls).filter { $1.error != .memberIsJoining }.map(\.0)
+        let served = zip(AnyMethod.all, calls).filter { $1.error != .memberIsJoining }.map(\.0)
         // Each call of a batch has its own error.
         #expect(Set(served) == [.status, .healthCheck, .healthWatch, .reflection, .reflectionAlpha, .batchesSend])
         let status = try StatusResponse(

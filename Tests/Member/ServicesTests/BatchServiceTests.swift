@@ -15,7 +15,7 @@ import Testing
 
     init() throws { member = try MemberInMemory() }
 
-    private func call(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> BatchCall {
+    private func call(_ method: AnyMethod, _ request: some ProtobufMessage) throws -> BatchCall {
         var call = BatchCall()
         (call.method, call.message) = (try #require(BatchCall.Method(method)), request.encoded())
         return call

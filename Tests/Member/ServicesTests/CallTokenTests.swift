@@ -1,5 +1,6 @@
 import Coordination
 import EtcdAPI
+import HoldfastAPI
 import Testing
 
 @testable import Services
@@ -30,18 +31,18 @@ import Testing
 
     @Test("administrative methods require root, and few methods need no user")
     func rules() {
-        let root: Set<EtcdMethod> = [
+        let root: Set<AnyMethod> = [
             .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .defragment, .hash, .hashKV, .snapshot,
             .moveLeader,
             .downgrade, .migrationApply, .migrationDigest, .migrationRules, .upgradeFinish, .auditConfigure,
             .auditRanges, .auditRead,
             .quotasSet, .quotasClear,
         ]
-        #expect(Set(EtcdMethod.allCases.filter { $0.rule == .root }) == root)
-        let everybody: Set<EtcdMethod> = [
+        #expect(Set(AnyMethod.all.filter { $0.access == .root }) == root)
+        let everybody: Set<AnyMethod> = [
             .authStatus, .authenticate, .healthCheck, .healthWatch, .reflection, .reflectionAlpha, .migrationStatus,
         ]
-        #expect(Set(EtcdMethod.allCases.filter { $0.rule == .everybody }) == everybody)
+        #expect(Set(AnyMethod.all.filter { $0.access == .everybody }) == everybody)
     }
 
     @Test("every error has etcd's text, or our own that names the limit")

@@ -47,7 +47,7 @@ import Testing
         try prepare(member)
         try member.apply(.auth(.enable))
         let token = try beginLogin(member)
-        func call(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
+        func call(_ method: AnyMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
             let call = try member.request(method, request, token: token)
             member.finish(call, turns: 10)
             return call

@@ -20,12 +20,12 @@ import Testing
     }
 
     /// The error of the call, or of the first call in its batch.
-    private func error(of call: RecordedCall, _ method: EtcdMethod) throws -> String? {
+    private func error(of call: RecordedCall, _ method: AnyMethod) throws -> String? {
         guard method == .batchesSend, let response = call.responses.first else { return call.error?.message }
         return try BatchResponse(decoding: response).results.first.flatMap { $0.code == 0 ? nil : $0.error }
     }
 
-    private func error(_ method: EtcdMethod, _ setUp: (RecordedCall) -> Void) throws -> String? {
+    private func error(_ method: AnyMethod, _ setUp: (RecordedCall) -> Void) throws -> String? {
         let member = try MemberInMemory(copying: base)
         let token = method == .authenticate ? try member.logIn("root") : nil
         let json = token == nil ? nil : #"{"name":"root","password":"secret"}"#
@@ -33,14 +33,14 @@ import Testing
     }
 
     @Test func `a stale token rejects every method, and a valid one changes no result`() throws {
-        for method in EtcdMethod.allCases {
+        for method in AnyMethod.all {
             #expect(try error(method) { $0.fences = stale }?.contains("STALE_TOKEN") == true, "\(method)")
             #expect(try error(method) { $0.fences = valid } == error(method) { _ in }, "\(method)")
         }
     }
 
     @Test func `a malformed condition rejects every method`() throws {
-        for method in EtcdMethod.allCases {
+        for method in AnyMethod.all {
             #expect(try error(method) { $0.fences = [[120]] }?.contains("holdfast-fence") == true, "\(method)")
             #expect(try error(method) { $0.requestID = [120] }?.contains("holdfast-request-id") == true, "\(method)")
             #expect(try error(method) { $0.minRevision = nil }?.contains("min-revision") == true, "\(method)")
@@ -49,7 +49,7 @@ import Testing
 
     @Test func `a write that cannot be executed once rejects a request ID`() throws {
         let id = Array("u/order;expires=600000".utf8)
-        for method in EtcdMethod.allCases where [.plainWrite, .batch].contains(method.effect) {
+        for method in AnyMethod.all where [.plainWrite, .batch].contains(method.effect) {
             #expect(try error(method) { $0.requestID = id }?.contains("does not support") == true, "\(method)")
         }
     }
@@ -57,7 +57,7 @@ import Testing
     @Test func `every method waits for its minimum revision`() throws {
         let member = try MemberInMemory(copying: base)
         let next = UInt64(try #require(member.host.node).state.revision.number) + 1
-        let calls = try EtcdMethod.allCases.map { try SampleRequests.begin($0, at: member) { $0.minRevision = next } }
+        let calls = try AnyMethod.all.map { try SampleRequests.begin($0, at: member) { $0.minRevision = next } }
         member.settle()
         #expect(calls.allSatisfy { $0.status == nil && $0.responses.isEmpty })
         let (range, others) = (try #require(calls.first), calls.dropFirst())

@@ -95,7 +95,7 @@ final class MemberInMemory {
     }
 
     /// Begins a call with one request.
-    func request(_ method: EtcdMethod, _ request: some ProtobufMessage, token: [UInt8]? = nil) throws -> RecordedCall {
+    func request(_ method: AnyMethod, _ request: some ProtobufMessage, token: [UInt8]? = nil) throws -> RecordedCall {
         let call = try connection.begin(method)
         call.token = token
         request.encoded().withUnsafeBytes { host.request(call.method, $0, call.call) }
@@ -103,8 +103,7 @@ final class MemberInMemory {
     }
 
     /// Begins a call with a stream of requests, sends them, and ends the stream.
-    func stream(_ method: EtcdMethod, _ requests: [some ProtobufMessage], token: [UInt8]? = nil) throws -> RecordedCall
-    {
+    func stream(_ method: AnyMethod, _ requests: [some ProtobufMessage], token: [UInt8]? = nil) throws -> RecordedCall {
         let call = try connection.begin(method)
         call.token = token
         host.open(call.method, call.call)

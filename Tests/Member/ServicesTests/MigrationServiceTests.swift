@@ -11,7 +11,7 @@ import Testing
 
     init() throws { member = try MemberInMemory() }
 
-    private func call(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
+    private func call(_ method: AnyMethod, _ request: some ProtobufMessage) throws -> RecordedCall {
         let call = try member.request(method, request)
         member.settle()
         return call

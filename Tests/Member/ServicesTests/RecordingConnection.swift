@@ -41,10 +41,10 @@ final class RecordingConnection: CallConnection {
     private var calls: [CallID: RecordedCall] = [:]
     private var streams: [CallID: any ResponseStream] = [:]
 
-    func begin(_ method: EtcdMethod) throws -> RecordedCall {
+    func begin(_ method: AnyMethod) throws -> RecordedCall {
         let id = CallID(number: UInt32(2 * calls.count + 1))
         let call = RecordedCall(
-            Call(id, on: self, number: 1), method: try #require(ServiceTable.methods.firstIndex(of: method)))
+            Call(id, on: self, number: 1), method: try #require(AnyMethod.all.firstIndex(of: method)))
         calls[id] = call
         return call
     }

@@ -2,6 +2,7 @@ import Coordination
 import EtcdAPI
 import GRPC
 import Glibc
+import HoldfastAPI
 import MVCC
 import Raft
 import Reactor
@@ -182,7 +183,7 @@ import Testing
     func table(_ condition: Condition) throws {
         let (base, token) = try member(in: condition)
         var (responded, rejected, byCondition) = (0, 0, 0)
-        for method in EtcdMethod.allCases {
+        for method in AnyMethod.all {
             let member = try MemberInMemory(copying: base)
             let setUp = try begin(condition, on: member)
             func send() throws -> RecordedCall {
@@ -211,14 +212,14 @@ import Testing
             #expect(isUnchanged || error.outcome == .unknown, what)
             if condition == .none { #expect(Self.rejectedAnyway.contains(method), what) }
         }
-        #expect(responded + rejected == EtcdMethod.allCases.count)
+        #expect(responded + rejected == AnyMethod.all.count)
         #expect(byCondition > 0, "\(condition) rejects something")
         Attachment.record(
             "\(responded) responses, \(rejected) errors, \(byCondition) of them its own", named: "\(condition).txt")
     }
 
     /// Their samples name a member or a plan that does not exist, or need another state.
-    private static let rejectedAnyway: Set<EtcdMethod> = [
+    private static let rejectedAnyway: Set<AnyMethod> = [
         .memberRemove, .memberPromote, .downgrade, .authenticate, .partitionsRelease, .partitionsDecide,
         .migrationApply,
         .migrationDigest,

@@ -22,7 +22,7 @@ import Testing
         #expect(try send(.userGrantRole, #"{"user":"ann","role":"x"}"#, as: root).status == .ok)
     }
 
-    private func send(_ method: EtcdMethod, _ json: String, as token: [UInt8]?, id: String? = nil) throws
+    private func send(_ method: AnyMethod, _ json: String, as token: [UInt8]?, id: String? = nil) throws
         -> RecordedCall
     {
         try SampleRequests.send(method, json, to: member) {

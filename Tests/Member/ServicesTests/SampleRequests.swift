@@ -9,7 +9,7 @@ import Testing
 
 @testable import Services
 
-/// A request of each method that is valid in the state that ``SampleRequests/prepare(_:)`` makes. A new method does not compile without one.
+/// A request of each method that is valid in the state that ``SampleRequests/prepare(_:)`` makes. The tables of tests fail for a method without one.
 enum SampleRequests {
     private static let transcoder = JSONTranscoder()
 
@@ -20,7 +20,7 @@ enum SampleRequests {
 
     /// The order matters: the candidate's key has revision 3, the lock's token is 4, and the group's member is 5 or later.
     static func prepare(_ member: MemberInMemory) throws {
-        let steps: [(EtcdMethod, String)] = [
+        let steps: [(AnyMethod, String)] = [
             (.leaseGrant, #"{"ID":1,"TTL":9000}"#), (.leaseGrant, #"{"ID":2,"TTL":9000}"#),
             (.kvPut, #"{"key":"\#(key)"}"#), (.electionCampaign, #"{"name":"\#(election)","lease":1}"#),
             (.locksAcquire, #"{"name":"held","lease":1}"#), (.topicsConfigure, #"{"topic":"events"}"#),
@@ -39,12 +39,13 @@ enum SampleRequests {
 
     /// Begins a call.
     static func begin(
-        _ method: EtcdMethod, _ json: String? = nil, at member: MemberInMemory,
+        _ method: AnyMethod, _ json: String? = nil, at member: MemberInMemory,
         _ setUp: (RecordedCall) -> Void = { _ in }
     ) throws -> RecordedCall {
         let call = try member.connection.begin(method)
         setUp(call)
-        let requests = try transcoder.requests(of: method, in: Array((json ?? self.json(method)).utf8))
+        let body = try #require(json ?? samples[method], "\(method) has a sample")
+        let requests = try transcoder.requests(of: method, in: Array(body.utf8))
         if method.streaming == .bidirectional { member.host.open(call.method, call.call) }
         for request in requests where call.status == nil {
             request.withUnsafeBytes {
@@ -60,7 +61,7 @@ enum SampleRequests {
 
     /// Begins a call, and runs the member until it is idle.
     static func send(
-        _ method: EtcdMethod, _ json: String? = nil, to member: MemberInMemory,
+        _ method: AnyMethod, _ json: String? = nil, to member: MemberInMemory,
         _ setUp: (RecordedCall) -> Void = { _ in }
     ) throws -> RecordedCall {
         let call = try begin(method, json, at: member, setUp)
@@ -69,77 +70,92 @@ enum SampleRequests {
         return call
     }
 
-    static func json(_ method: EtcdMethod) -> String {
-        switch method {
-        case .kvRange, .kvRangeStream, .kvDeleteRange: #"{"key":"\#(key)"}"#
-        case .kvPut: #"{"key":"\#(newKey)"}"#
-        case .kvTxn: #"{"success":[{"request_put":{"key":"\#(newKey)"}},{"request_range":{"key":"\#(key)"}}]}"#
-        case .kvCompact: #"{"revision":1}"#
-        case .watch: #"{"create_request":{"key":"\#(key)"}}"#
-        case .leaseGrant: #"{"TTL":60}"#
-        case .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive: #"{"ID":1}"#
-        case .memberAdd: #"{"peerURLs":["http://127.0.0.9:2380"],"isLearner":true}"#
-        case .memberRemove, .memberPromote: #"{"ID":9}"#
-        case .memberUpdate: #"{"ID":1,"peerURLs":["http://127.0.0.8:2380"]}"#
-        case .memberList: #"{"linearizable":true}"#
-        case .alarm: #"{"action":"ACTIVATE","alarm":"NOSPACE","memberID":5}"#
-        case .moveLeader: #"{"targetID":1}"#
-        case .downgrade: #"{"version":"3.5.0"}"#
-        case .authenticate: #"{"name":"ann","password":"secret"}"#
-        case .userAdd: #"{"name":"bob",\#(hash)}"#
-        case .userChangePassword: #"{"name":"ann",\#(hash)}"#
-        case .userGet, .userDelete: #"{"name":"ann"}"#
-        case .userGrantRole: #"{"user":"ann","role":"root"}"#
-        case .userRevokeRole: #"{"name":"ann","role":"app"}"#
-        case .roleAdd: #"{"name":"new"}"#
-        case .roleGet, .roleDelete: #"{"role":"app"}"#
-        case .roleGrantPermission: #"{"name":"app","perm":{"key":"eQ=="}}"#
-        case .roleRevokePermission: #"{"role":"app","key":"eA=="}"#
-        case .lock, .electionCampaign: #"{"name":"\#(lock)","lease":2}"#
-        case .unlock: #"{"key":"\#(leaderKey)"}"#
-        case .electionProclaim: #"{"leader":\#(leader),"value":"eA=="}"#
-        case .electionResign: #"{"leader":\#(leader)}"#
-        case .electionLeader, .electionObserve: #"{"name":"\#(election)"}"#
-        case .operationsClose: #"{"client":1}"#
-        case .operationsOutcome: #"{"id":"c/1/1"}"#
-        case .batchesSend: #"{"calls":[{"method":"RANGE","message":"CgF4"}]}"#
-        case .fencesCheck, .fencesAdvance: #"{"resource":"eA==","token":5}"#
-        case .topicsConfigure: #"{"topic":"other"}"#
-        case .topicsPublish: #"{"topic":"events","payloads":["eA=="]}"#
-        case .topicsSubscribe: #"{"topics":[{"topic":"events"}]}"#
-        case .topicsCommit: #"{"topic":"events","consumer":"c","offset":1}"#
-        case .topicsDescribe, .topicsDelete: #"{"topic":"events"}"#
-        case .locksAcquire: #"{"name":"other","lease":2}"#
-        case .locksWait, .locksRelease: #"{"name":"held","token":4}"#
-        case .locksDescribe: #"{"name":"held"}"#
-        case .uniqueChange: #"{"changes":[{"namespace":"users","value":"ann","owner":"1"}]}"#
-        case .uniqueFind: #"{"namespace":"users","values":["ann"]}"#
-        case .uniqueList: #"{"namespace":"users"}"#
-        case .uniqueDefine: #"{"namespace":{"name":"hosts","steps":["trim"]}}"#
-        case .uniqueAllocate: #"{"sequence":"orders","count":1}"#
-        case .partitionsConfigure: #"{"group":"other","settings":{"partitions":2}}"#
-        case .partitionsJoin: #"{"group":"work","member":{"name":"w1"},"lease":2}"#
-        case .partitionsRelease: #"{"group":"work","member":9,"leave":true}"#
-        case .partitionsDecide: #"{"group":"work","decision":{"plan":1}}"#
-        case .partitionsReport: #"{"group":"work","member":"5","loads":[{"partition":1,"epoch":"5","load_milli":"9"}]}"#
-        case .partitionsRemove, .partitionsTable, .partitionsPlan, .partitionsLoads: #"{"group":"work"}"#
-        case .partitionsFind: #"{"group":"work","key":"eA=="}"#
+    private static let samples: [AnyMethod: String] = [
+        .kvRange: #"{"key":"\#(key)"}"#,
+        .kvRangeStream: #"{"key":"\#(key)"}"#,
+        .kvDeleteRange: #"{"key":"\#(key)"}"#,
+        .kvPut: #"{"key":"\#(newKey)"}"#,
+        .kvTxn: #"{"success":[{"request_put":{"key":"\#(newKey)"}},{"request_range":{"key":"\#(key)"}}]}"#,
+        .kvCompact: #"{"revision":1}"#,
+        .watch: #"{"create_request":{"key":"\#(key)"}}"#,
+        .leaseGrant: #"{"TTL":60}"#,
+        .leaseRevoke: #"{"ID":1}"#,
+        .leaseKeepAlive: #"{"ID":1}"#,
+        .leaseTimeToLive: #"{"ID":1}"#,
+        .memberAdd: #"{"peerURLs":["http://127.0.0.9:2380"],"isLearner":true}"#,
+        .memberRemove: #"{"ID":9}"#,
+        .memberPromote: #"{"ID":9}"#,
+        .memberUpdate: #"{"ID":1,"peerURLs":["http://127.0.0.8:2380"]}"#,
+        .memberList: #"{"linearizable":true}"#,
+        .alarm: #"{"action":"ACTIVATE","alarm":"NOSPACE","memberID":5}"#,
+        .moveLeader: #"{"targetID":1}"#,
+        .downgrade: #"{"version":"3.5.0"}"#,
+        .authenticate: #"{"name":"ann","password":"secret"}"#,
+        .userAdd: #"{"name":"bob",\#(hash)}"#,
+        .userChangePassword: #"{"name":"ann",\#(hash)}"#,
+        .userGet: #"{"name":"ann"}"#,
+        .userDelete: #"{"name":"ann"}"#,
+        .userGrantRole: #"{"user":"ann","role":"root"}"#,
+        .userRevokeRole: #"{"name":"ann","role":"app"}"#,
+        .roleAdd: #"{"name":"new"}"#,
+        .roleGet: #"{"role":"app"}"#,
+        .roleDelete: #"{"role":"app"}"#,
+        .roleGrantPermission: #"{"name":"app","perm":{"key":"eQ=="}}"#,
+        .roleRevokePermission: #"{"role":"app","key":"eA=="}"#,
+        .lock: #"{"name":"\#(lock)","lease":2}"#,
+        .electionCampaign: #"{"name":"\#(lock)","lease":2}"#,
+        .unlock: #"{"key":"\#(leaderKey)"}"#,
+        .electionProclaim: #"{"leader":\#(leader),"value":"eA=="}"#,
+        .electionResign: #"{"leader":\#(leader)}"#,
+        .electionLeader: #"{"name":"\#(election)"}"#,
+        .electionObserve: #"{"name":"\#(election)"}"#,
+        .operationsClose: #"{"client":1}"#,
+        .operationsOutcome: #"{"id":"c/1/1"}"#,
+        .batchesSend: #"{"calls":[{"method":"RANGE","message":"CgF4"}]}"#,
+        .fencesCheck: #"{"resource":"eA==","token":5}"#,
+        .fencesAdvance: #"{"resource":"eA==","token":5}"#,
+        .topicsConfigure: #"{"topic":"other"}"#,
+        .topicsPublish: #"{"topic":"events","payloads":["eA=="]}"#,
+        .topicsSubscribe: #"{"topics":[{"topic":"events"}]}"#,
+        .topicsCommit: #"{"topic":"events","consumer":"c","offset":1}"#,
+        .topicsDescribe: #"{"topic":"events"}"#,
+        .topicsDelete: #"{"topic":"events"}"#,
+        .locksAcquire: #"{"name":"other","lease":2}"#,
+        .locksWait: #"{"name":"held","token":4}"#,
+        .locksRelease: #"{"name":"held","token":4}"#,
+        .locksDescribe: #"{"name":"held"}"#,
+        .uniqueChange: #"{"changes":[{"namespace":"users","value":"ann","owner":"1"}]}"#,
+        .uniqueFind: #"{"namespace":"users","values":["ann"]}"#,
+        .uniqueList: #"{"namespace":"users"}"#,
+        .uniqueDefine: #"{"namespace":{"name":"hosts","steps":["trim"]}}"#,
+        .uniqueAllocate: #"{"sequence":"orders","count":1}"#,
+        .partitionsConfigure: #"{"group":"other","settings":{"partitions":2}}"#,
+        .partitionsJoin: #"{"group":"work","member":{"name":"w1"},"lease":2}"#,
+        .partitionsRelease: #"{"group":"work","member":9,"leave":true}"#,
+        .partitionsDecide: #"{"group":"work","decision":{"plan":1}}"#,
+        .partitionsReport: #"{"group":"work","member":"5","loads":[{"partition":1,"epoch":"5","load_milli":"9"}]}"#,
+        .partitionsRemove: #"{"group":"work"}"#,
+        .partitionsTable: #"{"group":"work"}"#,
+        .partitionsPlan: #"{"group":"work"}"#,
+        .partitionsLoads: #"{"group":"work"}"#,
+        .partitionsFind: #"{"group":"work","key":"eA=="}"#,
         // A claim by the cluster 7.
-        case .migrationApply: #"{"command":"FgEBBw=="}"#
-        case .inspectHistory: #"{"name":"\#(key)"}"#
-        case .inspectMessages: #"{"name":"ZXZlbnRz"}"#  // events
-        case .auditConfigure: #"{"prefix":"dC8="}"#
-        case .quotasSet: #"{"prefix":"eA==","keys":5}"#
-        case .quotasClear: #"{"table":"client-ids"}"#
-        case .reflection, .reflectionAlpha: #"{"list_services":"*"}"#
-        case .leaseLeases, .status, .defragment, .hash, .hashKV, .snapshot, .authEnable, .authDisable, .authStatus,
-            .userList, .roleList, .operationsOpen, .operationsTime, .uniqueNamespaces, .migrationStatus,
-            .migrationDigest, .migrationRules, .upgradeStatus, .upgradeFinish, .inspectCluster, .inspectKeys,
-            .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues, .auditRanges, .auditRead, .quotasList,
-            .healthCheck, .healthWatch:
-            "{}"
-        }
-    }
+        .migrationApply: #"{"command":"FgEBBw=="}"#,
+        .inspectHistory: #"{"name":"\#(key)"}"#,
+        .inspectMessages: #"{"name":"ZXZlbnRz"}"#,  // events
+        .auditConfigure: #"{"prefix":"dC8="}"#,
+        .quotasSet: #"{"prefix":"eA==","keys":5}"#,
+        .quotasClear: #"{"table":"client-ids"}"#,
+        .reflection: #"{"list_services":"*"}"#,
+        .reflectionAlpha: #"{"list_services":"*"}"#,
+        .leaseLeases: "{}", .status: "{}", .defragment: "{}", .hash: "{}", .hashKV: "{}", .snapshot: "{}",
+        .authEnable: "{}", .authDisable: "{}", .authStatus: "{}", .userList: "{}", .roleList: "{}",
+        .operationsOpen: "{}", .operationsTime: "{}", .uniqueNamespaces: "{}", .migrationStatus: "{}",
+        .migrationDigest: "{}", .migrationRules: "{}", .upgradeStatus: "{}", .upgradeFinish: "{}",
+        .inspectCluster: "{}", .inspectKeys: "{}", .inspectLocks: "{}", .inspectLeases: "{}", .inspectGroups: "{}",
+        .inspectQueues: "{}", .auditRanges: "{}", .auditRead: "{}", .quotasList: "{}", .healthCheck: "{}",
+        .healthWatch: "{}",
+    ]
 }
 
 extension MemberInMemory {

@@ -19,7 +19,7 @@ import Testing
         (root, ann) = (try member.logIn("root"), try member.logIn("ann"))
     }
 
-    private func send(_ method: EtcdMethod, _ json: String? = nil, as token: [UInt8], id: String? = nil) throws
+    private func send(_ method: AnyMethod, _ json: String? = nil, as token: [UInt8], id: String? = nil) throws
         -> RecordedCall
     {
         try SampleRequests.send(method, json, to: member) {

@@ -16,8 +16,6 @@ struct Repository {
     var pages: [String: String]
     /// All pages of the manual and of DocC, and the README, by path.
     var articles: [String: String] = [:]
-    /// The scripts of the system tests `compat` and `registries` and of the applications, by their paths in the folders of these tests.
-    var scripts: Set<String> = []
 
     var sources: [SourceFile] { files.filter { $0.module != nil } }
     /// The modules that are written in Swift.
@@ -60,11 +58,6 @@ struct Repository {
             }
         }
         files.sort { $0.path < $1.path }
-        scripts = Set(
-            try ["Tests/System/etcd/compat", "Tests/System/applications/registries", "Tests/System/applications"]
-                .flatMap {
-                    try manager.subpathsOfDirectory(atPath: root.appending(path: $0).path)
-                })
     }
 
     /// The repository that contains this file.

@@ -57,7 +57,7 @@ struct VersionReader {
             let parts = writesKeysOnce ? [next...last] : (next...last).map { $0...$0 }
             let request = TxnRequest(success: parts.map { RequestOp(request: .range(changes(at: $0))) })
             let result = try retryLoop.call { () throws(CallError) in
-                try client.call(.kvTxn, request, responding: TxnResponse.self, timeout: Self.timeout)
+                try client.call(.kvTxn, request, timeout: Self.timeout)
             }
             for response in result.responses {
                 guard case .range(let range)? = response.response else { continue }

@@ -108,7 +108,7 @@ struct FinalStateReader {
             let applied = try applied(client, until: committed)
             let hash = try retryLoop.call { () throws(CallError) in
                 try client.call(
-                    .hashKV, HashKVRequest(revision: revision), responding: HashKVResponse.self, timeout: Self.timeout)
+                    .hashKV, HashKVRequest(revision: revision), timeout: Self.timeout)
             }
             return FinalState(
                 member: number, applied: applied, hash: hash.hash, compactRevision: hash.compactRevision)

@@ -221,7 +221,7 @@ final class LoadBurst {
             compares: [Compare(target: .version, key: key, operand: .version(1))],
             success: [RequestOp(request: .put(put))])
         do throws(CallError) {
-            _ = try client.call(.kvTxn, request, responding: TxnResponse.self, timeout: timeout)
+            _ = try client.call(.kvTxn, request, timeout: timeout)
         } catch {
             if case .rejected = error.cause { Clocks.sleep(.milliseconds(10)) }
         }

@@ -35,7 +35,7 @@ enum RegisterCall {
             compares: [Compare(target: .mod, key: key, operand: .modRevision(expected))],
             success: [RequestOp(request: .put(PutRequest(key: key, value: value)))],
             failure: [RequestOp(request: .range(RangeRequest(key: key)))])
-        let response = try client.call(.kvTxn, request, responding: TxnResponse.self, timeout: timeout)
+        let response = try client.call(.kvTxn, request, timeout: timeout)
         guard let header = response.header else { return withoutHeader }
         if response.succeeded { return .written(revision: header.revision) }
         guard case .range(let range)? = response.responses.first?.response else {

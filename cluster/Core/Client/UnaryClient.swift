@@ -1,7 +1,7 @@
 public import EtcdAPI
 public import GRPC
 public import LinuxSystem
-public import Protobuf
+internal import Protobuf
 
 /// A blocking gRPC client with one connection and one call at a time.
 ///
@@ -35,8 +35,8 @@ public final class UnaryClient {
     public func disconnect() { link = nil }
 
     /// Calls a method and decodes the response.
-    public func call<Request: ProtobufMessage, Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: Request, responding: Response.Type = Response.self,
+    public func call<Request, Response>(
+        _ method: Method<Request, Response>, _ request: Request,
         metadata: Metadata = Metadata(), timeout: Duration
     ) throws(CallError) -> Response {
         let bytes = try call(method.path, request.encoded(), metadata: metadata, timeout: timeout)

@@ -28,4 +28,11 @@ extension DescribedMessage {
     }
 
     package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptors) }
+
+    /// Appends the descriptors of this message and of all that it contains, unless they are listed already.
+    package static func collectDescriptors(in descriptors: inout [MessageDescriptor]) {
+        guard !descriptors.contains(where: { $0.name == name }) else { return }
+        descriptors.append(descriptor)
+        for part in fields.parts { part.collectDescriptors(in: &descriptors) }
+    }
 }

@@ -10,9 +10,14 @@ public struct MessageField<Message: ProtobufMessage>: Sendable {
     let descriptor: FieldDescriptor
     let read: Read
     let write: Write
+    /// The type of a field that is a described message.
+    let part: (any DescribedMessage.Type)?
 
-    private init(_ descriptor: FieldDescriptor, read: @escaping Read, write: @escaping Write) {
-        self.descriptor = descriptor
+    private init(
+        _ descriptor: FieldDescriptor, part: (any DescribedMessage.Type)? = nil, read: @escaping Read,
+        write: @escaping Write
+    ) {
+        (self.descriptor, self.part) = (descriptor, part)
         self.read = read
         self.write = write
     }
@@ -114,7 +119,7 @@ extension MessageField {
     }
 
     package static func message<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<Part?>) -> Self {
-        Self(.message(number, name, Part.name)) { message, reader throws(ProtobufError) in
+        Self(.message(number, name, Part.name), part: Part.self) { message, reader throws(ProtobufError) in
             try reader.read(into: &message[keyPath: path])
         } write: {
             $1.appendField(number, $0[keyPath: path])
@@ -122,7 +127,8 @@ extension MessageField {
     }
 
     package static func messages<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<[Part]>) -> Self {
-        Self(.message(number, name, Part.name, repeated: true)) { message, reader throws(ProtobufError) in
+        Self(.message(number, name, Part.name, repeated: true), part: Part.self) {
+            message, reader throws(ProtobufError) in
             try reader.append(to: &message[keyPath: path])
         } write: {
             $1.appendElements(number, $0[keyPath: path])

@@ -7,12 +7,14 @@ public import Protobuf
 public struct MessageFields<Message: ProtobufMessage>: ExpressibleByArrayLiteral, Sendable {
     let numbers: [Int]
     let descriptors: [FieldDescriptor]
+    let parts: [any DescribedMessage.Type]
     let readers: [MessageField<Message>.Read]
     let writers: [MessageField<Message>.Write]
 
     public init(arrayLiteral fields: MessageField<Message>...) {
         numbers = fields.map(\.descriptor.number)
         descriptors = fields.map(\.descriptor)
+        parts = fields.compactMap(\.part)
         readers = fields.map(\.read)
         writers = fields.map(\.write)
     }

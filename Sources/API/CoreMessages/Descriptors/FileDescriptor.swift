@@ -17,15 +17,4 @@ public struct FileDescriptor: Hashable, Sendable {
         self.messages = messages
         self.enums = enums
     }
-
-    /// The methods of the package, in the order of ``EtcdMethod``.
-    public var methods: [EtcdMethod] { EtcdMethod.allCases.filter { $0.package == package } }
-}
-
-extension EtcdMethod {
-    /// The package of the service.
-    public var package: Substring {
-        guard let dot = service.lastIndex(of: ".") else { return service }
-        return service[..<dot]
-    }
 }

@@ -24,18 +24,12 @@ public struct BatchCall: DescribedMessage {
         public static let definedNumbers: ClosedRange<Int32> = 0...5
 
         /// The methods from 1 on. Their calls end soon, and have one response.
-        public static let all: [EtcdMethod] = [.kvRange, .kvPut, .kvDeleteRange, .kvTxn, .topicsPublish]
+        public static let all: [AnyMethod] = [.kvRange, .kvPut, .kvDeleteRange, .kvTxn, .topicsPublish]
 
         @inlinable @inline(__always)
-        public init?(_ method: EtcdMethod) {
-            switch method {
-            case .kvRange: rawValue = 1
-            case .kvPut: rawValue = 2
-            case .kvDeleteRange: rawValue = 3
-            case .kvTxn: rawValue = 4
-            case .topicsPublish: rawValue = 5
-            default: return nil
-            }
+        public init?(_ method: AnyMethod) {
+            guard let place = Self.all.firstIndex(of: method) else { return nil }
+            rawValue = Int32(place + 1)
         }
     }
 
@@ -161,4 +155,14 @@ extension UnsafeRawBufferPointer {
             if number != 1 { try reader.skipField() } else if let element = try reader.readSlice() { try body(element) }
         }
     }
+}
+
+/// holdfast.v1.Batches.
+extension AnyMethod {
+    static let ofBatches: [AnyMethod] = [.batchesSend]
+
+    /// Each of its calls is admitted as if it had come alone.
+    public static let batchesSend = Method<BatchRequest, BatchResponse>(
+        "/holdfast.v1.Batches/Send", .serverStreaming, json: .none, page: .none,
+        access: .byContents, effect: .batch, needs: [])
 }

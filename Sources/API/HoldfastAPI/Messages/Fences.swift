@@ -25,3 +25,15 @@ public struct FenceResponse: DescribedMessage {
     public static let name = "holdfast.v1.FenceResponse"
     public static let fields: MessageFields<Self> = [.header(\.header), .int64(2, "highest", \.highest)]
 }
+
+/// holdfast.v1.Fences.
+extension AnyMethod {
+    static let ofFences: [AnyMethod] = [.fencesCheck, .fencesAdvance]
+
+    public static let fencesCheck = Method<FenceRequest, FenceResponse>(
+        "/holdfast.v1.Fences/Check", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .read, needs: .read)
+    public static let fencesAdvance = Method<FenceRequest, FenceResponse>(
+        "/holdfast.v1.Fences/Advance", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+}

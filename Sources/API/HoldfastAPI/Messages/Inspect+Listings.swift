@@ -257,3 +257,37 @@ public struct ListedMessage: DescribedMessage {
         .int64(1, "offset", \.offset), .message(2, "payload", \.payload), .string(3, "user", \.user),
     ]
 }
+
+/// holdfast.v1.Inspect.
+extension AnyMethod {
+    static let ofInspect: [AnyMethod] = [
+        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
+        .inspectMessages,
+    ]
+
+    public static let inspectCluster = Method<InspectRequest, ClusterOverview>(
+        "/holdfast.v1.Inspect/Cluster", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: [.joined, .permissions])
+    /// This list and the following ones leave out what the user may not read.
+    public static let inspectKeys = Method<InspectRequest, KeyListing>(
+        "/holdfast.v1.Inspect/Keys", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+    public static let inspectHistory = Method<InspectRequest, KeyHistory>(
+        "/holdfast.v1.Inspect/History", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+    public static let inspectLocks = Method<InspectRequest, LockListing>(
+        "/holdfast.v1.Inspect/Locks", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+    public static let inspectLeases = Method<InspectRequest, LeaseListing>(
+        "/holdfast.v1.Inspect/Leases", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+    public static let inspectGroups = Method<InspectRequest, GroupListing>(
+        "/holdfast.v1.Inspect/Groups", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+    public static let inspectQueues = Method<InspectRequest, QueueListing>(
+        "/holdfast.v1.Inspect/Queues", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+    public static let inspectMessages = Method<InspectRequest, MessageListing>(
+        "/holdfast.v1.Inspect/Messages", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+}

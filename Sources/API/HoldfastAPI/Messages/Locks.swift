@@ -127,3 +127,21 @@ public struct DescribeLockResponse: DescribedMessage {
         .uint64(3, "delayed_milliseconds", \.delayedMilliseconds),
     ]
 }
+
+/// holdfast.v1.Locks.
+extension AnyMethod {
+    static let ofLocks: [AnyMethod] = [.locksAcquire, .locksWait, .locksRelease, .locksDescribe]
+
+    public static let locksAcquire = Method<AcquireRequest, AcquireResponse>(
+        "/holdfast.v1.Locks/Acquire", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let locksWait = Method<PlaceRequest, PlaceResponse>(
+        "/holdfast.v1.Locks/Wait", .waiting, json: .standard, page: .none,
+        access: .byContents, effect: .read, needs: .read)
+    public static let locksRelease = Method<PlaceRequest, PlaceResponse>(
+        "/holdfast.v1.Locks/Release", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let locksDescribe = Method<DescribeLockRequest, DescribeLockResponse>(
+        "/holdfast.v1.Locks/Describe", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .read, needs: .read)
+}

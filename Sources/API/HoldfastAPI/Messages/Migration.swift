@@ -125,3 +125,22 @@ public struct MigrationRulesResponse: DescribedMessage {
         .header(\.header), .uint64(2, "version", \.version), .bytes(3, "rules", \.rules),
     ]
 }
+
+/// holdfast.v1.Migration.
+extension AnyMethod {
+    static let ofMigration: [AnyMethod] = [.migrationStatus, .migrationApply, .migrationDigest, .migrationRules]
+
+    /// For every client: a finished migration has replaced the users, and `holdfast migrate` must still be able to learn that.
+    public static let migrationStatus = Method<MigrationStatusRequest, MigrationResponse>(
+        "/holdfast.v1.Migration/Status", .unary, json: .standard, page: .none,
+        access: .everybody, effect: .read, needs: [.joined, .voter])
+    public static let migrationApply = Method<MigrationApplyRequest, MigrationResponse>(
+        "/holdfast.v1.Migration/Apply", .unary, json: .standard, page: .none,
+        access: .root, effect: .plainWrite, needs: .administration)
+    public static let migrationDigest = Method<MigrationDigestRequest, MigrationDigestResponse>(
+        "/holdfast.v1.Migration/Digest", .unary, json: .standard, page: .none,
+        access: .root, effect: .read, needs: .administration)
+    public static let migrationRules = Method<MigrationRulesRequest, MigrationRulesResponse>(
+        "/holdfast.v1.Migration/Rules", .unary, json: .standard, page: .none,
+        access: .root, effect: .read, needs: .read)
+}

@@ -122,3 +122,21 @@ public struct TimeResponse: DescribedMessage {
         .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
     ]
 }
+
+/// holdfast.v1.Operations.
+extension AnyMethod {
+    static let ofOperations: [AnyMethod] = [.operationsOpen, .operationsClose, .operationsOutcome, .operationsTime]
+
+    public static let operationsOpen = Method<OpenRequest, OpenResponse>(
+        "/holdfast.v1.Operations/Open", .unary, json: .standard, page: .none,
+        access: .anyUser, effect: .plainWrite, needs: .write)
+    public static let operationsClose = Method<CloseRequest, CloseResponse>(
+        "/holdfast.v1.Operations/Close", .unary, json: .standard, page: .none,
+        access: .anyUser, effect: .plainWrite, needs: .write)
+    public static let operationsOutcome = Method<OutcomeRequest, OutcomeResponse>(
+        "/holdfast.v1.Operations/Outcome", .unary, json: .standard, page: .none,
+        access: .anyUser, effect: .plainWrite, needs: .write)
+    public static let operationsTime = Method<TimeRequest, TimeResponse>(
+        "/holdfast.v1.Operations/Time", .unary, json: .standard, page: .none,
+        access: .anyUser, effect: .read, needs: .read.subtracting(.noCorruptAlarm))
+}

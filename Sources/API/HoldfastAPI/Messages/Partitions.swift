@@ -179,3 +179,42 @@ public struct PartitionPlaceMessage: DescribedMessage {
         .messages(4, "standbys", \.standbys), .string(5, "explanation", \.explanation),
     ]
 }
+
+/// holdfast.v1.Partitions.
+extension AnyMethod {
+    static let ofPartitions: [AnyMethod] = [
+        .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
+        .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads,
+    ]
+
+    public static let partitionsConfigure = Method<ConfigurePartitionsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Configure", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsJoin = Method<JoinPartitionsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Join", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsRelease = Method<ReleasePartitionsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Release", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsDecide = Method<DecidePartitionsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Decide", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsRemove = Method<RemovePartitionsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Remove", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsTable = Method<PartitionsRequest, PartitionTableResponse>(
+        "/holdfast.v1.Partitions/Table", .unary, json: .standard, page: .events,
+        access: .byContents, effect: .read, needs: .read)
+    public static let partitionsPlan = Method<PartitionsRequest, PartitionPlanResponse>(
+        "/holdfast.v1.Partitions/Plan", .unary, json: .standard, page: .events,
+        access: .byContents, effect: .read, needs: .read)
+    public static let partitionsFind = Method<PartitionsRequest, FindPartitionsResponse>(
+        "/holdfast.v1.Partitions/Find", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .read, needs: .read)
+    public static let partitionsReport = Method<ReportLoadsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Report", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .plainWrite, needs: .read)
+    public static let partitionsLoads = Method<PartitionsRequest, PartitionLoadsResponse>(
+        "/holdfast.v1.Partitions/Loads", .unary, json: .standard, page: .events,
+        access: .byContents, effect: .read, needs: .read)
+}

@@ -192,3 +192,33 @@ public struct TenantQuotas: DescribedMessage {
         .header(\.header), .messages(2, "quotas", \.quotas),
     ]
 }
+
+/// holdfast.v1.Audit.
+extension AnyMethod {
+    static let ofAudit: [AnyMethod] = [.auditConfigure, .auditRanges, .auditRead]
+
+    public static let auditConfigure = Method<AuditedRange, PolicyResponse>(
+        "/holdfast.v1.Audit/Configure", .unary, json: .standard, page: .none,
+        access: .root, effect: .plainWrite, needs: .write)
+    public static let auditRanges = Method<PolicyListRequest, AuditedRanges>(
+        "/holdfast.v1.Audit/Ranges", .unary, json: .standard, page: .none,
+        access: .root, effect: .read, needs: .read)
+    public static let auditRead = Method<ReadAuditRequest, ReadAuditResponse>(
+        "/holdfast.v1.Audit/Read", .unary, json: .standard, page: .events,
+        access: .root, effect: .read, needs: .read)
+}
+
+/// holdfast.v1.Quotas.
+extension AnyMethod {
+    static let ofQuotas: [AnyMethod] = [.quotasSet, .quotasList, .quotasClear]
+
+    public static let quotasSet = Method<TenantQuota, PolicyResponse>(
+        "/holdfast.v1.Quotas/Set", .unary, json: .standard, page: .none,
+        access: .root, effect: .plainWrite, needs: .write)
+    public static let quotasList = Method<PolicyListRequest, TenantQuotas>(
+        "/holdfast.v1.Quotas/List", .unary, json: .standard, page: .events,
+        access: .anyUser, effect: .read, needs: .read)
+    public static let quotasClear = Method<ClearTableRequest, PolicyResponse>(
+        "/holdfast.v1.Quotas/Clear", .unary, json: .standard, page: .none,
+        access: .root, effect: .plainWrite, needs: .write)
+}

@@ -140,3 +140,29 @@ public struct DeleteTopicResponse: DescribedMessage {
         .header(\.header), .bytes(15, "transaction", \.transaction),
     ]
 }
+
+/// holdfast.v1.Topics.
+extension AnyMethod {
+    static let ofTopics: [AnyMethod] = [
+        .topicsConfigure, .topicsPublish, .topicsSubscribe, .topicsCommit, .topicsDescribe, .topicsDelete,
+    ]
+
+    public static let topicsConfigure = Method<ConfigureTopicRequest, ConfigureTopicResponse>(
+        "/holdfast.v1.Topics/Configure", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let topicsPublish = Method<PublishRequest, PublishResponse>(
+        "/holdfast.v1.Topics/Publish", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let topicsSubscribe = Method<SubscribeRequest, SubscribeResponse>(
+        "/holdfast.v1.Topics/Subscribe", .serverStreaming, json: .standard, page: .none,
+        access: .byContents, effect: .read, needs: .read)
+    public static let topicsCommit = Method<CommitRequest, CommitResponse>(
+        "/holdfast.v1.Topics/Commit", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let topicsDescribe = Method<DescribeTopicsRequest, DescribeTopicsResponse>(
+        "/holdfast.v1.Topics/Describe", .unary, json: .standard, page: .events,
+        access: .byContents, effect: .read, needs: .read)
+    public static let topicsDelete = Method<DeleteTopicRequest, DeleteTopicResponse>(
+        "/holdfast.v1.Topics/Delete", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+}

@@ -172,3 +172,29 @@ public struct ListClaimsRequest: DescribedMessage {
         .string(4, "after", \.after), .int64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
     ]
 }
+
+/// holdfast.v1.Unique.
+extension AnyMethod {
+    static let ofUnique: [AnyMethod] = [
+        .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueAllocate, .uniqueNamespaces,
+    ]
+
+    public static let uniqueChange = Method<ChangeClaimsRequest, ClaimsResponse>(
+        "/holdfast.v1.Unique/Change", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let uniqueFind = Method<FindClaimsRequest, ClaimsResponse>(
+        "/holdfast.v1.Unique/Find", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .read, needs: .read)
+    public static let uniqueList = Method<ListClaimsRequest, ClaimsResponse>(
+        "/holdfast.v1.Unique/List", .unary, json: .standard, page: .events,
+        access: .byContents, effect: .read, needs: .read)
+    public static let uniqueDefine = Method<DefineNamespaceRequest, DefineNamespaceResponse>(
+        "/holdfast.v1.Unique/Define", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .plainWrite, needs: .write)
+    public static let uniqueAllocate = Method<AllocateRequest, AllocateResponse>(
+        "/holdfast.v1.Unique/Allocate", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let uniqueNamespaces = Method<NamespacesRequest, NamespacesResponse>(
+        "/holdfast.v1.Unique/Namespaces", .unary, json: .standard, page: .events,
+        access: .byContents, effect: .read, needs: .read)
+}

@@ -37,3 +37,15 @@ public struct MemberRelease: DescribedMessage {
         .uint64(1, "id", \.id), .string(2, "name", \.memberName), .uint64(3, "feature_level", \.featureLevel),
     ]
 }
+
+/// holdfast.v1.Upgrade.
+extension AnyMethod {
+    static let ofUpgrade: [AnyMethod] = [.upgradeStatus, .upgradeFinish]
+
+    public static let upgradeStatus = Method<UpgradeRequest, UpgradeResponse>(
+        "/holdfast.v1.Upgrade/Status", .unary, json: .standard, page: .none,
+        access: .anyUser, effect: .read, needs: .administration)
+    public static let upgradeFinish = Method<UpgradeRequest, UpgradeResponse>(
+        "/holdfast.v1.Upgrade/Finish", .unary, json: .standard, page: .none,
+        access: .root, effect: .plainWrite, needs: .administration.union(.currentState))
+}

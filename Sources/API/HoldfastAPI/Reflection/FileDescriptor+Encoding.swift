@@ -4,7 +4,7 @@ internal import Protobuf
 /// Encodes a file description as protobuf's own `google.protobuf.FileDescriptorProto`.
 extension FileDescriptor {
     /// - Parameter served: the methods that the server has. Other methods, and services without any of these, are left out.
-    func encoded(served: [EtcdMethod]) -> [UInt8] {
+    func encoded(served: [AnyMethod]) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.appendField(1, name)
         bytes.appendField(2, package)
@@ -24,8 +24,8 @@ extension FileDescriptor {
     }
 
     /// The methods grouped by service. Services and methods keep the given order.
-    private static func services(_ methods: [EtcdMethod]) -> [(name: String, methods: [EtcdMethod])] {
-        var services: [(name: String, methods: [EtcdMethod])] = []
+    private static func services(_ methods: [AnyMethod]) -> [(name: String, methods: [AnyMethod])] {
+        var services: [(name: String, methods: [AnyMethod])] = []
         for method in methods {
             if services.last?.name != String(method.service) { services.append((String(method.service), [])) }
             services[services.count - 1].methods.append(method)
@@ -93,10 +93,10 @@ extension FileDescriptor {
     }
 
     /// `google.protobuf.MethodDescriptorProto`.
-    private static func encode(_ method: EtcdMethod, to bytes: inout [UInt8]) {
+    private static func encode(_ method: AnyMethod, to bytes: inout [UInt8]) {
         bytes.appendField(1, String(method.name))
-        bytes.appendField(2, "." + method.messages.request)
-        bytes.appendField(3, "." + method.messages.response)
+        bytes.appendField(2, "." + method.messageNames.request)
+        bytes.appendField(3, "." + method.messageNames.response)
         bytes.appendField(5, method.streaming == .bidirectional)
         bytes.appendField(6, method.streaming != .unary)
     }

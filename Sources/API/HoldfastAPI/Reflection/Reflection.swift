@@ -8,7 +8,7 @@ public struct Reflection: Sendable {
     private let placesBySymbol: [String: Int]
 
     /// - Parameter served: the methods that the server has. Others are not described.
-    public init(served: [EtcdMethod]) {
+    public init(served: [AnyMethod]) {
         services = Set(served.map { String($0.service) }).sorted()
         // Leaves out packages that are neither served nor needed by served ones.
         let needed = Self.withDependencies(of: APISchema.files.filter { !$0.methods.filter(served.contains).isEmpty })
@@ -38,11 +38,11 @@ public struct Reflection: Sendable {
         return APISchema.files.filter { names.contains($0.name) }
     }
 
-    public func respond(_ request: ReflectionRequest) -> ReflectionResponse {
-        ReflectionResponse(to: request, result: respond(request.query))
+    public func respond(_ request: ServerReflectionRequest) -> ServerReflectionResponse {
+        ServerReflectionResponse(to: request, result: respond(request.query))
     }
 
-    private func respond(_ query: ReflectionRequest.Query?) -> ReflectionResponse.Content {
+    private func respond(_ query: ServerReflectionRequest.Query?) -> ServerReflectionResponse.Content {
         switch query {
         case .listServices: return .services(services)
         case .fileByName(let name):
@@ -66,7 +66,19 @@ public struct Reflection: Sendable {
             .map(\.encoded)
     }
 
-    private static func notFound(_ name: String) -> ReflectionResponse.Content {
+    private static func notFound(_ name: String) -> ServerReflectionResponse.Content {
         .failure(code: 5, message: "not found: \(name.prefix(128))")
     }
+}
+
+/// grpc.reflection, in both of its versions.
+extension AnyMethod {
+    static let ofReflection: [AnyMethod] = [.reflection, .reflectionAlpha]
+
+    public static let reflection = Method<ServerReflectionRequest, ServerReflectionResponse>(
+        "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", .bidirectional, json: .none, page: .none,
+        access: .everybody, effect: .read, needs: .voter)
+    public static let reflectionAlpha = Method<ServerReflectionRequest, ServerReflectionResponse>(
+        "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", .bidirectional, json: .none, page: .none,
+        access: .everybody, effect: .read, needs: .voter)
 }

@@ -1,16 +1,11 @@
 internal import EtcdAPI
+internal import Protobuf
 
 extension APISchema {
     /// Holdfast's own services. Clients in other languages use the file `Protos/holdfast/v1/holdfast.proto`.
     static let holdfast = FileDescriptor(
         "holdfast/v1/holdfast.proto", package: "holdfast.v1",
-        messages: [
-            MessageDescriptor(
-                "holdfast.v1.Header",
-                [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
-        ] + messagesOfOperations + messagesOfBatches + messagesOfFences + messagesOfTopics + messagesOfLocks
-            + messagesOfUnique
-            + messagesOfPartitions + messagesOfMigration + messagesOfUpgrade + messagesOfInspect + messagesOfPolicies,
+        messages: messagesOfHoldfast,
         enums: [
             EnumDescriptor("holdfast.v1.OutcomeResponse.State", ["UNKNOWN", "APPLIED", "NOT_APPLIED"]),
             EnumDescriptor("holdfast.v1.BatchCall.Method", ["NONE", "RANGE", "PUT", "DELETE_RANGE", "TXN", "PUBLISH"]),
@@ -28,71 +23,19 @@ extension APISchema {
             EnumDescriptor("holdfast.v1.Severity", ["OK", "WARNING", "CRITICAL"]),
         ])
 
-    private static let messagesOfOperations = [
-        OpenRequest.descriptor, OpenResponse.descriptor, CloseRequest.descriptor, CloseResponse.descriptor,
-        OutcomeRequest.descriptor, OutcomeResponse.descriptor, TimeRequest.descriptor, TimeResponse.descriptor,
-    ]
+    /// Messages that no method has as such: they are the values of keys, or the payloads of topics.
+    private static let storedMessages: [any DescribedMessage.Type] = [AuditRecord.self, ClaimsOutcome.self]
 
-    private static let messagesOfBatches = [
-        BatchRequest.descriptor, BatchCall.descriptor, BatchResponse.descriptor, BatchResult.descriptor,
-    ]
-
-    private static let messagesOfLocks = [
-        AcquireRequest.descriptor, AcquireResponse.descriptor, PlaceRequest.descriptor, PlaceResponse.descriptor,
-        DescribeLockRequest.descriptor, LockPlace.descriptor, DescribeLockResponse.descriptor,
-    ]
-
-    private static let messagesOfFences = [FenceRequest.descriptor, FenceResponse.descriptor]
-
-    private static let messagesOfMigration = [
-        MigrationStatusRequest.descriptor, MigrationApplyRequest.descriptor, MigrationResponse.descriptor,
-        MigrationDigestRequest.descriptor, MigrationDigestResponse.descriptor,
-        MigrationRulesRequest.descriptor, MigrationRulesResponse.descriptor,
-    ]
-
-    private static let messagesOfUpgrade = [
-        UpgradeRequest.descriptor, UpgradeResponse.descriptor, MemberRelease.descriptor,
-    ]
-
-    private static let messagesOfInspect = [
-        InspectRequest.descriptor, ClusterOverview.descriptor, Finding.descriptor, MemberOverview.descriptor,
-        MemberReport.descriptor, TrafficSample.descriptor, ClusterEvent.descriptor, KeyListing.descriptor,
-        ListedKey.descriptor, ListedVersion.descriptor, KeyHistory.descriptor, LockListing.descriptor,
-        ListedLock.descriptor, ListedLockEntry.descriptor, LeaseListing.descriptor, ListedLease.descriptor,
-        GroupListing.descriptor, GroupBalance.descriptor, QueueListing.descriptor, ListedQueue.descriptor,
-        MessageListing.descriptor, ListedMessage.descriptor,
-    ]
-
-    private static let messagesOfPolicies = [
-        AuditedRange.descriptor, PolicyListRequest.descriptor, PolicyResponse.descriptor, AuditedRanges.descriptor,
-        ReadAuditRequest.descriptor, ReadAuditResponse.descriptor, AuditEntry.descriptor, TenantQuota.descriptor,
-        TenantQuotas.descriptor, ClearTableRequest.descriptor,
-    ]
-
-    private static let messagesOfTopics = [
-        ConfigureTopicRequest.descriptor, ConfigureTopicResponse.descriptor, PublishRequest.descriptor,
-        PublishResponse.descriptor, SubscribeRequest.descriptor, TopicPosition.descriptor,
-        SubscribeResponse.descriptor, PublishedMessage.descriptor, CommitRequest.descriptor, CommitResponse.descriptor,
-        DescribeTopicsRequest.descriptor, DescribeTopicsResponse.descriptor, TopicDescription.descriptor,
-        ConsumerPosition.descriptor, DeleteTopicRequest.descriptor, DeleteTopicResponse.descriptor,
-        AuditRecord.descriptor,
-    ]
-
-    private static let messagesOfUnique = [
-        ClaimChange.descriptor, ChangeClaimsRequest.descriptor, ClaimMessage.descriptor, ClaimsResponse.descriptor,
-        FindClaimsRequest.descriptor, ListClaimsRequest.descriptor, NamespaceMessage.descriptor,
-        DefineNamespaceRequest.descriptor, DefineNamespaceResponse.descriptor, NamespacesRequest.descriptor,
-        NamespacesResponse.descriptor, ClaimsOutcome.descriptor, ClaimRejection.descriptor, AllocateRequest.descriptor,
-        AllocateResponse.descriptor,
-    ]
-
-    private static let messagesOfPartitions = [
-        ConfigurePartitionsRequest.descriptor, JoinPartitionsRequest.descriptor, ReleasePartitionsRequest.descriptor,
-        DecidePartitionsRequest.descriptor, RemovePartitionsRequest.descriptor, PartitionsResponse.descriptor,
-        PartitionsRequest.descriptor, PartitionTableResponse.descriptor, PartitionPlanResponse.descriptor,
-        PartitionMoveMessage.descriptor, FindPartitionsResponse.descriptor, PartitionPlaceMessage.descriptor,
-        PartitionSettingsMessage.descriptor, PartitionPinMessage.descriptor, PartitionMemberMessage.descriptor,
-        PartitionBlockMessage.descriptor, PartitionDecisionMessage.descriptor, PartitionShapeMessage.descriptor,
-        ReportLoadsRequest.descriptor, PartitionLoadMessage.descriptor, PartitionLoadsResponse.descriptor,
-    ]
+    private static var messagesOfHoldfast: [MessageDescriptor] {
+        var messages = [
+            MessageDescriptor(
+                "holdfast.v1.Header",
+                [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
+        ]
+        let types = AnyMethod.all.filter { $0.package == "holdfast.v1" }.flatMap { [$0.requestType, $0.responseType] }
+        for type in types.compactMap({ $0 as? any DescribedMessage.Type }) + storedMessages {
+            type.collectDescriptors(in: &messages)
+        }
+        return messages
+    }
 }

@@ -1,28 +1,21 @@
 package import EtcdAPI
-package import Protobuf
+internal import Protobuf
 
 /// Calls of etcd's API with its own messages, for tools that print the responses of members.
 extension HoldfastClient {
     /// Sends a read request.
-    package func ask<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage
+    package func ask<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request
     ) async throws(HoldfastError) -> Response { try await read(method, message) }
 
     /// Sends a write request, with a request ID if the cluster supports one for this method.
-    package func change<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage, id: RequestID? = nil
-    ) async throws(HoldfastError) -> Response {
-        let takesID =
-            switch method {
-            case .kvPut, .kvDeleteRange, .kvTxn, .kvCompact, .leaseGrant, .leaseRevoke: true
-            default: false
-            }
-        return try await write(method, message, id: id, takesID: takesID)
-    }
+    package func change<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil
+    ) async throws(HoldfastError) -> Response { try await write(method, message, id: id) }
 
     /// Sends a write request that may be executed twice, so it is retried without a request ID.
-    package func changeRepeatably<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage
+    package func changeRepeatably<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request
     ) async throws(HoldfastError) -> Response {
         var request = CallRequest(method: method, message: message.encoded(), timeout: configuration.requestTimeout)
         (request.isFenced, request.takesID) = (true, false)
@@ -32,8 +25,8 @@ extension HoldfastClient {
     /// Sends a write request as a client of etcd does.
     ///
     /// - Parameter isFenced: false for a cluster that cannot be the one of the task's fencing tokens.
-    package func changeWithoutID<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage, isFenced: Bool = true
+    package func changeWithoutID<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request, isFenced: Bool = true
     ) async throws(HoldfastError) -> Response {
         try await write(method, message, grants: isFenced ? .current : FencingContext(), takesID: false)
     }

@@ -100,8 +100,8 @@ public struct HoldfastClient: Sendable {
 
 extension HoldfastClient {
     /// Sends a read request.
-    func read<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage, minRevision: Revision? = nil,
+    func read<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request, minRevision: Revision? = nil,
         attemptFor: Duration? = nil, within timeout: Duration? = nil
     ) async throws(HoldfastError) -> Response {
         var request = CallRequest(
@@ -116,9 +116,10 @@ extension HoldfastClient {
     ///
     /// - Parameters:
     ///   - id: a request ID that the application has chosen.
+    ///   - takesID: false to send no request ID, although the method takes one.
     ///   - isFinal: whether the request continues when the task is cancelled.
-    func write<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ message: some ProtobufMessage, id: RequestID? = nil, within timeout: Duration? = nil,
+    func write<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil, within timeout: Duration? = nil,
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
         isFinal: Bool = false
     ) async throws(HoldfastError) -> Response {
@@ -129,7 +130,7 @@ extension HoldfastClient {
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
             timeout: timeout ?? configuration.requestTimeout)
         (request.isWrite, request.isFenced) = (true, true)
-        request.takesID = takesID
+        request.takesID = takesID && method.effect == .conditionalWrite
         request.isRepeatable = false
         request.fields = fields
         request.grants = grants

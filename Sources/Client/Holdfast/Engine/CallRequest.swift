@@ -4,7 +4,7 @@ internal import GRPC
 
 /// A call that a task submits to the client's thread.
 struct CallRequest: Sendable {
-    var method: EtcdMethod
+    var method: AnyMethod
     var message: [UInt8]
     var timeout: Duration
     /// Writes go to the leader, get a request ID, and depend on the sessions and fencing tokens of the task that makes them.

@@ -3,6 +3,7 @@ internal import Determinism
 internal import EtcdAPI
 internal import GRPC
 internal import HTTP2
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Protobuf
 internal import Reactor
@@ -20,7 +21,7 @@ final class Channel: ConnectionHandler {
     private unowned let engine: Engine
     private let connection: Reactor.Connection
     private var grpc: ClientConnection
-    private var methods: [EtcdMethod: ClientConnection.MethodID] = [:]
+    private var methods: [AnyMethod: ClientConnection.MethodID] = [:]
     private var owners: [CallID: Owner] = [:]
     /// The calls that are sent at the end of this turn.
     private var batches: [CallBatch] = []
@@ -152,7 +153,7 @@ final class Channel: ConnectionHandler {
         markDirty()
     }
 
-    private func method(_ method: EtcdMethod) -> ClientConnection.MethodID {
+    private func method(_ method: AnyMethod) -> ClientConnection.MethodID {
         if let known = methods[method] { return known }
         let new = grpc.method(method.path)
         methods[method] = new

@@ -31,7 +31,7 @@ struct Login {
     private(set) var token: String?
 
     /// etcd 3.4 rejects a login that carries a token which is no longer valid.
-    func token(for method: EtcdMethod) -> String? { method == .authenticate ? nil : token }
+    func token(for method: AnyMethod) -> String? { method == .authenticate ? nil : token }
 
     mutating func admit(_ call: PendingCall) -> Admission {
         switch state {

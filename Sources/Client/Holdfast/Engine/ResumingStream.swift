@@ -20,10 +20,10 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     }
 
     private let runtime: ClientRuntime
-    private let method: EtcdMethod
+    private let method: AnyMethod
     private let state: Mutex<State>
 
-    init(_ method: EtcdMethod, _ course: Course, of runtime: ClientRuntime) {
+    init(_ method: AnyMethod, _ course: Course, of runtime: ClientRuntime) {
         self.runtime = runtime
         self.method = method
         state = Mutex(State(course: course))

@@ -14,12 +14,12 @@ public struct Fence: Sendable {
     ///
     /// - Throws: ``HoldfastError/Code/staleToken``, with the highest token in ``HoldfastError/current``.
     public func advance(to token: FencingToken) async throws(HoldfastError) {
-        let _: FenceResponse = try await client.write(.fencesAdvance, request(token))
+        _ = try await client.write(.fencesAdvance, request(token))
     }
 
     /// Rejects a token that is lower than the highest one so far, and stores nothing.
     public func check(_ token: FencingToken) async throws(HoldfastError) {
-        let _: FenceResponse = try await client.read(.fencesCheck, request(token))
+        _ = try await client.read(.fencesCheck, request(token))
     }
 
     private func request(_ token: FencingToken) -> FenceRequest {
@@ -37,7 +37,7 @@ extension HoldfastClient {
     /// Whether the servers reject writes with stale fencing tokens. etcd ignores the tokens.
     func knowsTokens() async throws(HoldfastError) -> Bool {
         do throws(HoldfastError) {
-            let _: FenceResponse = try await read(.fencesCheck, FenceRequest())
+            _ = try await read(.fencesCheck, FenceRequest())
         } catch {
             switch error.code {
             case .unsupported: return false

@@ -8,7 +8,7 @@ extension HoldfastClient {
         // Clients' own lease IDs are seldom negative, and those of members never.
         let missing = LeaseRevokeRequest(id: Int64(bitPattern: SystemRandom.seed() | 1 << 63))
         do throws(HoldfastError) {
-            let _: LeaseRevokeResponse = try await write(.leaseRevoke, missing, grants: request.grants, takesID: false)
+            _ = try await write(.leaseRevoke, missing, grants: request.grants, takesID: false)
         } catch {
             guard error.code == .notFound else { throw HoldfastError(error.code, .notApplied, error.message) }
         }

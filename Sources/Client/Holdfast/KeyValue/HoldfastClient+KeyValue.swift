@@ -91,6 +91,6 @@ extension HoldfastClient {
 
     /// Deletes the history before a revision. Reads and watches that need it fail from then on.
     public func compact(to revision: Revision) async throws(HoldfastError) {
-        let _: CompactionResponse = try await write(.kvCompact, CompactionRequest(revision: revision.number))
+        _ = try await write(.kvCompact, CompactionRequest(revision: revision.number))
     }
 }

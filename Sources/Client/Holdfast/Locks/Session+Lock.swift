@@ -178,7 +178,7 @@ struct FencedLockEntry: LockEntry {
 
     func wait(within time: Duration?) async throws {
         guard !isHeld else { return }
-        let _: PlaceResponse = try await session.client.read(
+        _ = try await session.client.read(
             .locksWait, message, attemptFor: .seconds(5), within: time ?? .seconds(1 << 30))
     }
 
@@ -191,7 +191,7 @@ struct FencedLockEntry: LockEntry {
         await session.client.withoutPrefix.lossOfEntry(key(of: lock.token.number), of: "lock \(lock.name)")
     }
 
-    func leave() async { await session.giveUp(.locksRelease, message, respondedBy: PlaceResponse.self) }
+    func leave() async { await session.giveUp(.locksRelease, message) }
 
     var message: PlaceRequest {
         var request = PlaceRequest()

@@ -52,6 +52,6 @@ extension HoldfastClient {
     /// Clears an alarm. Remove its cause first: otherwise the alarm is raised again or, worse, the problem stays undetected.
     public func disarm(_ alarm: Alarm) async throws(HoldfastError) {
         let request = AlarmRequest(action: .deactivate, memberID: alarm.member.number, alarm: alarm.type)
-        let _: AlarmResponse = try await write(.alarm, request, takesID: false)
+        _ = try await write(.alarm, request)
     }
 }

@@ -20,7 +20,7 @@ extension HoldfastClient {
     @discardableResult
     public func addMember(peerURLs: [String], asLearner: Bool = false) async throws(HoldfastError) -> Member {
         let request = MemberAddRequest(peerURLs: peerURLs, isLearner: asLearner)
-        let response: MemberAddResponse = try await write(.memberAdd, request, takesID: false)
+        let response: MemberAddResponse = try await write(.memberAdd, request)
         guard let member = response.member else {
             throw HoldfastError(.failed, .unknown, "invalid response from the member: the new member is missing in it")
         }
@@ -29,20 +29,20 @@ extension HoldfastClient {
 
     /// Removes a member permanently. It stops, and its data directory cannot be used again.
     public func remove(_ member: MemberID) async throws(HoldfastError) {
-        let _: MemberRemoveResponse = try await write(
-            .memberRemove, MemberRemoveRequest(id: member.number), takesID: false)
+        _ = try await write(
+            .memberRemove, MemberRemoveRequest(id: member.number))
     }
 
     /// Makes a learner a voter. Fails with ``HoldfastError/Code/failedPrecondition`` if it has not caught up.
     public func promote(_ member: MemberID) async throws(HoldfastError) {
-        let _: MemberPromoteResponse = try await write(
-            .memberPromote, MemberPromoteRequest(id: member.number), takesID: false)
+        _ = try await write(
+            .memberPromote, MemberPromoteRequest(id: member.number))
     }
 
     /// Changes the URLs at which the other members reach a member.
     public func setPeerURLs(_ urls: [String], of member: MemberID) async throws(HoldfastError) {
-        let _: MemberUpdateResponse = try await write(
-            .memberUpdate, MemberUpdateRequest(id: member.number, peerURLs: urls), takesID: false)
+        _ = try await write(
+            .memberUpdate, MemberUpdateRequest(id: member.number, peerURLs: urls))
     }
 }
 

@@ -40,7 +40,7 @@ extension UniqueNames {
             // These steps may have to be applied to millions of claims.
             let isLong = version != 0 && policy.steps.contains("unicode")
             let timeout = isLong ? max(client.configuration.requestTimeout, Self.unicodeChangeTimeout) : nil
-            response = try await client.write(.uniqueDefine, request, within: timeout, takesID: false)
+            response = try await client.write(.uniqueDefine, request, within: timeout)
         } catch {
             guard version == 0, [.exists, .stalePolicy].contains(error.code), let known = try await definition() else {
                 throw error

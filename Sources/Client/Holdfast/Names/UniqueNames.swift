@@ -165,7 +165,7 @@ extension UniqueNames {
         request.changes = claims.map { change(.claim, $0.value, $0.owner) }
         let failure: HoldfastError? = await HoldfastClient.$waitsForRate.withValue(true) {
             do throws(HoldfastError) {
-                let _: ClaimsResponse = try await client.write(.uniqueChange, request)
+                _ = try await client.write(.uniqueChange, request)
                 return nil
             } catch {
                 return error

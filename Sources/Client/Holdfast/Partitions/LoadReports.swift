@@ -58,7 +58,7 @@ final class LoadReports: Sendable {
             for var request in requests {
                 (request.group, request.member) = (group.name, member)
                 do throws(HoldfastError) {
-                    let _: PartitionsResponse = try await group.client.read(.partitionsReport, request)
+                    _ = try await group.client.read(.partitionsReport, request)
                 } catch {
                     try Task.checkCancellation()
                     if !error.isPassing, !hasWarned {

@@ -26,7 +26,7 @@ extension PartitionGroup {
         var request = DecidePartitionsRequest()
         request.group = name
         request.decision = decision
-        let _: PartitionsResponse = try await client.write(.partitionsDecide, request)
+        _ = try await client.write(.partitionsDecide, request)
     }
 }
 

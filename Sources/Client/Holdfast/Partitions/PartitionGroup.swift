@@ -147,6 +147,6 @@ extension PartitionGroup {
     public func remove() async throws(HoldfastError) {
         var request = RemovePartitionsRequest()
         request.group = name
-        let _: PartitionsResponse = try await client.write(.partitionsRemove, request)
+        _ = try await client.write(.partitionsRemove, request)
     }
 }

@@ -207,13 +207,15 @@ struct PartitionWorker {
     }
 
     /// Repeats a request until the session ends. A release names its epoch, so a second execution changes nothing.
-    private static func send(_ method: EtcdMethod, _ request: some ProtobufMessage, by client: HoldfastClient)
+    private static func send<Request>(
+        _ method: Method<Request, PartitionsResponse>, _ request: Request, by client: HoldfastClient
+    )
         async throws
     {
         var mayBeApplied = false
         while true {
             do throws(HoldfastError) {
-                let _: PartitionsResponse = try await client.write(method, request)
+                _ = try await client.write(method, request)
                 return
             } catch {
                 if mayBeApplied, error.code == .notOwner { return }

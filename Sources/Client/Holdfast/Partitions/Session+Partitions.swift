@@ -98,7 +98,7 @@ extension Session {
         request.group = group.name
         request.member = member
         request.leave = true
-        await giveUp(.partitionsRelease, request, respondedBy: PartitionsResponse.self)
+        await giveUp(.partitionsRelease, request)
     }
 }
 

@@ -188,7 +188,7 @@ public final class QueueItem: Sendable {
             if hasMutation(.completesItemOfOtherWorker) {
                 transaction = Transaction()
                 transaction.then(build)
-                let _: TxnResponse = try await client.write(
+                _ = try await client.write(
                     .kvTxn, transaction.request, grants: FencingContext(), isFinal: true)
                 return true
             }

@@ -45,7 +45,7 @@ extension HoldfastClient {
 
     /// Revokes a lease, and deletes all keys that are attached to it. Sessions revoke their leases themselves.
     public func revoke(_ lease: LeaseID) async throws(HoldfastError) {
-        let _: LeaseRevokeResponse = try await write(.leaseRevoke, LeaseRevokeRequest(id: lease.number))
+        _ = try await write(.leaseRevoke, LeaseRevokeRequest(id: lease.number))
     }
 
     private static func missing(_ lease: LeaseID) -> HoldfastError {

@@ -41,7 +41,7 @@ extension Topic {
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
             // The stored token, so that earlier holders stay rejected.
             (commit.change, commit.token) = (start == nil ? .advance : .reset, position.token)
-            let _: CommitResponse = try await client.write(.topicsCommit, commit)
+            _ = try await client.write(.topicsCommit, commit)
             changes.append((position.consumer, position.offset, offset))
         }
         return changes

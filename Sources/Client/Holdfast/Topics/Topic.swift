@@ -39,7 +39,7 @@ public struct Topic: Sendable {
 
     /// Creates the topic, or replaces its retention: limits that are not given are removed.
     public func configure(keeping retention: Retention = Retention()) async throws(HoldfastError) {
-        let _: ConfigureTopicResponse = try await client.write(.topicsConfigure, configuring(retention))
+        _ = try await client.write(.topicsConfigure, configuring(retention))
     }
 
     private func configuring(_ retention: Retention) -> ConfigureTopicRequest {
@@ -85,14 +85,14 @@ public struct Topic: Sendable {
         request.consumer = consumer
         request.offset = offset
         request.token = FencingContext.current.tokens.map(\.number).max() ?? 0
-        let _: CommitResponse = try await client.write(.topicsCommit, request, isFinal: isFinal)
+        _ = try await client.write(.topicsCommit, request, isFinal: isFinal)
     }
 
     /// Deletes the topic with its messages and consumers.
     public func delete() async throws(HoldfastError) {
         var request = DeleteTopicRequest()
         request.topic = name
-        let _: DeleteTopicResponse = try await client.write(.topicsDelete, request)
+        _ = try await client.write(.topicsDelete, request)
     }
 }
 

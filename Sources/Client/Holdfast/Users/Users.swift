@@ -29,64 +29,64 @@ public struct Users: Sendable {
             } else {
                 AuthUserAddRequest(name: name, options: UserAddOptions(noPassword: true))
             }
-        let _: AuthUserAddResponse = try await client.write(.userAdd, request, takesID: false)
+        _ = try await client.write(.userAdd, request)
     }
 
     public func remove(_ name: String) async throws(HoldfastError) {
-        let _: AuthUserDeleteResponse = try await client.write(
-            .userDelete, AuthUserDeleteRequest(name: name), takesID: false)
+        _ = try await client.write(
+            .userDelete, AuthUserDeleteRequest(name: name))
     }
 
     /// Changes the password of a user, and ends all logins with the old one.
     public func changePassword(of name: String, to password: String) async throws(HoldfastError) {
-        let _: AuthUserChangePasswordResponse = try await client.write(
-            .userChangePassword, AuthUserChangePasswordRequest(name: name, password: password), takesID: false)
+        _ = try await client.write(
+            .userChangePassword, AuthUserChangePasswordRequest(name: name, password: password))
     }
 
     /// Gives a user a role. The role `root` can do everything.
     public func grant(_ role: String, to name: String) async throws(HoldfastError) {
-        let _: AuthUserGrantRoleResponse = try await client.write(
-            .userGrantRole, AuthUserGrantRoleRequest(user: name, role: role), takesID: false)
+        _ = try await client.write(
+            .userGrantRole, AuthUserGrantRoleRequest(user: name, role: role))
     }
 
     /// Removes a role from a user.
     public func revoke(_ role: String, from name: String) async throws(HoldfastError) {
-        let _: AuthUserRevokeRoleResponse = try await client.write(
-            .userRevokeRole, AuthUserRevokeRoleRequest(name: name, role: role), takesID: false)
+        _ = try await client.write(
+            .userRevokeRole, AuthUserRevokeRoleRequest(name: name, role: role))
     }
 
     /// Adds a role, which has no permissions yet.
     public func addRole(_ role: String) async throws(HoldfastError) {
-        let _: AuthRoleAddResponse = try await client.write(.roleAdd, AuthRoleAddRequest(name: role), takesID: false)
+        _ = try await client.write(.roleAdd, AuthRoleAddRequest(name: role))
     }
 
     /// Allows all users with a role to read or write keys.
     public func grantPermission(_ access: Access, on range: KeyRange, to role: String) async throws(HoldfastError) {
         let permission = EtcdAPI.Permission(kind: access.kind, key: range.start, rangeEnd: range.end)
-        let _: AuthRoleGrantPermissionResponse = try await client.write(
-            .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: permission), takesID: false)
+        _ = try await client.write(
+            .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: permission))
     }
 
     /// Removes the permission for exactly this range from a role.
     public func revokePermission(on range: KeyRange, from role: String) async throws(HoldfastError) {
         let request = AuthRoleRevokePermissionRequest(role: role, key: range.start, rangeEnd: range.end)
-        let _: AuthRoleRevokePermissionResponse = try await client.write(.roleRevokePermission, request, takesID: false)
+        _ = try await client.write(.roleRevokePermission, request)
     }
 
     /// Deletes a role, and removes it from all users.
     public func removeRole(_ role: String) async throws(HoldfastError) {
-        let _: AuthRoleDeleteResponse = try await client.write(
-            .roleDelete, AuthRoleDeleteRequest(role: role), takesID: false)
+        _ = try await client.write(
+            .roleDelete, AuthRoleDeleteRequest(role: role))
     }
 
     /// Enables authentication: clients must then log in. There must be a user `root` with the role `root`.
     public func enableAuthentication() async throws(HoldfastError) {
-        let _: AuthEnableResponse = try await client.write(.authEnable, AuthEnableRequest(), takesID: false)
+        _ = try await client.write(.authEnable, AuthEnableRequest())
     }
 
     /// Disables authentication: all clients can then do everything.
     public func disableAuthentication() async throws(HoldfastError) {
-        let _: AuthDisableResponse = try await client.write(.authDisable, AuthDisableRequest(), takesID: false)
+        _ = try await client.write(.authDisable, AuthDisableRequest())
     }
 }
 

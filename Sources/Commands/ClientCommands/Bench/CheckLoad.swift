@@ -60,7 +60,7 @@ struct CheckLoad: Hashable, Sendable {
                 let revision = try await client.get("health").revision
                 try context.write(Lines("Compacting with revision \(revision)"))
                 let request = CompactionRequest(revision: revision.number, physical: true)
-                let _: CompactionResponse = try await client.change(.kvCompact, request)
+                _ = try await client.change(.kvCompact, request)
                 try context.write(Lines("Compacted with revision \(revision)"))
             }
         }

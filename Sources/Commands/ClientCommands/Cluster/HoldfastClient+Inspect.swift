@@ -5,7 +5,9 @@ internal import Protobuf
 
 extension HoldfastClient {
     /// Calls a method of `holdfast.v1.Inspect`.
-    func inspect<Response: ProtobufMessage>(_ method: EtcdMethod, _ request: InspectRequest) async throws -> Response {
+    func inspect<Response>(_ method: Method<InspectRequest, Response>, _ request: InspectRequest) async throws
+        -> Response
+    {
         do throws(HoldfastError) {
             return try await ask(method, request)
         } catch {
@@ -16,8 +18,8 @@ extension HoldfastClient {
     }
 
     /// Passes the pages of a list to `take`, which returns their `next`.
-    func inspectAll<Response: ProtobufMessage>(
-        _ method: EtcdMethod, beginningWith start: String, _ take: (Response) -> [UInt8]
+    func inspectAll<Response>(
+        _ method: Method<InspectRequest, Response>, beginningWith start: String, _ take: (Response) -> [UInt8]
     ) async throws {
         var request = InspectRequest()
         (request.name, request.linearizable) = (Array(start.utf8), true)
@@ -25,7 +27,7 @@ extension HoldfastClient {
     }
 
     /// Adds, removes or changes a member. The error of an unhealthy cluster has etcd's text, which does not say what is wrong.
-    func changeMembers<Response: ProtobufMessage>(_ method: EtcdMethod, _ request: some ProtobufMessage) async throws
+    func changeMembers<Request, Response>(_ method: Method<Request, Response>, _ request: Request) async throws
         -> Response
     {
         do throws(HoldfastError) {

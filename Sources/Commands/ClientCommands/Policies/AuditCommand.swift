@@ -49,7 +49,7 @@ struct AuditCommand: ClientCommand {
         )
         return ChangeCommand("writes to \(Escapes.quoted(prefix)) are \(range.disabled ? "no longer " : "")recorded") {
             [range] in
-            let _: PolicyResponse = try await $0.change(.auditConfigure, range)
+            _ = try await $0.change(.auditConfigure, range)
         }
     }
 

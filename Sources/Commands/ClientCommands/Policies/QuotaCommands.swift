@@ -52,7 +52,7 @@ enum QuotaCommands {
                 (request.table, request.user) = (line.words[0], line.word(1) ?? "")
                 guard line.word(1) != "" else { throw line.problem("USER is empty; leave it out for all users") }
                 return ChangeCommand("cleared \(request.table)") { [request] in
-                    let _: PolicyResponse = try await $0.change(.quotasClear, request)
+                    _ = try await $0.change(.quotasClear, request)
                 }
             },
         ])
@@ -69,7 +69,7 @@ enum QuotaCommands {
 
     private static func change(_ quota: TenantQuota, _ done: String) -> ChangeCommand {
         ChangeCommand("the quota of \(quota.subjectText) is \(done)") {
-            let _: PolicyResponse = try await $0.change(.quotasSet, quota)
+            _ = try await $0.change(.quotasSet, quota)
         }
     }
 }

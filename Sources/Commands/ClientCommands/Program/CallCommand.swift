@@ -11,7 +11,7 @@ struct CallCommand<Response: PrintableResponse>: ResponseCommand {
 
     var changesData: Bool { true }
 
-    init(_ sentence: String, _ method: EtcdMethod, _ request: some ProtobufMessage, _ response: Response.Type) {
+    init<Request>(_ sentence: String, _ method: Method<Request, Response>, _ request: Request) {
         self.sentence = sentence
         call = { try await $0.change(method, request) }
     }

@@ -16,7 +16,7 @@ enum RoleCommands {
             ) { line throws(UsageError) in
                 let role = line.words[0]
                 return CallCommand(
-                    "Role \(role) created", .roleAdd, AuthRoleAddRequest(name: role), AuthRoleAddResponse.self)
+                    "Role \(role) created", .roleAdd, AuthRoleAddRequest(name: role))
             },
             CommandEntry(
                 "delete", ["ROLE"], "delete a role, and revoke it from all users",
@@ -24,7 +24,7 @@ enum RoleCommands {
             ) { line throws(UsageError) in
                 let role = line.words[0]
                 return CallCommand(
-                    "Role \(role) deleted", .roleDelete, AuthRoleDeleteRequest(role: role), AuthRoleDeleteResponse.self)
+                    "Role \(role) deleted", .roleDelete, AuthRoleDeleteRequest(role: role))
             },
             RoleListCommand.entry, RoleGetCommand.entry,
             CommandEntry(
@@ -49,8 +49,7 @@ enum RoleCommands {
                 let permission = Permission(kind: kind, key: range.key, rangeEnd: range.end)
                 return CallCommand(
                     "Role \(role) updated", .roleGrantPermission,
-                    AuthRoleGrantPermissionRequest(name: role, permission: permission),
-                    AuthRoleGrantPermissionResponse.self)
+                    AuthRoleGrantPermissionRequest(name: role, permission: permission))
             },
             CommandEntry(
                 "revoke-permission", ["ROLE", "[KEY]", "[END]"], "revoke a permission from a role",
@@ -68,8 +67,7 @@ enum RoleCommands {
                 let keys = (range.end.isEmpty ? "key " : "range ") + line.options.notation.text(range.key, range.end)
                 return CallCommand(
                     "Permission of \(keys) is revoked from role \(role)", .roleRevokePermission,
-                    AuthRoleRevokePermissionRequest(role: role, key: range.key, rangeEnd: range.end),
-                    AuthRoleRevokePermissionResponse.self)
+                    AuthRoleRevokePermissionRequest(role: role, key: range.key, rangeEnd: range.end))
             },
         ])
 }

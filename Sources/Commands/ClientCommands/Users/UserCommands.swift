@@ -12,7 +12,7 @@ enum UserCommands {
             ) { line throws(UsageError) in
                 let name = line.words[0]
                 return CallCommand(
-                    "User \(name) deleted", .userDelete, AuthUserDeleteRequest(name: name), AuthUserDeleteResponse.self)
+                    "User \(name) deleted", .userDelete, AuthUserDeleteRequest(name: name))
             },
             UserListCommand.entry, UserGetCommand.entry,
             CommandEntry(
@@ -22,7 +22,7 @@ enum UserCommands {
                 let (name, role) = (line.words[0], line.words[1])
                 return CallCommand(
                     "Role \(role) is granted to user \(name)", .userGrantRole,
-                    AuthUserGrantRoleRequest(user: name, role: role), AuthUserGrantRoleResponse.self)
+                    AuthUserGrantRoleRequest(user: name, role: role))
             },
             CommandEntry(
                 "revoke-role", ["USER", "ROLE"], "revoke a role from a user",
@@ -31,7 +31,7 @@ enum UserCommands {
                 let (name, role) = (line.words[0], line.words[1])
                 return CallCommand(
                     "Role \(role) is revoked from user \(name)", .userRevokeRole,
-                    AuthUserRevokeRoleRequest(name: name, role: role), AuthUserRevokeRoleResponse.self)
+                    AuthUserRevokeRoleRequest(name: name, role: role))
             },
         ])
 }

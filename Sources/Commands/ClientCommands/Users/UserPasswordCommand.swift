@@ -23,8 +23,7 @@ struct UserPasswordCommand: ResponseCommand {
                 }
                 return CallCommand(
                     "User \(parts[0]) created", .userAdd,
-                    AuthUserAddRequest(name: parts[0], options: UserAddOptions(noPassword: true)),
-                    AuthUserAddResponse.self)
+                    AuthUserAddRequest(name: parts[0], options: UserAddOptions(noPassword: true)))
             }
             return UserPasswordCommand(
                 name: parts[0], isNew: true, password: try PasswordInput(line, parts.count == 2 ? parts[1] : nil))
@@ -48,13 +47,11 @@ struct UserPasswordCommand: ResponseCommand {
         let password = try await password.read(for: name, context)
         guard isNew else {
             return try await CallCommand(
-                "Password updated", .userChangePassword, AuthUserChangePasswordRequest(name: name, password: password),
-                AuthUserChangePasswordResponse.self
+                "Password updated", .userChangePassword, AuthUserChangePasswordRequest(name: name, password: password)
             ).run(in: context)
         }
         return try await CallCommand(
-            "User \(name) created", .userAdd, AuthUserAddRequest(name: name, password: password),
-            AuthUserAddResponse.self
+            "User \(name) created", .userAdd, AuthUserAddRequest(name: name, password: password)
         ).run(in: context)
     }
 }

@@ -225,7 +225,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     /// Accepts the change to WebSocket. Requests over HTTP/2 have no `Upgrade` field and cannot ask for it.
-    func upgrade(_ method: EtcdMethod, _ request: HTTP1Request, _ handshake: WebSocketHandshake) {
+    func upgrade(_ method: AnyMethod, _ request: HTTP1Request, _ handshake: WebSocketHandshake) {
         guard case .connection(let connection) = carrier else { return }
         let (head, rest) = machine.upgrade(handshake.fields)
         connection.write(head)

@@ -23,7 +23,7 @@ final class JSONLink {
     private weak var owner: (any JSONClient)?
     private var client: ClientConnection
     private var session: GRPCSession?
-    private var knownMethods: [EtcdMethod: ClientConnection.MethodID] = [:]
+    private var knownMethods: [AnyMethod: ClientConnection.MethodID] = [:]
     private var current: Exchange? {
         didSet { if oldValue != nil, current == nil { letNextBegin() } }
     }
@@ -42,7 +42,7 @@ final class JSONLink {
     /// The call in progress. The connection has one at a time.
     private struct Exchange {
         var call: CallID
-        var method: EtcdMethod
+        var method: AnyMethod
         var hasBegun = false
         /// The response of a method that has only one.
         var result: [UInt8]?
@@ -77,10 +77,9 @@ final class JSONLink {
 
     /// Whether the call ends when its client disconnects. That is so for calls without a time limit.
     var endsWithClient: Bool {
-        switch current?.method ?? held?.request.method {
-        case nil: false
-        case .lock, .electionCampaign: true
-        case .some(let method): method.streaming != .unary
+        switch (current?.method ?? held?.request.method)?.shape {
+        case nil, .unary: false
+        case .waiting, .serverStreaming, .bidirectional: true
         }
     }
 
@@ -187,7 +186,7 @@ final class JSONLink {
         member.loop.requestTurn()
     }
 
-    private func methodID(_ method: EtcdMethod) -> ClientConnection.MethodID {
+    private func methodID(_ method: AnyMethod) -> ClientConnection.MethodID {
         if let known = knownMethods[method] { return known }
         let made = client.method(method.path)
         knownMethods[method] = made

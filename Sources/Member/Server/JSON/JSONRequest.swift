@@ -7,7 +7,7 @@ internal import JSON
 
 /// A request to the JSON API, as a gRPC call.
 struct JSONRequest {
-    var method: EtcdMethod
+    var method: AnyMethod
     var messages: [[UInt8]]
     var metadata = Metadata()
     var timeoutNanoseconds: UInt64?
@@ -18,11 +18,11 @@ struct JSONRequest {
     static let metadataBytesMax = 8_192
     static let metadataFieldsMax = 32
 
-    init(method: EtcdMethod, messages: [[UInt8]], timeoutNanoseconds: UInt64) {
+    init(method: AnyMethod, messages: [[UInt8]], timeoutNanoseconds: UInt64) {
         (self.method, self.messages, self.timeoutNanoseconds) = (method, messages, timeoutNanoseconds)
     }
 
-    init(_ method: EtcdMethod, _ request: HTTP1Request, _ transcoder: JSONTranscoder) throws(JSONAPIError) {
+    init(_ method: AnyMethod, _ request: HTTP1Request, _ transcoder: JSONTranscoder) throws(JSONAPIError) {
         self.method = method
         messages = try Self.messages(of: method, in: request.body, transcoder)
         if let text = request.values(of: "grpc-timeout").first {
@@ -36,7 +36,7 @@ struct JSONRequest {
 
     /// The requests in a body, or in one message of a stream.
     static func messages(
-        of method: EtcdMethod, in body: [UInt8], _ transcoder: JSONTranscoder
+        of method: AnyMethod, in body: [UInt8], _ transcoder: JSONTranscoder
     ) throws(JSONAPIError) -> [[UInt8]] {
         do throws(JSONError) {
             return try transcoder.requests(of: method, in: body)

@@ -30,7 +30,7 @@ extension MemberServer {
     }
 
     /// Switches the connection to WebSocket for one call.
-    private func openSocket(_ method: EtcdMethod, _ request: HTTP1Request, of session: HTTPSession) {
+    private func openSocket(_ method: AnyMethod, _ request: HTTP1Request, of session: HTTPSession) {
         do throws(WebSocketHandshake.Failure) {
             let handshake = try WebSocketHandshake(
                 method: request.method, minorVersion: request.minorVersion, request.values)

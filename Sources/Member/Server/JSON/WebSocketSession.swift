@@ -12,7 +12,7 @@ internal import WebSocket
 final class WebSocketSession: JSONClient {
     private unowned let member: MemberServer
     private let connection: Connection
-    private let method: EtcdMethod
+    private let method: AnyMethod
     /// The initial request. Its header fields become metadata of the call.
     private var request: HTTP1Request
     private var machine: WebSocketConnection
@@ -29,7 +29,7 @@ final class WebSocketSession: JSONClient {
     private static let pingInterval: Duration = .seconds(30)
 
     init(
-        _ method: EtcdMethod, _ request: HTTP1Request, token: String?, on connection: Connection,
+        _ method: AnyMethod, _ request: HTTP1Request, token: String?, on connection: Connection,
         of member: MemberServer
     ) {
         self.member = member

@@ -4,7 +4,7 @@ internal import Observability
 
 /// Counts the calls of each served method. Counting a call is one addition.
 struct CallMetrics {
-    private let methods: [EtcdMethod]
+    private let methods: [AnyMethod]
     private var started: [UInt64]
     private var received: [UInt64]
     private var sent: [UInt64]
@@ -21,16 +21,13 @@ struct CallMetrics {
         5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000,
     ].map { $0 * 1_000_000 }
 
-    init(_ methods: [EtcdMethod]) {
+    init(_ methods: [AnyMethod]) {
         self.methods = methods
         let none = [UInt64](repeating: 0, count: methods.count)
         (started, received, sent) = (none, none, none)
         handled = Array(repeating: 0, count: methods.count * Self.codes)
         handling = Array(repeating: Histogram(bounds: Self.bounds), count: methods.count)
-        let waiting: [EtcdMethod] = [.lock, .electionCampaign, .locksWait, .authenticate]
-        isTraffic = methods.map {
-            $0.streaming == .unary && !waiting.contains($0) && $0.service != "holdfast.v1.Inspect"
-        }
+        isTraffic = methods.map { $0.shape == .unary && $0.effect != .login && $0.service != "holdfast.v1.Inspect" }
     }
 
     mutating func began(_ method: Int) { started[method] &+= 1 }
@@ -76,7 +73,7 @@ struct CallMetrics {
         for (method, count) in counts.enumerated() { text.sample(count, Self.labels(of: methods[method])) }
     }
 
-    private static func labels(of method: EtcdMethod) -> [MetricsText.Label] {
+    private static func labels(of method: AnyMethod) -> [MetricsText.Label] {
         let type =
             switch method.streaming {
             case .unary: "unary"

@@ -1,4 +1,5 @@
 internal import HTTP1
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Observability
 internal import Raft
@@ -7,7 +8,7 @@ internal import Services
 
 /// Counters that a member updates as things happen. All other metrics are computed on request.
 struct MemberMetrics {
-    var calls = CallMetrics(ServiceTable.methods)
+    var calls = CallMetrics(AnyMethod.all)
     var leaders = LeaderMetrics()
     var health = HealthMetrics()
     var probes = PeerProbes()

@@ -9,18 +9,10 @@ enum PageRoute: Equatable {
     /// A stream of server-sent events with the responses of some calls, see ``PageSubscription``.
     case events
     /// A single call as JSON.
-    case call(EtcdMethod)
+    case call(AnyMethod)
     case unknown
 
     private static let callPrefix = "/ui/call"
-
-    /// The methods that a page may subscribe to. None of them writes.
-    static let reads: Set<EtcdMethod> = [
-        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
-        .inspectMessages,
-        .topicsDescribe, .uniqueNamespaces, .uniqueList, .partitionsTable, .partitionsPlan, .partitionsLoads,
-        .auditRead, .quotasList,
-    ]
 
     /// Nil for a path that does not belong to the page.
     @_optimize(none)
@@ -30,7 +22,7 @@ enum PageRoute: Equatable {
             self = .events
         } else if path.hasPrefix(Self.callPrefix),
             let method = routes.method(at: String(path.dropFirst(Self.callPrefix.count))),
-            method == .authenticate || method == .kvRange
+            method.page == .call
         {
             self = .call(method)
         } else {

@@ -10,7 +10,7 @@ internal import JSON
 struct PageSubscription {
     /// Pages with equal calls share the responses. So a call includes the token.
     struct Call: Hashable {
-        var method: EtcdMethod
+        var method: AnyMethod
         var message: [UInt8]
         var token: String?
 
@@ -42,7 +42,7 @@ struct PageSubscription {
             Result { () throws(JSONError) in try Self.members(of: body) }
         }
         for (path, body) in try members.mapError({ JSONAPIError.invalid($0.description) }).get() {
-            guard let method = json.routes.method(at: path), PageRoute.reads.contains(method),
+            guard let method = json.routes.method(at: path), method.page == .events,
                 calls.count < Self.callsMax
             else { throw .invalid("a page can subscribe to at most \(Self.callsMax) of the methods that it shows") }
             let messages = try JSONRequest.messages(of: method, in: body, json.transcoder)

@@ -5,7 +5,7 @@ internal import Replica
 struct DeferredCalls {
     struct Entry {
         let call: Call
-        /// The place of the method in ``ServiceTable/methods``.
+        /// The place of the method in ``AnyMethod/all``.
         let method: Int
         /// Nil while authentication is off.
         let user: UserName?

@@ -23,7 +23,7 @@ extension ServiceHost {
     func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool) throws(RequestError)
         -> Bool
     {
-        let method = ServiceTable.methods[index]
+        let method = services.rules[index]
         let unmet = condition.unmet.intersection(method.needs)
         if !unmet.isEmpty {
             if let error = RequestError(unmet: unmet) { throw error }
@@ -34,7 +34,7 @@ extension ServiceHost {
             try deferUntilRead(index, message, call)
             return false
         }
-        if isAuthEnabled { try checkAccess(method, call) }
+        if isAuthEnabled { try checkAccess(method.access, call) }
         if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return false }
         if !hasRead, method.needs.contains(.currentState) {
             try deferUntilRead(index, message, call)
@@ -51,7 +51,7 @@ extension ServiceHost {
             try deferUntil(revision, index, message, call)
             return false
         }
-        switch ServiceTable.methods[index].effect {
+        switch services.rules[index].effect {
         case .conditionalWrite, .login: return true
         case .batch:
             try rejectRequestID(of: call, "give each call of the batch its own request_id")
@@ -77,10 +77,10 @@ extension ServiceHost {
     @inline(__always)
     func checkAgain(_ call: Call) throws(RequestError) {
         guard isAuthEnabled || !condition.unmet.isEmpty, let index = call.methodIndex else { return }
-        let method = ServiceTable.methods[index]
+        let method = services.rules[index]
         let unmet = condition.unmet.intersection(method.needs)
         if !unmet.isEmpty { throw RequestError(unmet: unmet) ?? .memberIsStarting }
-        if isAuthEnabled { try checkAccess(method, call) }
+        if isAuthEnabled { try checkAccess(method.access, call) }
     }
 
     // MARK: Deferred calls
@@ -148,7 +148,7 @@ extension ServiceHost {
         let gained = before.subtracting(now).intersection([.joined, .localData])
         guard !gained.isEmpty else { return }
         for entry in deferred.ordered where entry.read != nil {
-            let needs = ServiceTable.methods[entry.method].needs
+            let needs = services.rules[entry.method].needs
             if !needs.isDisjoint(with: gained), needs.isDisjoint(with: now) { proceed(entry.call, hasRead: false) }
         }
         loop.requestTurn()

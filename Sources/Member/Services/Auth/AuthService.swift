@@ -9,12 +9,6 @@ internal import Replica
 
 /// etcdserverpb.Auth. Changes are commands: permissions are checked when they are applied. Reads are checked against the state that is read.
 final class AuthService: Service {
-    static let methods: [EtcdMethod] = [
-        .authEnable, .authDisable, .authStatus, .authenticate, .userAdd, .userGet, .userList, .userDelete,
-        .userChangePassword, .userGrantRole, .userRevokeRole, .roleAdd, .roleGet, .roleList, .roleDelete,
-        .roleGrantPermission, .roleRevokePermission,
-    ]
-
     unowned let member: ServiceHost
     let tokens: TokenIssuer
     /// Tokens whose validity is being extended through the log.
@@ -33,17 +27,28 @@ final class AuthService: Service {
         tokens = member.tokenIssuer
     }
 
-    @_optimize(none)
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .authenticate: try authenticate(member.decode(message), call)
-        case .userAdd: try addUser(member.decode(message), call)
-        case .userChangePassword:
-            let request: AuthUserChangePasswordRequest = try member.decode(message)
-            readAndQueue(PasswordTask(.changePassword(UserName(request.name)), password: request.password), call)
-        case .authStatus, .userGet, .userList, .roleGet, .roleList: try read(method, message, call)
-        default: try member.write(.auth(try change(method, message, call)), call)
-        }
+    var routes: [Route] {
+        [
+            Route(.authenticate, authenticate), Route(.userAdd, addUser),
+            Route(.userChangePassword) { [self] request, call throws(RequestError) in
+                readAndQueue(PasswordTask(.changePassword(UserName(request.name)), password: request.password), call)
+            },
+            change(.authEnable) { _ in .enable },
+            change(.authDisable) { _ in .disable },
+            change(.userDelete) { .deleteUser(UserName($0.name)) },
+            change(.userGrantRole) { .grantRole(RoleName($0.role), to: UserName($0.user)) },
+            change(.userRevokeRole) { .revokeRole(RoleName($0.role), from: UserName($0.name)) },
+            change(.roleAdd) { .addRole(RoleName($0.name)) },
+            change(.roleDelete) { .deleteRole(RoleName($0.role)) },
+            change(.roleRevokePermission) {
+                .revokePermission(KeyRange(key: $0.key, end: $0.rangeEnd), from: RoleName($0.role))
+            },
+            Route(.roleGrantPermission) { [self] request, call throws(RequestError) in
+                try member.write(.auth(grant(request, call)), call)
+            },
+            member.listing(.authStatus, status), member.listing(.userGet, user), member.listing(.userList, users),
+            member.listing(.roleGet, role), member.listing(.roleList, roles),
+        ]
     }
 
     func cancelled(_ call: Call) {
@@ -53,35 +58,11 @@ final class AuthService: Service {
 
     // MARK: Changes
 
-    /// The command of a method that needs only its request.
-    @_optimize(none)
-    private func change(
-        _ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call
-    ) throws(RequestError) -> AuthCommand {
-        switch method {
-        case .authEnable: return .enable
-        case .authDisable: return .disable
-        case .userDelete:
-            let request: AuthUserDeleteRequest = try member.decode(message)
-            return .deleteUser(UserName(request.name))
-        case .userGrantRole:
-            let request: AuthUserGrantRoleRequest = try member.decode(message)
-            return .grantRole(RoleName(request.role), to: UserName(request.user))
-        case .userRevokeRole:
-            let request: AuthUserRevokeRoleRequest = try member.decode(message)
-            return .revokeRole(RoleName(request.role), from: UserName(request.name))
-        case .roleAdd:
-            let request: AuthRoleAddRequest = try member.decode(message)
-            return .addRole(RoleName(request.name))
-        case .roleDelete:
-            let request: AuthRoleDeleteRequest = try member.decode(message)
-            return .deleteRole(RoleName(request.role))
-        case .roleGrantPermission: return try grant(member.decode(message), call)
-        case .roleRevokePermission:
-            let request: AuthRoleRevokePermissionRequest = try member.decode(message)
-            return .revokePermission(KeyRange(key: request.key, end: request.rangeEnd), from: RoleName(request.role))
-        default: throw RequestError(.unimplemented, "holdfast: this method is not supported")
-        }
+    /// For a method whose command needs only its request.
+    private func change<Request, Response>(
+        _ method: Method<Request, Response>, _ command: @escaping (Request) -> AuthCommand
+    ) -> Route {
+        Route(method) { [self] request, call throws(RequestError) in try member.write(.auth(command(request)), call) }
     }
 
     @_optimize(none)
@@ -110,54 +91,34 @@ final class AuthService: Service {
 
     // MARK: Reads
 
-    @_optimize(none)
-    private func read(
-        _ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call
-    ) throws(RequestError) {
-        switch method {
-        case .userGet:
-            let request: AuthUserGetRequest = try member.decode(message)
-            read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                let name = UserName(request.name)
-                try member.requirePermission(call) { $0.visibilityError(name, $1) }
-                guard let user = auth[name] else { throw RequestError(EtcdError.userNotFound) }
-                call.respond(AuthUserGetResponse(header: member.header(), roles: user.roles.map(\.text)).encoded())
-            }
-        case .userList:
-            read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                try member.requireRoot(call)
-                let users = auth.users.map(\.name.text)
-                call.respond(AuthUserListResponse(header: member.header(), users: users).encoded())
-            }
-        case .roleGet:
-            let request: AuthRoleGetRequest = try member.decode(message)
-            read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                let name = RoleName(request.role)
-                try member.requirePermission(call) { $0.visibilityError(name, $1) }
-                guard let role = auth[name] else { throw RequestError(EtcdError.roleNotFound) }
-                let permissions = role.permissions.map(Permission.init)
-                call.respond(AuthRoleGetResponse(header: member.header(), permissions: permissions).encoded())
-            }
-        case .roleList:
-            read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                try member.requireRoot(call)
-                let roles = auth.roles.map(\.name.text)
-                call.respond(AuthRoleListResponse(header: member.header(), roles: roles).encoded())
-            }
-        default:
-            read(call) { [unowned member] (auth: AuthStore) throws(RequestError) in
-                let response = AuthStatusResponse(
-                    header: member.header(), enabled: auth.isEnabled, authRevision: auth.revision.number)
-                call.respond(response.encoded())
-            }
-        }
+    private var auth: AuthStore { member.node?.state.auth ?? AuthStore() }
+
+    private func status(_: AuthStatusRequest, _ call: Call) -> AuthStatusResponse {
+        AuthStatusResponse(header: member.header(), enabled: auth.isEnabled, authRevision: auth.revision.number)
     }
 
-    /// Runs `body` with users and roles that are recent enough.
-    private func read(_ call: Call, _ body: @escaping (AuthStore) throws(RequestError) -> Void) {
-        member.list(call) { [unowned member] () throws(RequestError) in
-            if let auth = member.node?.state.auth { try body(auth) }
-        }
+    private func user(_ request: AuthUserGetRequest, _ call: Call) throws(RequestError) -> AuthUserGetResponse {
+        let name = UserName(request.name)
+        try member.requirePermission(call) { $0.visibilityError(name, $1) }
+        guard let user = auth[name] else { throw RequestError(EtcdError.userNotFound) }
+        return AuthUserGetResponse(header: member.header(), roles: user.roles.map(\.text))
+    }
+
+    private func users(_: AuthUserListRequest, _ call: Call) throws(RequestError) -> AuthUserListResponse {
+        try member.requireRoot(call)
+        return AuthUserListResponse(header: member.header(), users: auth.users.map(\.name.text))
+    }
+
+    private func role(_ request: AuthRoleGetRequest, _ call: Call) throws(RequestError) -> AuthRoleGetResponse {
+        let name = RoleName(request.role)
+        try member.requirePermission(call) { $0.visibilityError(name, $1) }
+        guard let role = auth[name] else { throw RequestError(EtcdError.roleNotFound) }
+        return AuthRoleGetResponse(header: member.header(), permissions: role.permissions.map(Permission.init))
+    }
+
+    private func roles(_: AuthRoleListRequest, _ call: Call) throws(RequestError) -> AuthRoleListResponse {
+        try member.requireRoot(call)
+        return AuthRoleListResponse(header: member.header(), roles: auth.roles.map(\.name.text))
     }
 }
 

@@ -7,10 +7,8 @@ internal import Replica
 
 /// holdfast.v1.Batches: passes each call of a batch to its service, as a call of a ``BatchConnection``.
 final class BatchService: Service {
-    static let methods: [EtcdMethod] = [.batchesSend]
-
-    /// The place in ``ServiceTable/methods`` of each method of a batch.
-    private static let methodIndexes = BatchCall.Method.all.compactMap(ServiceTable.methods.firstIndex)
+    /// The place in ``AnyMethod/all`` of each method of a batch.
+    private static let methodIndexes = BatchCall.Method.all.compactMap(AnyMethod.all.firstIndex)
     /// The numbers of HTTP/2's streams are lower, so these differ from all others of a connection.
     private static let firstCallNumber: UInt32 = 1 << 31
 
@@ -26,7 +24,9 @@ final class BatchService: Service {
 
     var count: Int { open.count }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+    var routes: [Route] { [.encoded(.batchesSend, send)] }
+
+    private func send(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         let calls = try Self.calls(in: message)
         guard !calls.isEmpty else { return call.finish() }
         if nextCallNumber >= .max - UInt32(calls.count) { nextCallNumber = Self.firstCallNumber }

@@ -25,7 +25,7 @@ public struct Call: Hashable {
         (self.connection, connectionNumber, self.id) = (connection, number, id)
     }
 
-    /// The index of the method in ``ServiceTable/methods``; nil if the connection has ended the call.
+    /// The index of the method in ``AnyMethod/all``; nil if the connection has ended the call.
     var methodIndex: Int? { connection.methodIndex(of: id) }
 
     /// Identifies the call among all calls of this member, and in the replica.

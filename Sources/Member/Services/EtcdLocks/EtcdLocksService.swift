@@ -11,45 +11,40 @@ internal import ServerConfiguration
 
 /// v3lockpb.Lock and v3electionpb.Election: requests of clients.
 final class EtcdLocksService: Service {
-    static let methods: [EtcdMethod] = [
-        .lock, .unlock, .electionCampaign, .electionProclaim, .electionLeader, .electionObserve, .electionResign,
-    ]
-
     unowned let member: ServiceHost
     var waiters = EtcdLockWaiters()
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .lock:
-            let request: LockRequest = try member.decode(message)
-            try acquire(.lock, EtcdLockQueue(request.name), request.lease, call)
-        case .unlock:
-            let request: UnlockRequest = try member.decode(message)
-            let delete = DeleteRangeOperation(KeyRange(key: request.key))
-            try member.checked { () throws(StoreError) in try delete.validate(by: .client) }
-            try write(.deleteRange(delete), call)
-        case .electionCampaign:
-            let request: CampaignRequest = try member.decode(message)
-            let aim = EtcdLockAcquisition.Aim.leadership(value: request.value)
-            try acquire(aim, EtcdLockQueue(request.name), request.lease, call)
-        case .electionProclaim:
-            let request: ProclaimRequest = try member.decode(message)
-            let leader = try leader(request.leader)
-            let transaction = leader.place.proclaim(request.value, lease: leader.lease)
-            try member.checkRoom(for: StoreQuota.cost(of: transaction))
-            try write(transaction, call, otherwise: .electionNotLeader)
-        case .electionResign:
-            let request: ResignRequest = try member.decode(message)
-            try write(try leader(request.leader).place.release, call)
-        case .electionLeader:
-            let request: LeaderRequest = try member.decode(message)
-            try look(.leader(EtcdLockQueue(request.name)), call)
-        default:
-            let request: LeaderRequest = try member.decode(message)
-            try look(.observe(EtcdLockQueue(request.name)), call)
-        }
+    var routes: [Route] {
+        [
+            Route(.lock) { [self] request, call throws(RequestError) in
+                try acquire(.lock, EtcdLockQueue(request.name), request.lease, call)
+            },
+            Route(.unlock) { [self] request, call throws(RequestError) in
+                let delete = DeleteRangeOperation(KeyRange(key: request.key))
+                try member.checked { () throws(StoreError) in try delete.validate(by: .client) }
+                try write(.deleteRange(delete), call)
+            },
+            Route(.electionCampaign) { [self] request, call throws(RequestError) in
+                try acquire(.leadership(value: request.value), EtcdLockQueue(request.name), request.lease, call)
+            },
+            Route(.electionProclaim) { [self] request, call throws(RequestError) in
+                let leader = try self.leader(request.leader)
+                let transaction = leader.place.proclaim(request.value, lease: leader.lease)
+                try member.checkRoom(for: StoreQuota.cost(of: transaction))
+                try write(transaction, call, otherwise: .electionNotLeader)
+            },
+            Route(.electionResign) { [self] request, call throws(RequestError) in
+                try write(try leader(request.leader).place.release, call)
+            },
+            Route(.electionLeader) { [self] request, call throws(RequestError) in
+                try look(.leader(EtcdLockQueue(request.name)), call)
+            },
+            Route(.electionObserve) { [self] request, call throws(RequestError) in
+                try look(.observe(EtcdLockQueue(request.name)), call)
+            },
+        ]
     }
 
     private func leader(_ leader: LeaderKey?) throws(RequestError) -> (place: EtcdLockEntry, lease: LeaseID) {

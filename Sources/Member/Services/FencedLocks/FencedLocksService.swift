@@ -8,32 +8,30 @@ internal import Replica
 
 /// holdfast.v1.Locks: locks with fencing tokens, in addition to the locks of etcd's API.
 final class FencedLocksService: Service {
-    static let methods: [EtcdMethod] = [.locksAcquire, .locksWait, .locksRelease, .locksDescribe]
-
     private unowned let member: ServiceHost
     private var waiters = FencedLockWaiters()
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .locksAcquire:
-            let request: AcquireRequest = try member.decode(message)
-            try write(.acquire(try lockRequest(request)), with: request.transaction, call)
-        case .locksRelease:
-            let request: PlaceRequest = try member.decode(message)
-            try write(.release(try queue(request.name), token: request.token), with: request.transaction, call)
-        case .locksWait:
-            let request: PlaceRequest = try member.decode(message)
-            let queue = try queue(request.name)
-            member.read(call) { [unowned self] () throws(RequestError) in
-                try wait(for: queue, token: request.token, call)
-            }
-        default:
-            let request: DescribeLockRequest = try member.decode(message)
-            let queue = try queue(request.name)
-            member.list(call) { [unowned self] () throws(RequestError) in try describe(queue, call) }
-        }
+    var routes: [Route] {
+        [
+            Route(.locksAcquire) { [self] request, call throws(RequestError) in
+                try write(.acquire(try lockRequest(request)), with: request.transaction, call)
+            },
+            Route(.locksRelease) { [self] request, call throws(RequestError) in
+                try write(.release(try queue(request.name), token: request.token), with: request.transaction, call)
+            },
+            Route(.locksWait) { [self] request, call throws(RequestError) in
+                let queue = try self.queue(request.name)
+                member.read(call) { [unowned self] () throws(RequestError) in
+                    try wait(for: queue, token: request.token, call)
+                }
+            },
+            Route(.locksDescribe) { [self] request, call throws(RequestError) in
+                let queue = try self.queue(request.name)
+                member.list(call) { [unowned self] () throws(RequestError) in try describe(queue, call) }
+            },
+        ]
     }
 
     func cancelled(_ call: Call) { waiters.remove(call) }

@@ -7,25 +7,29 @@ internal import Replica
 
 /// holdfast.v1.Fences: the highest fencing token of each resource outside the store.
 final class FencesService: Service {
-    static let methods: [EtcdMethod] = [.fencesCheck, .fencesAdvance]
-
     private unowned let member: ServiceHost
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        let request: FenceRequest = try member.decode(message)
+    var routes: [Route] {
+        [
+            Route(.fencesAdvance) { [self] request, call throws(RequestError) in
+                try member.write(.registry(.fence(fence(request)), nil), call)
+            },
+            Route(.fencesCheck) { [self] request, call throws(RequestError) in
+                let fence = try self.fence(request)
+                member.read(call) { [unowned self] () throws(RequestError) in try check(fence, call) }
+            },
+        ]
+    }
+
+    private func fence(_ request: FenceRequest) throws(RequestError) -> FenceAdvance {
         guard (1...FenceAdvance.nameBytesMax).contains(request.resource.count), request.token > 0 else {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: resource must have 1 to \(FenceAdvance.nameBytesMax) bytes, and token must be above 0")
         }
-        let fence = FenceAdvance(resource: request.resource, token: request.token)
-        if method == .fencesAdvance {
-            try member.write(.registry(.fence(fence), nil), call)
-        } else {
-            member.read(call) { [unowned self] () throws(RequestError) in try check(fence, call) }
-        }
+        return FenceAdvance(resource: request.resource, token: request.token)
     }
 
     private func check(_ fence: FenceAdvance, _ call: Call) throws(RequestError) {

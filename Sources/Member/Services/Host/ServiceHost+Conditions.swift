@@ -20,7 +20,7 @@ extension ServiceHost {
         _ conditions: inout Conditions, to command: Command, _ call: Call, _ content: @autoclosure () -> [UInt8]
     ) throws(RequestError) {
         guard command.mayHaveConditions else {
-            guard call.methodIndex.map({ ServiceTable.methods[$0].effect }) != .conditionalWrite else {
+            guard call.methodIndex.map({ services.rules[$0].effect }) != .conditionalWrite else {
                 throw unexpected("the command of a conditional write cannot carry conditions")
             }
             return conditions = Conditions()

@@ -8,16 +8,18 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 
-/// Passes the calls of sessions to their services. Sessions identify a method by its index in ``ServiceTable/methods``.
+/// Passes the calls of sessions to their services. Sessions identify a method by its index in ``AnyMethod/all``.
 extension ServiceHost {
     /// A call whose only request has arrived.
     ///
     /// - Parameter hasRead: whether the call was deferred, and a linearizable read has just succeeded for it.
     public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, hasRead: Bool = false) {
-        let method = ServiceTable.methods[methodIndex]
         do throws(RequestError) {
             guard try admit(methodIndex, message, call, hasRead: hasRead) else { return }
-            try services[methodIndex].request(method, message, call)
+            switch services.handlers[methodIndex] {
+            case .request(let handle): try handle(message, call)
+            case .open: throw unexpected("a method with one request has the handler of a stream")
+            }
         } catch {
             call.fail(error)
         }
@@ -27,7 +29,10 @@ extension ServiceHost {
     public func open(_ methodIndex: Int, _ call: Call, hasRead: Bool = false) {
         do throws(RequestError) {
             guard try admit(methodIndex, nil, call, hasRead: hasRead) else { return }
-            try services[methodIndex].open(ServiceTable.methods[methodIndex], call)
+            switch services.handlers[methodIndex] {
+            case .open(let handle): try handle(call)
+            case .request: throw unexpected("a stream has the handler of a method with one request")
+            }
         } catch {
             call.fail(error)
         }
@@ -73,14 +78,14 @@ extension ServiceHost {
         enqueue(notice: .cancelled(id))
     }
 
-    func decode<Message: ProtobufMessage>(_ bytes: UnsafeRawBufferPointer) throws(RequestError) -> Message {
+    static func decode<Message: ProtobufMessage>(_ bytes: UnsafeRawBufferPointer) throws(RequestError) -> Message {
         var (message, arrays) = (Message(), ReusedArrays())
         try decode(bytes, into: &message, reusing: &arrays)
         return message
     }
 
     /// The message must have no fields, but its lists may have capacity.
-    func decode(
+    static func decode(
         _ bytes: UnsafeRawBufferPointer, into message: inout some ProtobufMessage, reusing arrays: inout ReusedArrays
     ) throws(RequestError) {
         var reader = ProtobufReader(bytes, limits: .request)
@@ -124,7 +129,7 @@ extension ServiceHost {
 }
 
 extension MethodTable.Kind {
-    init(_ streaming: EtcdMethod.Streaming) {
+    init(_ streaming: AnyMethod.Streaming) {
         switch streaming {
         case .unary: self = .unary
         case .serverStreaming: self = .serverStreaming

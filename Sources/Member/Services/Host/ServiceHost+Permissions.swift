@@ -58,8 +58,8 @@ extension ServiceHost {
     }
 
     /// Rejects a call if its caller may not use the method at all.
-    func checkAccess(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
-        switch method.rule {
+    func checkAccess(_ access: AnyMethod.Access, _ call: Call) throws(RequestError) {
+        switch access {
         case .everybody, .byContents: break
         case .anyUser: try requirePermission(call) { $0.anyUserError($1) }
         case .root: try requireRoot(call)

@@ -15,22 +15,39 @@ internal import Replica
 /// holdfast.v1.Inspect: what the web page and `holdfast top` show. It reads only this member's state, so it works without a leader,
 /// unless the request is linearizable.
 final class InspectService: Service {
-    static let methods: [EtcdMethod] = [
-        .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
-        .inspectMessages,
-    ]
-
     private unowned let member: ServiceHost
     private var times = RevisionTimes()
 
     init(_ member: ServiceHost) { self.member = member }
 
-    @_optimize(none)
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        let request: InspectRequest = try member.decode(message)
-        // Operators need the overview most when memory is short.
-        guard method != .inspectCluster else { return try respond(method, request, call) }
-        let body = { [unowned self] () throws(RequestError) in try respond(method, request, call) }
+    var routes: [Route] {
+        [
+            // At once: operators need the overview most when memory is short.
+            .returning(.inspectCluster, overview),
+            list(.inspectKeys) { listings, request, _ in listings.keys(request) },
+            list(.inspectLeases) { listings, request, _ in listings.leases(request) },
+            list(.inspectGroups) { listings, request, _ in listings.groups(request) },
+            list(.inspectQueues) { listings, request, _ in listings.queues(request) },
+            list(.inspectHistory, history), list(.inspectLocks, locks), list(.inspectMessages, messages),
+        ]
+    }
+
+    /// The route of a list of what the caller may read.
+    private func list<Response>(
+        _ method: Method<InspectRequest, Response>,
+        _ read: @escaping (Listings, InspectRequest, Call) throws(RequestError) -> Response
+    ) -> Route {
+        Route(method) { [self] request, call throws(RequestError) in
+            try whenReadable(request, call) { [unowned self] () throws(RequestError) in
+                guard let listings = try listings(for: call) else { return }
+                call.respond(try read(listings, request, call).encoded())
+            }
+        }
+    }
+
+    private func whenReadable(
+        _ request: InspectRequest, _ call: Call, _ body: @escaping () throws(RequestError) -> Void
+    ) throws(RequestError) {
         #if Mutations
             if request.linearizable, hasMutation(.listingSkipsReadIndex) { return try member.listLocally(call, body) }
         #endif
@@ -38,45 +55,53 @@ final class InspectService: Service {
     }
 
     @_optimize(none)
-    private func respond(_ method: EtcdMethod, _ request: InspectRequest, _ call: Call) throws(RequestError) {
+    private func listings(for call: Call) throws(RequestError) -> Listings? {
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
-        guard let node = member.node else { return }
-        if method == .inspectCluster {
-            var overview = call.memberFacts.overview()
-            overview.header = member.header()
-            overview.user = String(decoding: principal?.user.utf8 ?? [], as: UTF8.self)
-            return call.respond(overview.encoded())
-        }
+        guard let node = member.node else { return nil }
         noteTime()
-        let listings = try Listings(
+        return try Listings(
             node.state, for: principal, times, at: node.clusterTime(at: member.loop.now), member.header())
-        switch method {
-        case .inspectKeys: call.respond(listings.keys(request).encoded())
-        case .inspectHistory:
-            try member.requireReadable(KeyRange(key: request.name), call)
-            call.respond(listings.history(request).encoded())
-        case .inspectLocks:
-            // An empty list would say that the lock is free.
-            if request.exact, FencedLockQueue(request.name).map({ listings.mayRead($0.range) }) != true {
-                #if Mutations
-                    if hasMutation(.unreadableLockLooksFree) { return call.respond(listings.locks(request).encoded()) }
-                #endif
-                try member.requireReadable(EtcdLockQueue(request.name).range, call)
-            }
-            call.respond(listings.locks(request).encoded())
-        case .inspectLeases: call.respond(listings.leases(request).encoded())
-        case .inspectQueues: call.respond(listings.queues(request).encoded())
-        case .inspectMessages:
-            let topic = try Topic(named: String(decoding: request.name, as: UTF8.self))
+    }
+
+    @_optimize(none)
+    private func overview(_: InspectRequest, _ call: Call) throws(RequestError) -> ClusterOverview {
+        var overview = call.memberFacts.overview()
+        overview.header = member.header()
+        overview.user = String(decoding: try member.user(of: call)?.utf8 ?? [], as: UTF8.self)
+        return overview
+    }
+
+    private func history(_ listings: Listings, _ request: InspectRequest, _ call: Call) throws(RequestError)
+        -> KeyHistory
+    {
+        try member.requireReadable(KeyRange(key: request.name), call)
+        return listings.history(request)
+    }
+
+    private func locks(_ listings: Listings, _ request: InspectRequest, _ call: Call) throws(RequestError)
+        -> LockListing
+    {
+        // An empty list would say that the lock is free.
+        if request.exact, FencedLockQueue(request.name).map({ listings.mayRead($0.range) }) != true {
             #if Mutations
-                if !listings.mayRead(topic.messages), hasMutation(.messagesCheckNoPermission) {
-                    return call.respond(listings.messages(of: topic, request).encoded())
-                }
+                if hasMutation(.unreadableLockLooksFree) { return listings.locks(request) }
             #endif
-            try member.requireReadable(topic.messages, call)
-            call.respond(listings.messages(of: topic, request).encoded())
-        default: call.respond(listings.groups(request).encoded())
+            try member.requireReadable(EtcdLockQueue(request.name).range, call)
         }
+        return listings.locks(request)
+    }
+
+    private func messages(_ listings: Listings, _ request: InspectRequest, _ call: Call) throws(RequestError)
+        -> MessageListing
+    {
+        let topic = try Topic(named: String(decoding: request.name, as: UTF8.self))
+        #if Mutations
+            if !listings.mayRead(topic.messages), hasMutation(.messagesCheckNoPermission) {
+                return listings.messages(of: topic, request)
+            }
+        #endif
+        try member.requireReadable(topic.messages, call)
+        return listings.messages(of: topic, request)
     }
 
     func everySecond() { noteTime() }

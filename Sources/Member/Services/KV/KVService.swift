@@ -14,8 +14,6 @@ internal import ServerConfiguration
 
 /// etcdserverpb.KV.
 final class KVService: Service {
-    static let methods: [EtcdMethod] = [.kvRange, .kvPut, .kvTxn, .kvDeleteRange, .kvCompact, .kvRangeStream]
-
     private unowned let member: ServiceHost
     private var longRanges: [LongRange] = []
     /// The next write is decoded into these, and needs no allocation.
@@ -36,15 +34,14 @@ final class KVService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .kvRange: try range(member.decode(message), call)
-        case .kvPut: try put(message, call)
-        case .kvTxn: try transaction(message, call)
-        case .kvDeleteRange: try deleteRange(message, call)
-        case .kvRangeStream: try rangeStream(member.decode(message), call)
-        default: try compact(member.decode(message), call)
-        }
+    var routes: [Route] {
+        [
+            .encoded(
+                .kvRange, { [self] message, call throws(RequestError) in try range(ServiceHost.decode(message), call) }),
+            Route(.kvRangeStream, rangeStream), .encoded(.kvPut, put),
+            .encoded(.kvDeleteRange, deleteRange),
+            .encoded(.kvTxn, transaction), Route(.kvCompact, compact),
+        ]
     }
 
     func cancelled(_ call: Call) { longRanges.removeAll { $0.call == call } }
@@ -54,7 +51,7 @@ final class KVService: Service {
     private func put(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         var request = PutRequest()
         let member = member
-        try member.decode(message, into: &request, reusing: &arrays)
+        try ServiceHost.decode(message, into: &request, reusing: &arrays)
         let operation = PutOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: operation))
@@ -64,7 +61,7 @@ final class KVService: Service {
     private func deleteRange(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         var request = DeleteRangeRequest()
         let member = member
-        try member.decode(message, into: &request, reusing: &arrays)
+        try ServiceHost.decode(message, into: &request, reusing: &arrays)
         let operation = DeleteRangeOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(by: .client) }
         try member.write(.deleteRange(operation), call)
@@ -80,7 +77,7 @@ final class KVService: Service {
     private func transaction(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         let member = member
         guard message.count <= Request.sharedCommandBytesMax else {
-            return try execute(member.accepted(member.decode(message), of: call), call)
+            return try execute(member.accepted(ServiceHost.decode(message), of: call), call)
         }
         var (request, transaction) = (TxnRequest(), Transaction())
         swap(&request, &lists.request)
@@ -92,12 +89,12 @@ final class KVService: Service {
             transaction.removeAllForReuse()
             lists = (request, transaction)
         }
-        try member.decode(message, into: &request, reusing: &arrays)
+        try ServiceHost.decode(message, into: &request, reusing: &arrays)
         try transaction.append(request)
         try member.check(transaction, of: call)
         guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
         // A transaction that only reads is kept while it waits, so it gets arrays of its own size.
-        try execute(Transaction(member.decode(message)), call)
+        try execute(Transaction(ServiceHost.decode(message)), call)
     }
 
     private func execute(_ transaction: Transaction, _ call: Call) throws(RequestError) {

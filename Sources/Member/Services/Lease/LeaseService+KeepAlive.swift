@@ -11,7 +11,7 @@ internal import Replica
 
 /// etcdserverpb.Lease/LeaseKeepAlive. Any member accepts a keepalive. It becomes a log entry, so the renewal survives a leader change.
 extension LeaseService {
-    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
+    func openKeepAlives(_ call: Call) throws(RequestError) {
         guard member.node != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
         keepAlives.open(LeaseStream(call, fences: try member.fences(of: call)))
@@ -22,7 +22,7 @@ extension LeaseService {
         guard let stream = keepAlives.stream(call) else { return }
         let request: LeaseKeepAliveRequest
         do throws(RequestError) {
-            request = try member.decode(message)
+            request = try ServiceHost.decode(message)
         } catch {
             return endKeepAlive(stream, error)
         }

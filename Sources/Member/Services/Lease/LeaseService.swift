@@ -12,28 +12,28 @@ internal import ServerConfiguration
 
 /// etcdserverpb.Lease.
 final class LeaseService: Service {
-    static let methods: [EtcdMethod] = [.leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases]
-
     unowned let member: ServiceHost
     var keepAlives = KeepAliveStreams()
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .leaseGrant: try grant(member.decode(message), call)
-        case .leaseRevoke:
-            let request: LeaseRevokeRequest = try member.decode(message)
-            guard request.id != 0 else { throw RequestError(EtcdError.leaseNotFound) }
-            try member.write(.revokeLease(LeaseID(request.id)), call)
-        case .leaseTimeToLive:
-            let request: LeaseTimeToLiveRequest = try member.decode(message)
-            let respond = { [unowned self] () throws(RequestError) in
-                try respondTimeToLive(LeaseID(request.id), withKeys: request.keys, call)
-            }
-            if request.keys { member.list(call, respond) } else { member.read(call, respond) }
-        default: member.list(call) { [unowned self] () throws(RequestError) in try respondLeases(call) }
-        }
+    var routes: [Route] {
+        [
+            Route(.leaseGrant, grant), .opening(.leaseKeepAlive, openKeepAlives),
+            Route(.leaseRevoke) { [self] request, call throws(RequestError) in
+                guard request.id != 0 else { throw RequestError(EtcdError.leaseNotFound) }
+                try member.write(.revokeLease(LeaseID(request.id)), call)
+            },
+            Route(.leaseTimeToLive) { [self] request, call throws(RequestError) in
+                let respond = { [unowned self] () throws(RequestError) in
+                    try respondTimeToLive(LeaseID(request.id), withKeys: request.keys, call)
+                }
+                if request.keys { member.list(call, respond) } else { member.read(call, respond) }
+            },
+            Route(.leaseLeases) { [self] _, call throws(RequestError) in
+                member.list(call) { [unowned self] () throws(RequestError) in try respondLeases(call) }
+            },
+        ]
     }
 
     private func grant(_ request: LeaseGrantRequest, _ call: Call) throws(RequestError) {

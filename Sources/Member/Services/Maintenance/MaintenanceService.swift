@@ -11,30 +11,23 @@ internal import ServerConfiguration
 
 /// etcdserverpb.Maintenance.
 final class MaintenanceService: Service {
-    static let methods: [EtcdMethod] = [
-        .alarm, .status, .defragment, .hash, .hashKV, .snapshot, .moveLeader, .downgrade,
-    ]
-
     unowned let member: ServiceHost
     var hashings: [Hashing] = []
 
     init(_ member: ServiceHost) { self.member = member }
 
-    @_optimize(none)
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .alarm: try alarm(member.decode(message), call)
-        case .status: call.respond(status(call.memberFacts).encoded())
-        // Does nothing: unused space is released continuously.
-        case .defragment: call.respond(DefragmentResponse().encoded())
-        case .hash: try hash(at: nil, call)
-        case .hashKV:
-            let request: HashKVRequest = try member.decode(message)
-            try hash(at: Revision(request.revision), call)
-        case .snapshot: try snapshot(call)
-        case .moveLeader: try moveLeader(member.decode(message), call)
-        default: try downgrade(member.decode(message))
-        }
+    var routes: [Route] {
+        [
+            Route(.alarm, alarm), Route(.moveLeader, moveLeader),
+            .returning(.status, { [self] _, call throws(RequestError) in status(call.memberFacts) }),
+            // Does nothing: unused space is released continuously.
+            .returning(.defragment, { _, _ throws(RequestError) in DefragmentResponse() }),
+            Route(.hash) { [self] _, call throws(RequestError) in try hash(at: nil, call) },
+            Route(.hashKV) { [self] request, call throws(RequestError) in try hash(at: Revision(request.revision), call)
+            },
+            Route(.snapshot) { [self] _, call throws(RequestError) in try snapshot(call) },
+            Route(.downgrade) { [self] request, _ throws(RequestError) in try downgrade(request) },
+        ]
     }
 
     func cancelled(_ call: Call) { hashings.removeAll { $0.call == call } }

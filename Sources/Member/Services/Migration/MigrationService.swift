@@ -12,8 +12,6 @@ internal import ServerConfiguration
 
 /// holdfast.v1.Migration: the members' side of `holdfast migrate` and `holdfast mirror`.
 final class MigrationService: Service {
-    static let methods: [EtcdMethod] = [.migrationStatus, .migrationApply, .migrationDigest, .migrationRules]
-
     /// A step may be this much longer than `--max-request-bytes`, so that every value fits which an etcd with the same limit has accepted.
     private static let stepOverheadBytes = 4 << 10
 
@@ -21,17 +19,19 @@ final class MigrationService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .migrationApply: try apply(try member.decode(message), call)
-        case .migrationDigest:
-            let request: MigrationDigestRequest = try member.decode(message)
-            member.list(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
-        case .migrationRules:
-            let request: MigrationRulesRequest = try member.decode(message)
-            member.read(call) { [unowned self] in respondWithRules(unless: request.version, call) }
-        default: member.read(call) { [unowned self] in respond(member.node?.state.migration?.status ?? .none, call) }
-        }
+    var routes: [Route] {
+        [
+            Route(.migrationApply, apply),
+            Route(.migrationDigest) { [self] request, call throws(RequestError) in
+                member.list(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
+            },
+            Route(.migrationRules) { [self] request, call throws(RequestError) in
+                member.read(call) { [unowned self] in respondWithRules(unless: request.version, call) }
+            },
+            Route(.migrationStatus) { [self] _, call throws(RequestError) in
+                member.read(call) { [unowned self] in respond(member.node?.state.migration?.status ?? .none, call) }
+            },
+        ]
     }
 
     private var copy: StoreView? {

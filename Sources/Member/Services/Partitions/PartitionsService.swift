@@ -7,11 +7,6 @@ internal import Protobuf
 
 /// holdfast.v1.Partitions.
 final class PartitionsService: Service {
-    static let methods: [EtcdMethod] = [
-        .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
-        .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads,
-    ]
-
     unowned let member: ServiceHost
     let loads: LoadTracker
 
@@ -19,49 +14,53 @@ final class PartitionsService: Service {
 
     func everySecond() { loads.everySecond() }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .partitionsConfigure:
-            let request: ConfigurePartitionsRequest = try member.decode(message)
-            guard let settings = PartitionSettings((request.settings ?? PartitionSettingsMessage()).encoded()) else {
-                throw RequestError(
-                    .invalidArgument,
-                    "holdfast: a group must have 1 to \(PartitionLimits.partitionsMax) partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most \(PartitionLimits.pinnedMax) in total; split and round_seconds, up to \(PartitionLimits.roundSeconds.upperBound), require the assignor LOAD"
-                )
-            }
-            try change(request.group, .configure(settings), with: request.transaction, call)
-        case .partitionsJoin:
-            let request: JoinPartitionsRequest = try member.decode(message)
-            guard let member = PartitionMember((request.member ?? PartitionMemberMessage()).encoded()) else {
-                throw RequestError(
-                    .invalidArgument,
-                    "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
-                )
-            }
-            let join = PartitionCommand.Action.join(member, LeaseID(request.lease))
-            try change(request.group, join, with: request.transaction, call)
-        case .partitionsRelease:
-            let request: ReleasePartitionsRequest = try member.decode(message)
-            try change(request.group, try release(request), with: request.transaction, call)
-        case .partitionsDecide:
-            let request: DecidePartitionsRequest = try member.decode(message)
-            guard let decision = PartitionDecision((request.decision ?? PartitionDecisionMessage()).encoded()) else {
-                throw RequestError(
-                    .invalidArgument, "holdfast: a decision must have a plan and a verdict, and its note must be short")
-            }
-            try change(request.group, .decide(decision), with: request.transaction, call)
-        case .partitionsRemove:
-            let request: RemovePartitionsRequest = try member.decode(message)
-            try change(request.group, .remove, with: request.transaction, call)
-        case .partitionsReport: try report(message, call)
-        case .partitionsLoads: try read(message, call) { _ in .loads }
-        case .partitionsTable: try read(message, call) { _ in .table }
-        case .partitionsPlan: try read(message, call) { _ in .plan }
-        default:
-            try read(message, call) { request in
-                request.partitions.isEmpty ? .key(request.key) : .partitions(request.partitions)
-            }
+    var routes: [Route] {
+        [
+            Route(.partitionsConfigure, configure), Route(.partitionsJoin, join), Route(.partitionsDecide, decide),
+            Route(.partitionsRelease) { [self] request, call throws(RequestError) in
+                try change(request.group, try release(request), with: request.transaction, call)
+            },
+            Route(.partitionsRemove) { [self] request, call throws(RequestError) in
+                try change(request.group, .remove, with: request.transaction, call)
+            },
+            .encoded(.partitionsReport, report),
+            Route(.partitionsLoads) { [self] request, call throws(RequestError) in try read(.loads, request, call) },
+            Route(.partitionsTable) { [self] request, call throws(RequestError) in try read(.table, request, call) },
+            Route(.partitionsPlan) { [self] request, call throws(RequestError) in try read(.plan, request, call) },
+            Route(.partitionsFind) { [self] request, call throws(RequestError) in
+                try read(
+                    request.partitions.isEmpty ? .key(request.key) : .partitions(request.partitions), request, call)
+            },
+        ]
+    }
+
+    private func configure(_ request: ConfigurePartitionsRequest, _ call: Call) throws(RequestError) {
+        guard let settings = PartitionSettings((request.settings ?? PartitionSettingsMessage()).encoded()) else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: a group must have 1 to \(PartitionLimits.partitionsMax) partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most \(PartitionLimits.pinnedMax) in total; split and round_seconds, up to \(PartitionLimits.roundSeconds.upperBound), require the assignor LOAD"
+            )
         }
+        try change(request.group, .configure(settings), with: request.transaction, call)
+    }
+
+    private func join(_ request: JoinPartitionsRequest, _ call: Call) throws(RequestError) {
+        guard let member = PartitionMember((request.member ?? PartitionMemberMessage()).encoded()) else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
+            )
+        }
+        let join = PartitionCommand.Action.join(member, LeaseID(request.lease))
+        try change(request.group, join, with: request.transaction, call)
+    }
+
+    private func decide(_ request: DecidePartitionsRequest, _ call: Call) throws(RequestError) {
+        guard let decision = PartitionDecision((request.decision ?? PartitionDecisionMessage()).encoded()) else {
+            throw RequestError(
+                .invalidArgument, "holdfast: a decision must have a plan and a verdict, and its note must be short")
+        }
+        try change(request.group, .decide(decision), with: request.transaction, call)
     }
 
     private func change(
@@ -72,7 +71,7 @@ final class PartitionsService: Service {
     }
 
     private func report(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        let request: ReportLoadsRequest = try member.decode(message)
+        let request: ReportLoadsRequest = try ServiceHost.decode(message)
         let group = Array(request.group.utf8)
         guard PartitionLimits.isGroup(group) else { throw .partitionGroup }
         try member.requireWritable([PartitionGroup.range(of: group).key], call)
@@ -99,13 +98,11 @@ final class PartitionsService: Service {
     }
 
     private func read(
-        _ message: UnsafeRawBufferPointer, _ call: Call,
-        _ subject: (PartitionsRequest) -> PartitionRead.Subject
+        _ subject: PartitionRead.Subject, _ request: PartitionsRequest, _ call: Call
     ) throws(RequestError) {
-        let request: PartitionsRequest = try member.decode(message)
         let group = Array(request.group.utf8)
         guard PartitionLimits.isGroup(group) else { throw .partitionGroup }
-        let read = PartitionRead(group: group, subject: subject(request))
+        let read = PartitionRead(group: group, subject: subject)
         member.list(call) { [unowned self] () throws(RequestError) in try respond(read, call) }
     }
 }

@@ -12,8 +12,6 @@ internal import Replica
 
 /// holdfast.v1.Audit: configures and reads the audit log.
 final class AuditService: Service {
-    static let methods: [EtcdMethod] = [.auditConfigure, .auditRanges, .auditRead]
-
     private static let millisecondsDefault: UInt64 = 30 * 86_400_000
     private static let bytesDefault: UInt64 = 16 << 20
     private static let entriesMax: UInt64 = 1_000
@@ -24,15 +22,19 @@ final class AuditService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .auditConfigure: try member.write(.policy(.audit(settings(member.decode(message)))), call)
-        case .auditRanges: member.read(call) { [unowned self] in respondRanges(call) }
-        default:
-            let request: ReadAuditRequest = try member.decode(message)
-            let respond = { [unowned self] () throws(RequestError) in try read(request, call) }
-            if request.serializable { try member.listLocally(call, respond) } else { member.list(call, respond) }
-        }
+    var routes: [Route] {
+        [
+            Route(.auditConfigure) { [self] request, call throws(RequestError) in
+                try member.write(.policy(.audit(settings(request))), call)
+            },
+            Route(.auditRanges) { [self] _, call throws(RequestError) in
+                member.read(call) { [unowned self] in respondRanges(call) }
+            },
+            Route(.auditRead) { [self] request, call throws(RequestError) in
+                let respond = { [unowned self] () throws(RequestError) in try read(request, call) }
+                if request.serializable { try member.listLocally(call, respond) } else { member.list(call, respond) }
+            },
+        ]
     }
 
     /// Logs the loss of records, at most once a minute.

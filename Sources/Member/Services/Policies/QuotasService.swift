@@ -10,8 +10,6 @@ internal import Replica
 
 /// holdfast.v1.Quotas: sets and lists the quotas of tenants, and enforces the limits that each member has for its own clients.
 final class QuotasService: Service {
-    static let methods: [EtcdMethod] = [.quotasSet, .quotasList, .quotasClear]
-
     /// A write that exceeds a rate is rejected after this time. An immediate error would make its client send the next one at once.
     static let pause: Duration = .milliseconds(250)
     private static let heldMax = 65_536
@@ -36,13 +34,18 @@ final class QuotasService: Service {
 
     private var table: QuotaTable { member.node?.state.quotas ?? QuotaTable() }
 
+    var routes: [Route] {
+        [
+            Route(.quotasSet, setQuota),
+            Route(.quotasClear) { [self] request, call throws(RequestError) in try member.clear(request, call) },
+            Route(.quotasList) { [self] _, call throws(RequestError) in
+                try member.listLocally(call) { [unowned self] () throws(RequestError) in try list(call) }
+            },
+        ]
+    }
+
     @_optimize(none)
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        if method == .quotasClear { return try member.clear(member.decode(message), call) }
-        guard method == .quotasSet else {
-            return try member.listLocally(call) { [unowned self] () throws(RequestError) in try list(call) }
-        }
-        let request: TenantQuota = try member.decode(message)
+    private func setQuota(_ request: TenantQuota, _ call: Call) throws(RequestError) {
         var quota = Quota(request.user.isEmpty ? .prefix(request.prefix) : .user(Array(request.user.utf8)))
         (quota.keys, quota.bytes) = (request.keys, request.bytes)
         (quota.writesPerSecond, quota.watchers) = (request.writesPerSecond, request.watchers)

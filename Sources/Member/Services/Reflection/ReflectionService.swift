@@ -6,18 +6,18 @@ internal import Protobuf
 
 /// grpc.reflection, in both of its versions.
 final class ReflectionService: Service {
-    static let methods: [EtcdMethod] = [.reflection, .reflectionAlpha]
-
-    private let reflection = Reflection(served: ServiceTable.methods)
+    private let reflection = Reflection(served: AnyMethod.all)
 
     init(_ member: ServiceHost) {}
 
-    func open(_ method: EtcdMethod, _ call: Call) { call.beginResponse() }
+    var routes: [Route] {
+        [AnyMethod.reflection, .reflectionAlpha].map { Route.opening($0) { call in call.beginResponse() } }
+    }
 
     @_optimize(none)
     func message(_ message: UnsafeRawBufferPointer, _ call: Call) {
         do throws(ProtobufError) {
-            let response = reflection.respond(try ReflectionRequest(decoding: message)).encoded()
+            let response = reflection.respond(try ServerReflectionRequest(decoding: message)).encoded()
             guard call.send(response) == .accepted else {
                 // A client that keeps sending requests without reading the responses does not need them.
                 return call.fail(

@@ -8,46 +8,43 @@ internal import Replica
 
 /// holdfast.v1.Topics: writes, and the state of topics.
 final class TopicsService: Service {
-    static let methods: [EtcdMethod] = [
-        .topicsConfigure, .topicsPublish, .topicsSubscribe, .topicsCommit, .topicsDescribe, .topicsDelete,
-    ]
-
     unowned let member: ServiceHost
     var subscriptions = SubscriptionTable()
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .topicsPublish:
-            let request: PublishRequest = try member.decode(message)
-            guard (1...TopicLimits.messagesPerPublishMax).contains(request.payloads.count) else {
-                throw RequestError(
-                    .invalidArgument,
-                    "holdfast: a request can publish 1 to \(TopicLimits.messagesPerPublishMax) messages")
-            }
-            try write(.publish(try Topic(named: request.topic), request.payloads), with: request.transaction, call)
-        case .topicsConfigure:
-            let request: ConfigureTopicRequest = try member.decode(message)
-            let retention = TopicRetention(
-                messages: request.messages, bytes: request.bytes, milliseconds: request.milliseconds)
-            try write(.configure(try Topic(named: request.topic), retention), with: request.transaction, call)
-        case .topicsCommit:
-            let request: CommitRequest = try member.decode(message)
-            try write(.commit(try commit(request)), with: request.transaction, call)
-        case .topicsDelete:
-            let request: DeleteTopicRequest = try member.decode(message)
-            try write(.delete(try Topic(named: request.topic)), with: request.transaction, call)
-        case .topicsDescribe:
-            let request: DescribeTopicsRequest = try member.decode(message)
-            let topic = request.topic.isEmpty ? nil : try Topic(named: request.topic)
-            member.list(call) { [unowned self] () throws(RequestError) in
-                try describe(topic, after: Array(request.after.utf8), call)
-            }
-        default:
-            let starts = try starts(member.decode(message))
-            member.read(call) { [unowned self] () throws(RequestError) in try subscribe(starts, call) }
-        }
+    var routes: [Route] {
+        [
+            Route(.topicsPublish) { [self] request, call throws(RequestError) in
+                guard (1...TopicLimits.messagesPerPublishMax).contains(request.payloads.count) else {
+                    throw RequestError(
+                        .invalidArgument,
+                        "holdfast: a request can publish 1 to \(TopicLimits.messagesPerPublishMax) messages")
+                }
+                try write(.publish(try Topic(named: request.topic), request.payloads), with: request.transaction, call)
+            },
+            Route(.topicsConfigure) { [self] request, call throws(RequestError) in
+                let retention = TopicRetention(
+                    messages: request.messages, bytes: request.bytes, milliseconds: request.milliseconds)
+                try write(.configure(try Topic(named: request.topic), retention), with: request.transaction, call)
+            },
+            Route(.topicsCommit) { [self] request, call throws(RequestError) in
+                try write(.commit(try commit(request)), with: request.transaction, call)
+            },
+            Route(.topicsDelete) { [self] request, call throws(RequestError) in
+                try write(.delete(try Topic(named: request.topic)), with: request.transaction, call)
+            },
+            Route(.topicsDescribe) { [self] request, call throws(RequestError) in
+                let topic = request.topic.isEmpty ? nil : try Topic(named: request.topic)
+                member.list(call) { [unowned self] () throws(RequestError) in
+                    try describe(topic, after: Array(request.after.utf8), call)
+                }
+            },
+            Route(.topicsSubscribe) { [self] request, call throws(RequestError) in
+                let starts = try self.starts(request)
+                member.read(call) { [unowned self] () throws(RequestError) in try subscribe(starts, call) }
+            },
+        ]
     }
 
     private func write(_ command: TopicCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {

@@ -9,10 +9,6 @@ internal import Replica
 
 /// holdfast.v1.Unique.
 final class UniqueService: Service {
-    static let methods: [EtcdMethod] = [
-        .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueNamespaces, .uniqueAllocate,
-    ]
-
     unowned let member: ServiceHost
     /// Changes of policies whose claims are being scanned.
     var policyChanges: [PolicyChange] = []
@@ -22,27 +18,29 @@ final class UniqueService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        switch method {
-        case .uniqueChange: try changeClaims(member.decode(message), attempts: 0, call)
-        case .uniqueAllocate: try allocate(member.decode(message), call)
-        case .uniqueFind:
-            let request: FindClaimsRequest = try member.decode(message)
-            try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
-                try find(request, call)
-            }
-        case .uniqueList:
-            let request: ListClaimsRequest = try member.decode(message)
-            try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
-                try list(request, call)
-            }
-        case .uniqueNamespaces:
-            let request: NamespacesRequest = try member.decode(message)
-            member.list(call) { [unowned self] () throws(RequestError) in try listNamespaces(request, call) }
-        default:
-            let request: DefineNamespaceRequest = try member.decode(message)
-            member.read(call) { [unowned self] () throws(RequestError) in try define(request, call) }
-        }
+    var routes: [Route] {
+        [
+            Route(.uniqueChange) { [self] request, call throws(RequestError) in
+                try changeClaims(request, attempts: 0, call)
+            },
+            Route(.uniqueAllocate, allocate),
+            Route(.uniqueFind) { [self] request, call throws(RequestError) in
+                try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
+                    try find(request, call)
+                }
+            },
+            Route(.uniqueList) { [self] request, call throws(RequestError) in
+                try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
+                    try list(request, call)
+                }
+            },
+            Route(.uniqueNamespaces) { [self] request, call throws(RequestError) in
+                member.list(call) { [unowned self] () throws(RequestError) in try listNamespaces(request, call) }
+            },
+            Route(.uniqueDefine) { [self] request, call throws(RequestError) in
+                member.read(call) { [unowned self] () throws(RequestError) in try define(request, call) }
+            },
+        ]
     }
 
     func cancelled(_ call: Call) { policyChanges.removeAll { $0.call == call } }

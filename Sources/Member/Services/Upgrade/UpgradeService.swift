@@ -7,17 +7,22 @@ internal import Replica
 
 /// holdfast.v1.Upgrade: shows and raises the feature level of the cluster.
 final class UpgradeService: Service {
-    static let methods: [EtcdMethod] = [.upgradeStatus, .upgradeFinish]
-
     private unowned let member: ServiceHost
 
     init(_ member: ServiceHost) { self.member = member }
 
+    var routes: [Route] {
+        [
+            Route(.upgradeStatus) { [self] _, call throws(RequestError) in
+                member.read(call) { [unowned self] in respond(call) }
+            },
+            Route(.upgradeFinish) { [self] _, call throws(RequestError) in try finish(call) },
+        ]
+    }
+
     @_optimize(none)
-    func request(_ method: EtcdMethod, _ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
-        guard method == .upgradeFinish, let level = member.node?.options.commandSet.level else {
-            return member.read(call) { [unowned self] in respond(call) }
-        }
+    private func finish(_ call: Call) throws(RequestError) {
+        guard let level = member.node?.options.commandSet.level else { return }
         // The replica holds this write until it has checked all members and raised the level.
         try member.propose(
             .raiseFeatureLevel(level), call,

@@ -10,8 +10,6 @@ internal import ServerConfiguration
 
 /// etcdserverpb.Watch: requests on the clients' streams.
 final class WatchService: Service {
-    static let methods: [EtcdMethod] = [.watch]
-
     unowned let member: ServiceHost
     /// Nil until the member has read its log.
     var watchers: WatchStreams?
@@ -23,7 +21,9 @@ final class WatchService: Service {
             member, fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
     }
 
-    func open(_ method: EtcdMethod, _ call: Call) throws(RequestError) {
+    var routes: [Route] { [.opening(.watch, openStream)] }
+
+    private func openStream(_ call: Call) throws(RequestError) {
         guard watchers != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
         guard let id = watchers?.open() else { return }
@@ -35,7 +35,7 @@ final class WatchService: Service {
         guard let stream = writer.stream(call) else { return }
         let request: WatchRequest
         do throws(RequestError) {
-            request = try member.decode(message)
+            request = try ServiceHost.decode(message)
         } catch {
             return endWatch(stream, error)
         }

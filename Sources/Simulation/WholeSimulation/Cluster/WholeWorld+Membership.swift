@@ -17,7 +17,7 @@ extension WholeWorld {
     func transferLeadership(to member: MemberService) {
         operate { [self, name = member.machine.name] client in
             guard let id = try await client.members().first(where: { $0.name == name })?.id else { return }
-            let _: MoveLeaderResponse = try await client.change(.moveLeader, MoveLeaderRequest(targetID: id.number))
+            _ = try await client.change(.moveLeader, MoveLeaderRequest(targetID: id.number))
             count(.transfersDone)
         }
     }

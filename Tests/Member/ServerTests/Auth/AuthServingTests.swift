@@ -31,7 +31,7 @@ import TimeTestKit
         }
 
         func ask<Response: ProtobufMessage>(
-            _ method: EtcdMethod, _ request: some ProtobufMessage, _: Response.Type = AuthEnableResponse.self
+            _ method: AnyMethod, _ request: some ProtobufMessage, _: Response.Type = AuthEnableResponse.self
         ) throws -> Result<Response, Rejected> {
             let call = try caller.begin(method, request, metadata: metadata)
             let result = try caller.end(of: call)
@@ -40,7 +40,7 @@ import TimeTestKit
         }
 
         /// Returns the text of the error; "ok" if there is none.
-        func reported(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> String {
+        func reported(_ method: AnyMethod, _ request: some ProtobufMessage) throws -> String {
             let call = try caller.begin(method, request, metadata: metadata)
             let result = try caller.end(of: call)
             return result.status?.code == .ok ? "ok" : result.status?.message ?? ""
@@ -72,7 +72,7 @@ import TimeTestKit
     /// Creates root and a user u, who can read and write k, and read the range from r to s.
     private static func prepare(_ member: ServedMember) throws {
         let root = try Client(member)
-        func must(_ method: EtcdMethod, _ request: some ProtobufMessage) throws {
+        func must(_ method: AnyMethod, _ request: some ProtobufMessage) throws {
             #expect(try root.reported(method, request) == "ok", "\(method)")
         }
         try must(.userAdd, AuthUserAddRequest(name: "root", password: "the root's password"))
@@ -198,7 +198,7 @@ import TimeTestKit
             for (method, request) in [
                 (.leaseLeases, LeaseLeasesRequest()), (.alarm, AlarmRequest()),
                 (.leaseTimeToLive, LeaseTimeToLiveRequest(id: 1)),
-            ] as [(EtcdMethod, any ProtobufMessage)] {
+            ] as [(AnyMethod, any ProtobufMessage)] {
                 #expect(try nobody.reported(method, request) == "etcdserver: user name is empty", "\(method)")
             }
             #expect(try renewals([1], by: nobody) == ([], "etcdserver: user name is empty"))

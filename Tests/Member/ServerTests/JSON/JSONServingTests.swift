@@ -1,6 +1,7 @@
 import EtcdAPI
 import Foundation
 import GRPC
+import HoldfastAPI
 import Protobuf
 import ServerConfiguration
 import Testing
@@ -110,11 +111,6 @@ struct JSONServingTests {
             #expect(try web.call("/v3/nothing", "{}").body == "Not Found\n")
             try web.send(WebCaller.text("/v3/kv/range", "", method: "GET"))
             #expect(try web.respond().status == 405)
-            let unserved = EtcdMethod.allCases.first { !ServiceTable.methods.contains($0) && !$0.jsonPaths.isEmpty }
-            if let path = unserved?.jsonPaths.first {
-                let response = try web.call(path, "{}")
-                #expect(response.status == 501 && response.body.contains(#""code":12"#))
-            }
         }
     }
 

@@ -13,20 +13,20 @@ import TimeTestKit
 {
     @Test(
         "the services that are served are listed, in both versions, and the file of each is given",
-        arguments: [EtcdMethod.reflection, .reflectionAlpha])
-    func listing(_ method: EtcdMethod) throws {
+        arguments: [AnyMethod.reflection, .reflectionAlpha])
+    func listing(_ method: AnyMethod) throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             let call = try caller.open(method)
-            func ask(_ query: ReflectionRequest.Query) throws -> ReflectionResponse.Content? {
-                let request = ReflectionRequest(host: "h", query: query)
+            func ask(_ query: ServerReflectionRequest.Query) throws -> ServerReflectionResponse.Content? {
+                let request = ServerReflectionRequest(host: "h", query: query)
                 try caller.emit(request, on: call)
                 let bytes = try #require(try caller.messages(of: call, atLeast: 1).first)
-                let response = try ReflectionResponse(decoding: bytes)
+                let response = try ServerReflectionResponse(decoding: bytes)
                 #expect(response.host == "h" && response.request == request)
                 return response.result
             }
-            let served = Set(ServiceTable.methods.map { String($0.service) })
+            let served = Set(AnyMethod.all.map { String($0.service) })
             #expect(try ask(.listServices) == .services(served.sorted()))
             for symbol in served.sorted() + [
                 "etcdserverpb.KV.Put", "etcdserverpb.RangeRequest.SortOrder", "mvccpb.KeyValue.lease",
@@ -52,15 +52,17 @@ import TimeTestKit
     @Test("a method that is not served is in no descriptor")
     func served() {
         let reflection = Reflection(served: [.kvPut])
-        #expect(reflection.respond(ReflectionRequest(query: .listServices)).result == .services(["etcdserverpb.KV"]))
+        #expect(
+            reflection.respond(ServerReflectionRequest(query: .listServices)).result == .services(["etcdserverpb.KV"]))
         for symbol in ["etcdserverpb.KV.Range", "etcdserverpb.Watch", "grpc.health.v1.Health", "v3lockpb.LockRequest"] {
-            guard case .failure = reflection.respond(ReflectionRequest(query: .fileContainingSymbol(symbol))).result
+            guard
+                case .failure = reflection.respond(ServerReflectionRequest(query: .fileContainingSymbol(symbol))).result
             else {
                 Issue.record("\(symbol) is told")
                 continue
             }
         }
-        guard case .failure(3, _) = reflection.respond(ReflectionRequest()).result else {
+        guard case .failure(3, _) = reflection.respond(ServerReflectionRequest()).result else {
             Issue.record("no question is answered")
             return
         }

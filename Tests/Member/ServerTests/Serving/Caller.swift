@@ -40,7 +40,7 @@ struct Caller: ~Copyable {
 
     /// Starts a call and sends its only message.
     mutating func begin(
-        _ method: EtcdMethod, _ request: some ProtobufMessage, metadata: Metadata = Metadata(),
+        _ method: AnyMethod, _ request: some ProtobufMessage, metadata: Metadata = Metadata(),
         timeoutNanoseconds: UInt64? = nil
     ) throws -> CallID {
         let id = connection.method(method.path)
@@ -62,7 +62,7 @@ struct Caller: ~Copyable {
     }
 
     /// Starts a call that stays open for `emit`.
-    mutating func open(_ method: EtcdMethod, metadata: Metadata = Metadata()) throws -> CallID {
+    mutating func open(_ method: AnyMethod, metadata: Metadata = Metadata()) throws -> CallID {
         let id = connection.method(method.path)
         let begun = connection.start(id, metadata: metadata, now: Clocks.monotonic())
         let call = try #require(begun)

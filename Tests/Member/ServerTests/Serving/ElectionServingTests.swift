@@ -22,7 +22,7 @@ import TimeTestKit
     }
 
     private func status(
-        _ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller
+        _ method: AnyMethod, _ request: some ProtobufMessage, _ caller: inout Caller
     ) throws -> Status? {
         let call = try caller.begin(method, request)
         return try caller.end(of: call).status
@@ -62,7 +62,7 @@ import TimeTestKit
             #expect(try status(.electionResign, ResignRequest(leader: first), &caller)?.code == .ok)
             #expect(try LockServingTests.keys("e/", &caller).map(\.key) == [second.key])
             for (method, rejected) in [
-                (EtcdMethod.electionProclaim, try status(.electionProclaim, ProclaimRequest(), &caller)),
+                (AnyMethod.electionProclaim, try status(.electionProclaim, ProclaimRequest(), &caller)),
                 (.electionResign, try status(.electionResign, ResignRequest(), &caller)),
             ] {
                 #expect(rejected == Status(.unknown, "\"leader\" field must be provided"), "\(method)")

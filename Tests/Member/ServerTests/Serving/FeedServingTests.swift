@@ -13,7 +13,7 @@ struct FeedServingTests {
     func compaction() throws {
         try ServedMember.with(adjusting: { $0.autoCompaction = .revision(1) }) { member in
             var caller = try Caller(member.address)
-            func send(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> StatusCode? {
+            func send(_ method: AnyMethod, _ request: some ProtobufMessage) throws -> StatusCode? {
                 try caller.end(of: try caller.begin(method, request)).status?.code
             }
             func isCompacted(_ revision: Int64) throws -> Bool {

@@ -262,7 +262,7 @@ import TimeTestKit
             let own = try #require(try cluster.status(0).header?.memberID)
             let taken = cluster.peerURL(0).description
             let free = cluster.peerURL(1).description
-            func rejection(_ method: EtcdMethod, _ request: some ProtobufMessage) throws -> Status? {
+            func rejection(_ method: AnyMethod, _ request: some ProtobufMessage) throws -> Status? {
                 try cluster.rejection(of: method, request, at: 0)
             }
             let badURLs = Status(.invalidArgument, EtcdError.memberBadURLs.message)

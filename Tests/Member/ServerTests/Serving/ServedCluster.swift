@@ -95,7 +95,7 @@ final class ServedCluster {
     }
 
     /// Returns the error of a call; nil if it succeeds.
-    func rejection(of method: EtcdMethod, _ request: some ProtobufMessage, at number: Int) throws -> Status? {
+    func rejection(of method: AnyMethod, _ request: some ProtobufMessage, at number: Int) throws -> Status? {
         var caller = try Caller(try #require(members[number]).address)
         let deadline = Deadline(after: Self.timeLimit)
         while true {

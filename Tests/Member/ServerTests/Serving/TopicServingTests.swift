@@ -10,7 +10,7 @@ import TimeTestKit
 /// Topics of one member with real sockets.
 @Suite("Topics of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct TopicServingTests {
     private func ask<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller
+        _ method: AnyMethod, _ request: some ProtobufMessage, _ caller: inout Caller
     ) throws -> Response {
         let call = try caller.begin(method, request)
         let response = try caller.end(of: call)

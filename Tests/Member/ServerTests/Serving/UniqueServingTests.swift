@@ -10,7 +10,7 @@ import TimeTestKit
 
 /// Claims of one member with real sockets.
 @Suite("Claims of one member, over its sockets", .ownThread, .ownTime(.seconds(600))) struct UniqueServingTests {
-    private func respond(_ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller) throws
+    private func respond(_ method: AnyMethod, _ request: some ProtobufMessage, _ caller: inout Caller) throws
         -> Caller.Response
     {
         let call = try caller.begin(method, request)
@@ -18,7 +18,7 @@ import TimeTestKit
     }
 
     private func ask<Response: ProtobufMessage>(
-        _ method: EtcdMethod, _ request: some ProtobufMessage, _ caller: inout Caller
+        _ method: AnyMethod, _ request: some ProtobufMessage, _ caller: inout Caller
     ) throws -> Response {
         let response = try respond(method, request, &caller)
         try #require(response.status?.code == .ok, "\(response.status?.message ?? "")")

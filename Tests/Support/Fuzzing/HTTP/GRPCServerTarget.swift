@@ -2,6 +2,7 @@ internal import EtcdAPI
 internal import GRPC
 internal import HPACK
 internal import HTTP2
+internal import HoldfastAPI
 internal import Protobuf
 internal import Server
 
@@ -60,7 +61,7 @@ private struct GRPCMember: ~Copyable {
     }
 
     private static let methods = MethodTable(
-        EtcdMethod.allCases.map { method in
+        AnyMethod.all.map { method in
             let kind: MethodTable.Kind =
                 switch method.streaming {
                 case .unary: .unary

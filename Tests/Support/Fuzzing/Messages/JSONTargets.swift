@@ -142,7 +142,7 @@ enum JSONTargets {
     @Sendable
     private static func checkGateway(_ input: [UInt8]) throws {
         guard let first = input.first else { return }
-        let methods = EtcdMethod.allCases
+        let methods = AnyMethod.all
         let method = methods[Int(first) % methods.count]
         guard let requests = try? transcoder.requests(of: method, in: Array(input.dropFirst())) else { return }
         for request in requests {
@@ -152,18 +152,18 @@ enum JSONTargets {
             try require(
                 again?.count == 1, "a request written as JSON is read again: \(String(decoding: json, as: UTF8.self))")
             try require(
-                again.map { isSame(method.messageTypes[0], $0[0], request) } == true,
+                again.map { isSame(method.requestType, $0[0], request) } == true,
                 "a request written as JSON and read again is the same: \(String(decoding: json, as: UTF8.self))")
         }
     }
 
-    private static func json(of request: [UInt8], _ method: EtcdMethod) throws -> [UInt8] {
-        guard let message = table.message(method.messages.request) else {
-            throw BrokenProperty("the gateway knows \(method.messages.request)")
+    private static func json(of request: [UInt8], _ method: AnyMethod) throws -> [UInt8] {
+        guard let message = table.message(method.messageNames.request) else {
+            throw BrokenProperty("the gateway knows \(method.messageNames.request)")
         }
         // JSON members may have any order; protobuf fields are written in the order of their numbers.
         var json: [UInt8] = []
-        let ordered = ordered(method.messageTypes[0], request)
+        let ordered = ordered(method.requestType, request)
         do throws(TranscodingError) {
             try ordered.withUnsafeBufferPointer { (bytes) throws(TranscodingError) in
                 try table.write(message, UnsafeRawBufferPointer(bytes), to: &json)
@@ -194,7 +194,7 @@ enum JSONTargets {
             #"{"create_request":{"key":"Zm9v","filters":["NOPUT"]}}{"cancel_request":{"watch_id":"0"}}"#,
             #"{"peerURLs":["http://127.0.0.1:2380"],"isLearner":true,"action":"GET","perm":{"permType":"READWRITE"}}"#,
         ]
-        return EtcdMethod.allCases.indices.flatMap { method in
+        return AnyMethod.all.indices.flatMap { method in
             bodies.enumerated().filter { $0.offset == 1 || (method + $0.offset) % 3 == 0 }.map {
                 [UInt8(method)] + Array($0.element.utf8)
             }

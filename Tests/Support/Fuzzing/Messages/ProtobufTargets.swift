@@ -20,9 +20,9 @@ enum ProtobufTargets {
 
     private static func check(_ input: [UInt8], at place: Int, _ limits: ProtobufLimits) throws {
         guard let first = input.first else { return }
-        let methods = EtcdMethod.allCases
+        let methods = AnyMethod.all
         let method = methods[Int(first) % methods.count]
-        let written = try check(method.messageTypes[place], Array(input.dropFirst()), limits)
+        let written = try check(place == 0 ? method.requestType : method.responseType, Array(input.dropFirst()), limits)
         if place == 1, let written { try checkJSON(of: written, method) }
         if place == 0, method == .reflection { serveReflection(input.dropFirst()) }
     }
@@ -44,7 +44,7 @@ enum ProtobufTargets {
     private static let transcoder = JSONTranscoder()
 
     /// Any response of a member must be convertible to valid JSON.
-    private static func checkJSON(of response: [UInt8], _ method: EtcdMethod) throws {
+    private static func checkJSON(of response: [UInt8], _ method: AnyMethod) throws {
         var json: [UInt8] = []
         do throws(TranscodingError) {
             try response.withUnsafeBufferPointer { (bytes) throws(TranscodingError) in
@@ -62,10 +62,10 @@ enum ProtobufTargets {
         try require(isValid, "the gateway writes JSON: \(String(decoding: json, as: UTF8.self))")
     }
 
-    private static let reflection = Reflection(served: EtcdMethod.allCases)
+    private static let reflection = Reflection(served: AnyMethod.all)
 
     private static func serveReflection(_ bytes: ArraySlice<UInt8>) {
-        guard let request = try? ReflectionRequest(decoding: Array(bytes)) else { return }
+        guard let request = try? ServerReflectionRequest(decoding: Array(bytes)) else { return }
         _ = reflection.respond(request).encoded()
     }
 
@@ -84,7 +84,7 @@ enum ProtobufTargets {
                 )
             ])
         let fields: [UInt8] = [0x0A, 3, 0x61, 0x62, 0x63, 0x10, 5, 0x1A, 2, 0x10, 7, 0x22, 0, 0x28, 1, 0x30, 0x96, 1]
-        return EtcdMethod.allCases.indices.flatMap { method in
+        return AnyMethod.all.indices.flatMap { method in
             [[UInt8(method)], [UInt8(method)] + fields, [UInt8(method)] + transaction.encoded()]
         }
     }

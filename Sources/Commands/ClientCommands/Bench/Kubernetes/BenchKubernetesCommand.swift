@@ -65,7 +65,7 @@ struct BenchKubernetesCommand: ClientCommand {
     private func cleanUp(_ objects: KubernetesObjects, _ client: HoldfastClient) async throws {
         try await client.delete(.prefix(Key(objects.prefix)))
         for id in objects.granted.withLock({ $0 }) {
-            let _: LeaseRevokeResponse = try await client.change(.leaseRevoke, LeaseRevokeRequest(id: id))
+            _ = try await client.change(.leaseRevoke, LeaseRevokeRequest(id: id))
         }
     }
 

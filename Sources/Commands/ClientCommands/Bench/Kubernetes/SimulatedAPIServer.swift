@@ -155,8 +155,8 @@ final class SimulatedAPIServer: Sendable {
             return response
         }
 
-        mutating func write<Response: ProtobufMessage>(
-            _ method: EtcdMethod, _ request: some ProtobufMessage
+        mutating func write<Request, Response>(
+            _ method: Method<Request, Response>, _ request: Request
         ) async throws(HoldfastError) -> Response {
             let response: Response = try await server.client.changeWithoutID(method, request)
             record()

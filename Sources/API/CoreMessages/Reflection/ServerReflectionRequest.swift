@@ -1,7 +1,7 @@
 public import Protobuf
 
 /// A request of the reflection service, which is the same in both of its versions.
-public struct ReflectionRequest: ProtobufMessage {
+public struct ServerReflectionRequest: ProtobufMessage {
     public enum Query: Hashable, Sendable {
         case fileByName(String)
         /// The file that defines a service, method, message, field or enum.

@@ -2,7 +2,7 @@ public import EtcdAPI
 public import Protobuf
 
 /// A response of the reflection service, which is the same in both of its versions.
-public struct ReflectionResponse: ProtobufMessage {
+public struct ServerReflectionResponse: ProtobufMessage {
     public enum Content: Hashable, Sendable {
         /// Encoded `FileDescriptorProto` messages: the requested file, and the files that it depends on.
         case files([[UInt8]])
@@ -12,12 +12,12 @@ public struct ReflectionResponse: ProtobufMessage {
     }
 
     public var host = ""
-    public var request: ReflectionRequest?
+    public var request: ServerReflectionRequest?
     public var result: Content?
 
     public init() {}
 
-    public init(to request: ReflectionRequest, result: Content) {
+    public init(to request: ServerReflectionRequest, result: Content) {
         host = request.host
         self.request = request
         self.result = result
