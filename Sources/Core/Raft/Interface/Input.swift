@@ -19,6 +19,10 @@ public enum Input: Sendable {
     case recoveredEntries(EntryRun)
     /// What another member knows about this member's votes and acknowledgements. It reveals a disk that was reset to an earlier copy.
     case lastKnownState(LastKnownState)
+    /// Whether this member may start elections from now on. A leader stays leader. Has no effects.
+    case allowLeading(Bool)
+    /// From now on, neither vote for a log that ends before this entry nor campaign with one; nil lifts the restriction. Has no effects.
+    case requireLogEnd(LogEnd?)
     /// A persist is durable. Completions come in the order of the requests.
     case persisted(PersistID)
     /// The state machine has applied all entries up to this index.

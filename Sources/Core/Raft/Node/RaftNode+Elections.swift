@@ -56,7 +56,7 @@ extension RaftNode {
 
     /// Whether this member may start an election. Voters may, and so may a member whose removal is not known to be committed:
     /// it may have the only copy of the entry that removes it, and members without that entry cannot win against it (§4.2.2).
-    /// It does not count its own vote then. The caller can forbid it with `mayLead`. A member that has lost log entries may not campaign,
+    /// It does not count its own vote then. The caller can forbid it with `Input.allowLeading`. A member that has lost log entries may not campaign,
     /// because it would lead without entries that it acknowledged.
     var mayCampaign: Bool {
         mayLead && promisedEnd == nil && logEnd >= requiredLogEnd ?? logEnd

@@ -12,11 +12,11 @@ public struct RaftNode: Hashable, Sendable {
     /// The current term. Together with `vote`, the persistent state of figure 3.1.
     public internal(set) var term: Term
     var vote: MemberID?
-    /// Whether the caller allows this member to campaign and to become leader.
-    public var mayLead = true
+    /// Whether the caller allows this member to campaign and to become leader: ``Input/allowLeading(_:)``.
+    public private(set) var mayLead = true
     /// Set for a while after a restart: the member neither votes for a log that ends before this, nor campaigns with one.
-    /// It is the end of the log of another voter that was running when this member stopped.
-    public var requiredLogEnd: LogEnd?
+    /// It is the end of the log of another voter that was running when this member stopped: ``Input/requireLogEnd(_:)``.
+    public private(set) var requiredLogEnd: LogEnd?
     /// The state of leader leases. The caller sets it before each step, because leases expire with time.
     public var lease = LeaseRules()
     /// See ``HardState/promisedEnd``.
@@ -93,6 +93,13 @@ public struct RaftNode: Hashable, Sendable {
         case .abstain(let term): abstain(through: term, &effects)
         case .recoveredEntries(let run): restoreLostEntries(run)
         case .lastKnownState(let known): compare(with: known, &effects)
+        // These two only restrict later elections. There is nothing to settle, and a leader would repeat its request for a snapshot.
+        case .allowLeading(let isAllowed):
+            mayLead = isAllowed
+            return effects
+        case .requireLogEnd(let end):
+            requiredLogEnd = end
+            return effects
         case .persisted(let persist): persisted(persist, &effects)
         case .applied(let index): applied(through: index)
         case .compact(let index): compact(through: index)

@@ -11,11 +11,26 @@ extension ReplicaNode {
         carryOut(wanted, &effects)
     }
 
-    /// The only place that steps the core. The caller must carry out the returned effects.
+    /// Steps the core and keeps the leader lease up to date. The caller must carry out the returned effects.
     mutating func stepCore(_ input: Raft.Input, _ effects: inout Effects) -> Raft.Effects {
         reportLease()
-        let wanted = raft.step(input, at: clock.reading(at: now))
+        let wanted = stepRaft(input, &effects)
         followLease(wanted)
+        return wanted
+    }
+
+    mutating func allowLeading(_ isAllowed: Bool, _ effects: inout Effects) {
+        if isAllowed != raft.mayLead { _ = stepRaft(.allowLeading(isAllowed), &effects) }
+    }
+
+    mutating func requireLogEnd(_ end: LogEnd?, _ effects: inout Effects) {
+        _ = stepRaft(.requireLogEnd(end), &effects)
+    }
+
+    /// The only place that steps the core.
+    @inline(__always)
+    private mutating func stepRaft(_ input: Raft.Input, _ effects: inout Effects) -> Raft.Effects {
+        let wanted = raft.step(input, at: clock.reading(at: now))
         if options.reportsConsensusSteps {
             effects.consensusSteps.append(
                 ConsensusStep(input: input, after: raft, sent: wanted.send + wanted.sendAfterPersist))
@@ -65,7 +80,7 @@ extension ReplicaNode {
         ticks += 1
         if isAdmitted { consensus(.tick, &effects) } else { seekAdmission(&effects) }
         endAbstention(&effects)
-        clearRequiredLogEnd()
+        clearRequiredLogEnd(&effects)
         requestKnownStates(&effects)
         endFailedTransfers(&effects)
         if ticks % Self.housekeepingTicks == 0 {
@@ -177,7 +192,7 @@ extension ReplicaNode {
     /// Becomes a follower at once, even if there is no other voter.
     mutating func stepDown(for duration: Duration, _ effects: inout Effects) {
         standsDownUntil = ticks + (Instant(nanoseconds: 0) + duration).nanoseconds / options.tickNanoseconds
-        raft.mayLead = false
+        allowLeading(false, &effects)
         consensus(.abstain(through: raft.term.next), &effects)
     }
 

@@ -71,7 +71,7 @@ extension ReplicaNode {
         firstEnds[sender] = firstEnds[sender] ?? max(report.end.index, report.state.acknowledged.index)
         awaitedKnownStates.remove(sender)
         let (known, end) = (report.state, LogEnd(raft.lastTerm, raft.lastIndex))
-        requireLogEnd(of: sender, report)
+        requireLogEnd(of: sender, report, &effects)
         // Entries that the disk itself shows to be missing need no report.
         let proven = max(end, raft.promisedEnd ?? end)
         let hasForgottenVote = known.votedIn == raft.term && raft.hardState.vote == nil
@@ -83,7 +83,7 @@ extension ReplicaNode {
                 if hasMutationWithoutMask(.heartbeatCommitsUnconfirmedEntries) { return compare(with: known, &effects) }
             #endif
             isSetBack = true
-            raft.mayLead = false
+            allowLeading(false, &effects)
             if raft.facts.isLeader { compare(with: known, &effects) }
         }
         endAbstention(ifCommitted: report.committed, in: report.term, by: sender, &effects)
@@ -94,7 +94,7 @@ extension ReplicaNode {
     /// If a majority acknowledged an entry, and this member and `sender` belong to it, the entry is in the sender's log.
     /// So for a while this member votes for no shorter log, even if its own disk was reset and no longer has the entry.
     /// This requires a sender that was running when this member stopped.
-    private mutating func requireLogEnd(of sender: MemberID, _ report: KnownStateReport) {
+    private mutating func requireLogEnd(of sender: MemberID, _ report: KnownStateReport, _ effects: inout Effects) {
         let end = LogEnd(raft.lastTerm, raft.lastIndex)
         let earliest = report.earliestIncarnation
         guard earliest > 0, earliest < incarnation, report.end > end, raft.configuration.isVoter(sender)
@@ -102,18 +102,18 @@ extension ReplicaNode {
         #if Mutations
             if hasMutation(.votesAfterDiskRollback) { return }
         #endif
-        raft.requiredLogEnd = max(raft.requiredLogEnd ?? end, report.end)
+        requireLogEnd(max(raft.requiredLogEnd ?? end, report.end), &effects)
         requiredLogEndUntil = ticks + Self.requiredLogEndTimeouts * UInt64(options.electionTicks)
     }
 
     /// In election timeouts. The last entries of that log may not be committed, so the cluster must be able to continue without the sender.
     private static let requiredLogEndTimeouts: UInt64 = 10
 
-    mutating func clearRequiredLogEnd() {
+    mutating func clearRequiredLogEnd(_ effects: inout Effects) {
         guard let required = raft.requiredLogEnd,
             ticks >= requiredLogEndUntil || LogEnd(raft.lastTerm, raft.lastIndex) >= required
         else { return }
-        raft.requiredLogEnd = nil
+        requireLogEnd(nil, &effects)
     }
 
     /// Ends the abstention of a member whose disk was reset, once enough voters have responded.

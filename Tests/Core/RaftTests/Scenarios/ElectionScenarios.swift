@@ -26,6 +26,41 @@ import Testing
             ])
     }
 
+    @Test("a member campaigns only while the caller allows it to lead")
+    func allowLeading() {
+        var cluster = Cluster(voters: 1...1)
+        cluster.step(MemberID(1), .allowLeading(false))
+        cluster.run(ticks: 4 * cluster.options.electionTicks)
+        #expect(cluster.leader == nil)
+        cluster.step(MemberID(1), .allowLeading(true))
+        let elected = cluster.runUntilElected()
+        #expect(elected == MemberID(1))
+    }
+
+    @Test("a member that requires a longer log gives no vote and does not campaign, until the requirement is lifted")
+    func requireLogEnd() {
+        var cluster = Cluster(voters: 1...2)
+        cluster.step(MemberID(2), .requireLogEnd(LogEnd(Term(1), LogIndex(5))))
+        cluster.run(ticks: 4 * cluster.options.electionTicks)
+        #expect(cluster.term(1) == 0 && cluster.term(2) == 0)
+        cluster.step(MemberID(2), .requireLogEnd(nil))
+        let elected = cluster.runUntilElected()
+        #expect(elected != nil)
+    }
+
+    @Test("restrictions of elections have no effects, and a leader stays leader")
+    func restrictedLeader() throws {
+        var cluster = Cluster()
+        cluster.elect(1)
+        var leader = try #require(cluster.node(MemberID(1)))
+        let before = leader.facts
+        for input in [.allowLeading(false), .requireLogEnd(LogEnd(Term(9), LogIndex(9)))] as [Input] {
+            let effects = leader.step(input, at: .zero)
+            #expect(effects.send.isEmpty && effects.persist == nil && effects.leadership == nil)
+        }
+        #expect(leader.facts == before)
+    }
+
     @Test("§3.4: a split vote is resolved by the next timeout")
     func splitVote() throws {
         var cluster = Cluster(voters: 1...2)
