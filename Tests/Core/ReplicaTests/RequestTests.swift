@@ -1,4 +1,5 @@
 import Coordination
+import Determinism
 import MVCC
 import Raft
 import Testing
@@ -92,6 +93,22 @@ import Testing
             writes.map { cluster.rejection(of: $0) == .tooManyRequests } == [
                 false, false, false, false, false, true, true,
             ])
+    }
+
+    @Test("without a leader, requests that use the reserve are held beyond the limit of the others")
+    func heldReserve() {
+        var options = SimulatedCluster.smallOptions
+        (options.requestsPendingMax, options.requestsReserved) = (2, 1)
+        var cluster = SimulatedCluster(members: 3, seed: 2, options: options)
+        cluster.run(milliseconds: 15)
+        let member = MemberID(1)
+        _ = cluster.putAll(["a", "b"], at: member)
+        var request = Request(
+            id: RequestID(.max), operation: .write(command: Command.stamp.encode()),
+            deadline: cluster.machine(member).clock(at: cluster.now) + .seconds(1))
+        request.usesReserve = true
+        cluster.step(member, .requests([request]))
+        #expect(cluster[member]?.held.count == 3)
     }
 
     @Test("a command that no entry can hold is rejected, and not followed when a peer sends one")

@@ -257,7 +257,9 @@ public struct ReplicaNode: Sendable {
 
     @inline(__always)
     private func checkInvariants() {
-        invariant(held.isEmpty || held.count <= options.requestsPendingMax, "held requests are bounded")
+        invariant(
+            held.isEmpty || held.count - options.requestsReserved <= options.requestsPendingMax,
+            "held requests are bounded")
         invariant(raft.appliedIndex <= raft.commitIndex, "only what is committed is applied")
         invariant(
             isApplyUnfinished || state.appliedIndex == raft.appliedIndex.position || snapshots.isRestoring,
