@@ -120,7 +120,7 @@ extension ReplicaNode {
             switch message {
             case .raft(let message):
                 guard isAdmitted, fitsLog(message) else { continue }
-                if isSetBack {
+                if setBackGuard.isSetBack {
                     if case .append(let append) = message.body {
                         endAbstention(ifCommitted: append.commit, in: message.term, by: sender, &effects)
                     }

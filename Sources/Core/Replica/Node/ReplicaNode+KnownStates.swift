@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Coordination
 internal import Raft
 
@@ -34,9 +35,7 @@ extension ReplicaNode {
     ///
     /// Members below this feature level do not support the message and would log a warning each time.
     mutating func reportOwnState(_ effects: inout Effects) {
-        let end = durableEnd
-        guard raft.facts.isLeader, end != durableEndReported else { return }
-        durableEndReported = end
+        guard raft.facts.isLeader, setBackGuard.recordOwnEnd(durableEnd) else { return }
         for member in connected.sorted()
         where state.members[member.rawValue]?.featureLevel ?? 0 >= CommandSet.current.longCommandLevel {
             sendKnownState(to: member, &effects)
@@ -67,9 +66,7 @@ extension ReplicaNode {
         knownStates.reached(report.end, in: report.term, by: origin)
         let sender = origin.member
         guard isAdmitted, report.storeID == storeID else { return }
-        peerStates[sender] = report
-        firstEnds[sender] = firstEnds[sender] ?? max(report.end.index, report.state.acknowledged.index)
-        awaitedKnownStates.remove(sender)
+        setBackGuard.record(report, from: sender)
         let (known, end) = (report.state, LogEnd(raft.lastTerm, raft.lastIndex))
         requireLogEnd(of: sender, report, &effects)
         // Entries that the disk itself shows to be missing need no report.
@@ -82,7 +79,7 @@ extension ReplicaNode {
             #if Mutations
                 if hasMutationWithoutMask(.heartbeatCommitsUnconfirmedEntries) { return compare(with: known, &effects) }
             #endif
-            isSetBack = true
+            setBackGuard.beginAbstention()
             allowLeading(false, &effects)
             if raft.facts.isLeader { compare(with: known, &effects) }
         }
@@ -103,37 +100,21 @@ extension ReplicaNode {
             if hasMutation(.votesAfterDiskRollback) { return }
         #endif
         requireLogEnd(max(raft.requiredLogEnd ?? end, report.end), &effects)
-        requiredLogEndUntil = ticks + Self.requiredLogEndTimeouts * UInt64(options.electionTicks)
+        setBackGuard.requireLogEnd(at: ticks)
     }
-
-    /// In election timeouts. The last entries of that log may not be committed, so the cluster must be able to continue without the sender.
-    private static let requiredLogEndTimeouts: UInt64 = 10
 
     mutating func clearRequiredLogEnd(_ effects: inout Effects) {
         guard let required = raft.requiredLogEnd,
-            ticks >= requiredLogEndUntil || LogEnd(raft.lastTerm, raft.lastIndex) >= required
+            !setBackGuard.requiresLogEnd(at: ticks) || LogEnd(raft.lastTerm, raft.lastIndex) >= required
         else { return }
         requireLogEnd(nil, &effects)
     }
 
     /// Ends the abstention of a member whose disk was reset, once enough voters have responded.
-    ///
-    /// The member may have voted in terms that these voters do not know, and acknowledged entries that they lack.
-    /// Such a vote or acknowledgement counted only as part of a majority. As long as this member and the silent voters form a majority,
-    /// they may have elected a leader or committed entries without the others. Nothing of this is stored before the end, so after another restart the
-    /// member detects the reset again. It abstains for at least an election timeout, so that elections end in which it voted before.
     mutating func endAbstention(_ effects: inout Effects) {
-        guard isSetBack, ticks >= UInt64(options.electionTicks) else { return }
-        let configuration = raft.configuration
-        let missing = configuration.members.filter { $0 != id && peerStates[$0] == nil }
-        let mayHaveDecided = [configuration.voters, configuration.outgoing].contains { voters in
-            voters.count { $0 == id || missing.contains($0) } > voters.count / 2
-        }
-        if !mayHaveDecided {
-            takePartAgain(&effects)
-        } else if ticks % UInt64(options.electionTicks) == 0 {
-            call(missing, &effects)
-        }
+        guard setBackGuard.mayEndAbstention(at: ticks) else { return }
+        guard let missing = setBackGuard.missingReports(in: raft.configuration) else { return takePartAgain(&effects) }
+        if ticks % UInt64(options.electionTicks) == 0 { call(missing, &effects) }
     }
 
     /// Ends the abstention also when a leader commits an entry that it appended after this member was started. A majority without this member has
@@ -143,7 +124,7 @@ extension ReplicaNode {
     mutating func endAbstention(
         ifCommitted commit: LogIndex, in term: Term, by leader: MemberID, _ effects: inout Effects
     ) {
-        guard isSetBack, ticks >= UInt64(options.electionTicks), let end = firstEnds[leader], commit > end else {
+        guard setBackGuard.mayEndAbstention(at: ticks), setBackGuard.isAppendedAfterStart(commit, by: leader) else {
             return
         }
         takePartAgain(&effects)
@@ -151,10 +132,7 @@ extension ReplicaNode {
     }
 
     private mutating func takePartAgain(_ effects: inout Effects) {
-        isSetBack = false
-        missingReported = []
-        for member in peerStates.keys.sorted() {
-            guard let peer = peerStates[member] else { continue }
+        for peer in setBackGuard.endAbstention(at: ticks) {
             compare(with: peer.state, &effects)
             let own = LastKnownState(acknowledged: peer.end, acknowledgedIn: peer.term, votedIn: peer.term)
             compare(with: own, &effects)
@@ -166,30 +144,28 @@ extension ReplicaNode {
     /// Also asks the leader to record this process, which creates a new entry.
     private mutating func call(_ missing: [MemberID], _ effects: inout Effects) {
         for member in connected.sorted() {
-            if peerStates[member] == nil {
+            if !setBackGuard.hasReport(of: member) {
                 effects.send.append(PeerEnvelope(to: member, message: .registrationReply(.nothing)))
             }
             introduce(to: member, &effects)
         }
-        guard missing != missingReported else { return }
-        missingReported = missing
-        effects.events.append(.abstaining(until: missing))
+        if setBackGuard.recordMissing(missing) { effects.events.append(.abstaining(until: missing)) }
     }
 
     private mutating func compare(with known: LastKnownState, _ effects: inout Effects) {
         consensus(.lastKnownState(known), &effects)
+        invariant(raft.term >= max(known.acknowledgedIn, known.votedIn), "a member is in no term before a known one")
+        invariant(raft.term > known.votedIn || raft.facts.vote != nil, "a forgotten vote is not given again")
         guard let promised = raft.promisedEnd, repair?.promised != promised else { return }
         repair = LogRepair(promised: promised, fragments: repair?.fragments ?? EntryPool())
     }
 
-    /// Whether this member, after its start, still keeps its vote because other voters have not reported what they know about it.
-    /// Limited to an election timeout.
-    var awaitsKnownStates: Bool { !awaitedKnownStates.isEmpty && ticks < UInt64(options.electionTicks) }
-
     /// Requests the missing reports again, since any message may be lost.
     func requestKnownStates(_ effects: inout Effects) {
-        guard awaitsKnownStates, ticks % max(1, UInt64(options.electionTicks) / 4) == 0 else { return }
-        for member in connected.sorted() where awaitedKnownStates.contains(member) {
+        guard setBackGuard.awaitsReports(at: ticks), ticks % max(1, UInt64(options.electionTicks) / 4) == 0 else {
+            return
+        }
+        for member in connected.sorted() where setBackGuard.awaitsReport(of: member) {
             effects.send.append(PeerEnvelope(to: member, message: .registrationReply(.nothing)))
         }
     }

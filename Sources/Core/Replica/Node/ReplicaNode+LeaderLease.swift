@@ -71,7 +71,7 @@ extension ReplicaNode {
     mutating func holdVote() {
         var longest = max(wantedPledge, state.members.pledge(of: id.rawValue) ?? 0, pledges.longest(of: id.rawValue))
         // This member's pledge may be in entries that it has lost, in the state that it is installing, or in terms that a reset disk does not know.
-        if repair != nil || snapshots.isRestoring || awaitsKnownStates {
+        if repair != nil || snapshots.isRestoring || setBackGuard.awaitsReports(at: ticks) {
             longest = max(longest, UInt64(options.electionTicks) * options.tickNanoseconds)
         }
         #if Mutations

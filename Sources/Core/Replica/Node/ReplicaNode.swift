@@ -51,24 +51,10 @@ public struct ReplicaNode: Sendable {
     var incarnations: [MemberID: MemberIncarnation] = [:]
     /// What this member has learned about the others' logs and votes.
     var knownStates = KnownStates()
-    /// What the others have reported since this member's start about their logs and this member's.
-    var peerStates: [MemberID: KnownStateReport] = [:]
-    /// The index at which each member's log ended when it first reported it to this process.
-    var firstEnds: [MemberID: LogIndex] = [:]
     /// The incarnation of the first process of each member from which this process received a message. A member that has restarted since learns from
     /// it that this process was running before.
     var earliestIncarnations: [MemberID: UInt64] = [:]
-    /// The tick at which ``RaftNode/requiredLogEnd`` is cleared.
-    var requiredLogEndUntil: UInt64 = 0
-    /// Whether this member's disk was reset to an earlier copy. The lost votes and acknowledgements may have counted in elections and commits that
-    /// the member does not know, so it neither votes nor acknowledges entries.
-    public internal(set) var isSetBack = false
-    /// On a leader: the end of its own log that it last reported to the others.
-    var durableEndReported = LogEnd(.zero, .zero)
-    /// The members named in the last ``ReplicaEvent/abstaining(until:)``.
-    var missingReported: [MemberID] = []
-    /// After a start: the voters that have not yet reported what they know about this member.
-    var awaitedKnownStates: Set<MemberID> = []
+    var setBackGuard: SetBackGuard
     /// While this member is not recognised: the members that reported that they are new too.
     var blankInitialMembers: Set<MemberID> = []
     var waitingReported: [MemberID]?
@@ -162,11 +148,9 @@ public struct ReplicaNode: Sendable {
         retained = RetainedLog(entriesMax: options.retainedEntriesMax, bytesMax: options.retainedBytesMax)
         self.snapshots = snapshots
         repair = recovered.hardState.promisedEnd.map { LogRepair(promised: $0, fragments: recovered.fragments) }
+        let voters = raft.term > .zero ? raft.configuration.voters + raft.configuration.outgoing : []
+        setBackGuard = SetBackGuard(member: member, voters: voters, electionTicks: options.electionTicks)
         _ = pledges.appended(base.entries)
-        if raft.term > .zero {
-            awaitedKnownStates = Set(
-                (raft.configuration.voters + raft.configuration.outgoing).filter { $0 != member })
-        }
         holdVote()
     }
 
@@ -204,7 +188,7 @@ public struct ReplicaNode: Sendable {
         case .disconnected(let member): connected.remove(member)
         case .connectionRefused(let member):
             connected.remove(member)
-            awaitedKnownStates.remove(member)
+            setBackGuard.stopWaiting(for: member)
             consensus(.leaderConnectionRefused(member), &effects)
         case .proceed: break
         case .stoodStill(let duration):
@@ -252,6 +236,10 @@ public struct ReplicaNode: Sendable {
     /// Number of requests without a response.
     public var requestsPending: Int { waiters.count + held.count + reads.count + transfers.count }
 
+    /// Whether this member's disk was reset to an earlier copy. The lost votes and acknowledgements may have counted in elections and commits that
+    /// the member does not know, so it neither votes nor acknowledges entries.
+    public var isSetBack: Bool { setBackGuard.isSetBack }
+
     /// Whether writes are rejected because the disk is full.
     public var isOutOfSpace: Bool { isDiskFull }
 
@@ -260,6 +248,7 @@ public struct ReplicaNode: Sendable {
         invariant(
             held.isEmpty || held.count - options.requestsReserved <= options.requestsPendingMax,
             "held requests are bounded")
+        invariant(!setBackGuard.isSetBack || !raft.mayLead, "a member whose disk was set back does not campaign")
         invariant(raft.appliedIndex <= raft.commitIndex, "only what is committed is applied")
         invariant(
             isApplyUnfinished || state.appliedIndex == raft.appliedIndex.position || snapshots.isRestoring,
