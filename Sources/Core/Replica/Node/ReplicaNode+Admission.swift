@@ -46,7 +46,7 @@ extension ReplicaNode {
         beginIfAllAreBlank(&effects)
         guard raft.term == .zero else { return }
         if ticks % Self.housekeepingTicks == 0 {
-            for member in connected.sorted() { introduce(to: member, &effects) }
+            for member in peers.connected { introduce(to: member, &effects) }
         }
         if ticks % UInt64(options.electionTicks) == 0 { reportWaiting(&effects) }
     }
@@ -137,7 +137,7 @@ extension ReplicaNode {
     /// The message contains no registration, so no member records a process that may have been started from a copy of the member's directory.
     mutating func callIfForgotten(_ effects: inout Effects) {
         guard isAdmitted, mode == .serving, raft.facts.leader == nil, !raft.configuration.isVoter(id) else { return }
-        for member in connected.sorted() {
+        for member in peers.connected {
             effects.send.append(PeerEnvelope(to: member, message: .registrationReply(.nothing)))
         }
     }

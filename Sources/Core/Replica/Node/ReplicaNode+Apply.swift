@@ -67,8 +67,7 @@ extension ReplicaNode {
             let members = decoded.configuration.members.map(\.rawValue)
             state.configure(index: index, term: term, stamp: stamp, memberIDs: members)
             respond(decoded, &effects)
-            incarnations = incarnations.filter { decoded.configuration.contains($0.key) }
-            earliestIncarnations = earliestIncarnations.filter { decoded.configuration.contains($0.key) }
+            peers.forgetProcesses(outside: decoded.configuration)
         }
         budget -= 1
         return 1

@@ -16,9 +16,9 @@ extension ReplicaNode {
             guard recorded.storeID == sender.incarnation.storeID else { return .otherStore }
             guard recorded.mayBecome(sender.incarnation) else { return .staleIncarnation }
         }
-        guard let seen = incarnations[sender.member] else { return nil }
+        guard let seen = peers.incarnation(of: sender.member) else { return nil }
         if seen.storeID == sender.incarnation.storeID {
-            return seen.mayBecome(sender.incarnation) || !knownStates.hasPromised(seen, of: sender.member)
+            return seen.mayBecome(sender.incarnation) || !peers.states.hasPromised(seen, of: sender.member)
                 ? nil : .staleIncarnation
         }
         return recorded != nil || isBlank ? nil : .otherStore
@@ -36,11 +36,8 @@ extension ReplicaNode {
         // No member sends anything to a copy.
         inUseSince = nil
         // Store nothing about unknown members, because any process can claim any ID.
-        if incarnations[sender.member] != sender.incarnation, raft.configuration.contains(sender.member) {
-            if incarnations[sender.member]?.storeID != sender.incarnation.storeID {
-                earliestIncarnations[sender.member] = sender.incarnation.number
-            }
-            incarnations[sender.member] = sender.incarnation
+        if peers.incarnation(of: sender.member) != sender.incarnation, raft.configuration.contains(sender.member) {
+            peers.record(sender)
         }
         return true
     }

@@ -18,15 +18,15 @@ extension ReplicaNode {
         switch message.body {
         case .appendAccepted(let match):
             guard raft.facts.isLeader, message.term == raft.facts.term, let term = raft.term(at: match) else { return }
-            knownStates.acknowledged(LogEnd(term, match), in: message.term, by: sender)
+            peers.states.acknowledged(LogEnd(term, match), in: message.term, by: sender)
         case .appendRejected(let rejection):
             // The log ends before the last acknowledged entry, and the report that would reveal this to the member was lost.
             guard raft.facts.isLeader, message.term == raft.facts.term,
-                let known = knownStates[sender.member, on: sender.incarnation.storeID],
+                let known = peers.states[sender.member, on: sender.incarnation.storeID],
                 rejection.hintIndex < known.acknowledged.index, rejection.previousIndex <= known.acknowledged.index
             else { return }
             sendKnownState(to: sender.member, &effects)
-        case .voteReply(granted: true): knownStates.voted(in: message.term, by: sender)
+        case .voteReply(granted: true): peers.states.voted(in: message.term, by: sender)
         default: break
         }
     }
@@ -36,7 +36,7 @@ extension ReplicaNode {
     /// Members below this feature level do not support the message and would log a warning each time.
     mutating func reportOwnState(_ effects: inout Effects) {
         guard raft.facts.isLeader, setBackGuard.recordOwnEnd(durableEnd) else { return }
-        for member in connected.sorted()
+        for member in peers.connected
         where state.members[member.rawValue]?.featureLevel ?? 0 >= CommandSet.current.longCommandLevel {
             sendKnownState(to: member, &effects)
         }
@@ -46,10 +46,12 @@ extension ReplicaNode {
 
     /// Sends a member what this one knows about it, as soon as it is connected. An empty message is sent too, because the member waits for it.
     mutating func sendKnownState(to member: MemberID, _ effects: inout Effects) {
-        guard let disk = state.members.incarnation(of: member.rawValue)?.storeID ?? incarnations[member]?.storeID else {
+        guard
+            let disk = state.members.incarnation(of: member.rawValue)?.storeID ?? peers.incarnation(of: member)?.storeID
+        else {
             return
         }
-        var known = knownStates[member, on: disk] ?? LastKnownState()
+        var known = peers.states[member, on: disk] ?? LastKnownState()
         let entry = known.acknowledged
         // An entry that was replaced since was never committed, and the member may have dropped it correctly.
         if entry.index >= raft.firstIndex, raft.term(at: entry.index) != entry.term {
@@ -57,13 +59,13 @@ extension ReplicaNode {
         }
         let end = durableEnd
         let report = KnownStateReport(
-            storeID: disk, state: known, earliestIncarnation: earliestIncarnations[member] ?? 0, end: end,
+            storeID: disk, state: known, earliestIncarnation: peers.earliestIncarnation(of: member), end: end,
             term: max(raft.durableTerm, end.term), committed: raft.facts.isLeader ? raft.commitIndex : .zero)
         effects.send.append(PeerEnvelope(to: member, message: .knownState(report)))
     }
 
     mutating func take(_ report: KnownStateReport, from origin: Sender, _ effects: inout Effects) {
-        knownStates.reached(report.end, in: report.term, by: origin)
+        peers.states.reached(report.end, in: report.term, by: origin)
         let sender = origin.member
         guard isAdmitted, report.storeID == storeID else { return }
         setBackGuard.record(report, from: sender)
@@ -143,7 +145,7 @@ extension ReplicaNode {
     /// Asks the missing members again for what they know, since a message may be lost.
     /// Also asks the leader to record this process, which creates a new entry.
     private mutating func call(_ missing: [MemberID], _ effects: inout Effects) {
-        for member in connected.sorted() {
+        for member in peers.connected {
             if !setBackGuard.hasReport(of: member) {
                 effects.send.append(PeerEnvelope(to: member, message: .registrationReply(.nothing)))
             }
@@ -165,58 +167,8 @@ extension ReplicaNode {
         guard setBackGuard.awaitsReports(at: ticks), ticks % max(1, UInt64(options.electionTicks) / 4) == 0 else {
             return
         }
-        for member in connected.sorted() where setBackGuard.awaitsReport(of: member) {
+        for member in peers.connected where setBackGuard.awaitsReport(of: member) {
             effects.send.append(PeerEnvelope(to: member, message: .registrationReply(.nothing)))
         }
-    }
-}
-
-/// What this member has learned about the others' logs and votes since its start.
-struct KnownStates: Sendable {
-    private struct Entry {
-        var storeID: UInt64
-        /// The last process that voted for this member or acknowledged something to it.
-        var promisedBy: MemberIncarnation?
-        var state = LastKnownState()
-    }
-
-    private var entries: [MemberID: Entry] = [:]
-
-    subscript(member: MemberID, on storeID: UInt64) -> LastKnownState? {
-        entries[member].flatMap { $0.storeID == storeID ? $0.state : nil }
-    }
-
-    /// Whether this process of the member has voted for this one or acknowledged anything to it.
-    func hasPromised(_ incarnation: MemberIncarnation, of member: MemberID) -> Bool {
-        entries[member]?.promisedBy == incarnation
-    }
-
-    @inline(__always)
-    mutating func acknowledged(_ end: LogEnd, in term: Term, by sender: Sender) {
-        note(sender, isPromise: true) { state in
-            guard end > state.acknowledged else { return }
-            (state.acknowledged, state.acknowledgedIn) = (end, max(term, state.acknowledgedIn))
-        }
-    }
-
-    mutating func voted(in term: Term, by sender: Sender) {
-        note(sender, isPromise: true) { $0.votedIn = max($0.votedIn, term) }
-    }
-
-    /// The member has reported its term and the end of the log on its disk.
-    mutating func reached(_ end: LogEnd, in term: Term, by sender: Sender) {
-        note(sender, isPromise: false) { state in
-            state.acknowledged = max(state.acknowledged, end)
-            state.acknowledgedIn = max(state.acknowledgedIn, term)
-        }
-    }
-
-    @inline(__always)
-    private mutating func note(_ sender: Sender, isPromise: Bool, _ change: (inout LastKnownState) -> Void) {
-        var entry = Entry(storeID: sender.incarnation.storeID)
-        if let known = entries[sender.member], known.storeID == entry.storeID { entry = known }
-        if isPromise { entry.promisedBy = sender.incarnation }
-        change(&entry.state)
-        entries[sender.member] = entry
     }
 }

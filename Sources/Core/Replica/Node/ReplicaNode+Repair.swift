@@ -32,7 +32,7 @@ extension ReplicaNode {
     private mutating func requestLostEntries(_ effects: inout Effects) {
         guard var repair else { return }
         let rounds = repair.rounds
-        let peer = repair.nextPeer(among: connected.sorted(), at: ticks, timeLimit: UInt64(options.electionTicks))
+        let peer = repair.nextPeer(among: peers.connected, at: ticks, timeLimit: UInt64(options.electionTicks))
         if repair.rounds > rounds, rounds % Self.roundsUntilReported == 0, raft.facts.leader == nil {
             effects.events.append(.repairStalled(repair.wanted))
         }

@@ -88,7 +88,7 @@ extension ReplicaNode {
     /// The leader, if requests can be handed to it.
     @inline(__always)
     var reachableLeader: MemberID? {
-        guard let leader = raft.facts.leader, leader == id || connected.contains(leader) else { return nil }
+        guard let leader = raft.facts.leader, leader == id || peers.isConnected(to: leader) else { return nil }
         return leader
     }
 

@@ -46,14 +46,7 @@ public struct ReplicaNode: Sendable {
     var nextReadNumber: UInt64
     /// On a leader: the last request of each member that was appended or rejected in this term.
     var forwarded: [MemberID: ForwardedSequence] = [:]
-    var connected: Set<MemberID> = []
-    /// The latest incarnation of each member from which a message arrived.
-    var incarnations: [MemberID: MemberIncarnation] = [:]
-    /// What this member has learned about the others' logs and votes.
-    var knownStates = KnownStates()
-    /// The incarnation of the first process of each member from which this process received a message. A member that has restarted since learns from
-    /// it that this process was running before.
-    var earliestIncarnations: [MemberID: UInt64] = [:]
+    var peers = KnownPeers()
     var setBackGuard: SetBackGuard
     /// While this member is not recognised: the members that reported that they are new too.
     var blankInitialMembers: Set<MemberID> = []
@@ -181,13 +174,13 @@ public struct ReplicaNode: Sendable {
         case .cancelled(let request): cancel(request)
         case .disk(let completions): completed(completions, &effects)
         case .connected(let member):
-            connected.insert(member)
+            peers.connect(member)
             if !isAdmitted { introduce(to: member, &effects) }
             sendKnownState(to: member, &effects)
             if member == raft.facts.leader { handOverHeld(&effects) }
-        case .disconnected(let member): connected.remove(member)
+        case .disconnected(let member): peers.disconnect(member)
         case .connectionRefused(let member):
-            connected.remove(member)
+            peers.disconnect(member)
             setBackGuard.stopWaiting(for: member)
             consensus(.leaderConnectionRefused(member), &effects)
         case .proceed: break
