@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Raft
 
@@ -25,21 +26,6 @@ extension ReplicaNode {
     @inline(__always)
     public var isAdmitted: Bool { raft.facts.durableTerm > .zero }
 
-    /// The other initial members, which all have to be blank.
-    private var otherInitialMembers: [MemberID] {
-        switch start {
-        case .newCluster(let configuration): configuration.members.filter { $0 != id }
-        case .existingCluster: []
-        }
-    }
-
-    private var isInitialMember: Bool {
-        switch start {
-        case .newCluster(let configuration): configuration.contains(id)
-        case .existingCluster: false
-        }
-    }
-
     /// Sends registrations repeatedly, because any message may be lost.
     mutating func seekAdmission(_ effects: inout Effects) {
         guard raft.term == .zero else { return }
@@ -48,14 +34,9 @@ extension ReplicaNode {
         if ticks % Self.housekeepingTicks == 0 {
             for member in peers.connected { introduce(to: member, &effects) }
         }
-        if ticks % UInt64(options.electionTicks) == 0 { reportWaiting(&effects) }
-    }
-
-    private mutating func reportWaiting(_ effects: inout Effects) {
-        let missing = otherInitialMembers.filter { !blankInitialMembers.contains($0) }
-        guard missing != waitingReported else { return }
-        waitingReported = missing
-        effects.events.append(.waitingForAdmission(from: missing))
+        if ticks % UInt64(options.electionTicks) == 0, let event = admission.reportWaiting() {
+            effects.events.append(event)
+        }
     }
 
     func introduce(to member: MemberID, _ effects: inout Effects) {
@@ -67,8 +48,15 @@ extension ReplicaNode {
     private var restoredState: UInt64? { isBlank && state.appliedIndex > 0 ? state.hash : nil }
 
     private mutating func beginIfAllAreBlank(_ effects: inout Effects) {
-        guard isInitialMember, otherInitialMembers.allSatisfy(blankInitialMembers.contains) else { return }
-        consensus(.abstain(through: Self.bootstrapTerm), &effects)
+        if admission.areAllBlank { beRecognised(in: Self.bootstrapTerm, &effects) }
+    }
+
+    /// Moves to the term without a vote to give in it. The member takes part once that is durable.
+    private mutating func beRecognised(in term: Term, _ effects: inout Effects) {
+        invariant(raft.term == .zero, "a disk is recognised once")
+        consensus(.abstain(through: term), &effects)
+        invariant(raft.term == term, "a member begins in the term in which it was recognised")
+        invariant(raft.facts.vote != nil, "a member gives no vote in the term in which it was recognised")
     }
 
     /// Recognises a new member if possible, and has any registered member recorded.
@@ -99,17 +87,17 @@ extension ReplicaNode {
         if state.members[sender.member.rawValue]?.incarnation.storeID == sender.incarnation.storeID {
             return .recorded(raft.term)
         }
-        return isInitialMember && isBlank && hash == restoredState ? .blank : .unknown
+        return admission.isInitialMember && isBlank && hash == restoredState ? .blank : .unknown
     }
 
     /// Reports once for each initial member that it starts with another state than this member. Neither will ever recognise the other.
     private mutating func reportDifferentStart(
         of member: MemberID, _ registration: MemberRegistration, _ effects: inout Effects
     ) {
-        guard raft.term == .zero, otherInitialMembers.contains(member), registration.restoredState != restoredState,
-            foundedOtherwise.insert(member).inserted
+        guard raft.term == .zero, registration.restoredState != restoredState,
+            let event = admission.reportDifferentState(of: member)
         else { return }
-        effects.events.append(.initialStateDiffers(member))
+        effects.events.append(event)
     }
 
     mutating func take(_ reply: RegistrationReply, from sender: MemberID, _ effects: inout Effects) {
@@ -117,9 +105,9 @@ extension ReplicaNode {
         guard raft.term == .zero, reply.storeID == storeID else { return }
         switch reply.decision {
         case .blank:
-            blankInitialMembers.insert(sender)
+            admission.recordBlank(sender)
             beginIfAllAreBlank(&effects)
-        case .recorded(let term): consensus(.abstain(through: term), &effects)
+        case .recorded(let term): beRecognised(in: term, &effects)
         case .unknown: break
         }
     }

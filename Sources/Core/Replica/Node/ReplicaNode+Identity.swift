@@ -48,10 +48,7 @@ extension ReplicaNode {
     mutating func checkOwnRecord(_ effects: inout Effects) {
         if state.members.isRemoved(id.rawValue) { beRemoved(&effects) }
         guard let recorded = state.members[id.rawValue]?.incarnation else { return }
-        if recorded == attributes.incarnation, !isRegistered {
-            isRegistered = true
-            effects.events.append(.registered)
-        }
+        if recorded == attributes.incarnation, let event = admission.reportRegistered() { effects.events.append(event) }
         guard !recorded.mayBecome(attributes.incarnation) else { return }
         fail(recorded.storeID == storeID ? .directoryOutdated : .diskLost, &effects)
     }

@@ -14,7 +14,6 @@ public struct ReplicaNode: Sendable {
     public let options: Options
     /// The information that this member publishes.
     public let attributes: MemberAttributes
-    let start: ClusterStart
 
     public internal(set) var raft: RaftNode
     var storage: DurableLog
@@ -48,11 +47,7 @@ public struct ReplicaNode: Sendable {
     var forwarded: [MemberID: ForwardedSequence] = [:]
     var peers = KnownPeers()
     var setBackGuard: SetBackGuard
-    /// While this member is not recognised: the members that reported that they are new too.
-    var blankInitialMembers: Set<MemberID> = []
-    var waitingReported: [MemberID]?
-    /// The initial members that were reported as starting with another state than this member.
-    var foundedOtherwise: Set<MemberID> = []
+    var admission: Admission
     /// On a leader: the registrations that were proposed in this term.
     var introduced: [MemberID: MemberAttributes] = [:]
     /// The feature level that this member has requested; on a leader, in this term.
@@ -61,8 +56,6 @@ public struct ReplicaNode: Sendable {
     var featureLevelWanted: UInt32 = 0
     /// The tick at which this member last learned of a leader.
     var ledSince: UInt64 = 0
-    /// Whether ``ReplicaEvent/registered`` was reported.
-    var isRegistered = false
     /// The tick at which a peer first reported that another process runs as this member.
     var inUseSince: UInt64?
     /// The tick at which this member learned that it was removed.
@@ -118,7 +111,7 @@ public struct ReplicaNode: Sendable {
     ) {
         id = member
         self.options = options
-        self.start = start
+        admission = Admission(of: member, start: start)
         var random = SplitMix64(seed: seed)
         attributes = MemberAttributes(
             id: member.rawValue,
