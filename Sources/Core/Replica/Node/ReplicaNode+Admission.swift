@@ -133,9 +133,9 @@ extension ReplicaNode {
     /// On a leader: proposes a member's registration, once per term.
     private mutating func record(_ attributes: MemberAttributes, of member: MemberID, _ effects: inout Effects) {
         guard raft.facts.isLeader, mode == .serving, !isDiskFull, raft.configuration.contains(member),
-            state.members[attributes.id] != attributes, introduced[member] != attributes
+            state.members[attributes.id] != attributes, leadership?.hasProposed(attributes) == false
         else { return }
-        if proposeOwn(.publish(attributes), &effects) != nil { introduced[member] = attributes }
+        if proposeOwn(.publish(attributes), &effects) != nil { leadership?.proposed(attributes) }
     }
 
     /// On a leader: appends a command of its own. Returns the sequence number that identifies the entry, or nil if it could not be appended.

@@ -219,6 +219,6 @@ extension ReplicaNode {
     /// Whether a member made progress within two election timeouts.
     @inline(__always)
     func isMoving(_ member: MemberID) -> Bool {
-        followers.isMoving(member, at: ticks, timeLimit: 2 * UInt64(options.electionTicks))
+        leadership?.followers.isMoving(member, at: ticks, timeLimit: 2 * UInt64(options.electionTicks)) ?? true
     }
 }

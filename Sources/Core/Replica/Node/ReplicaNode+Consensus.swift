@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import Raft
@@ -11,10 +12,13 @@ extension ReplicaNode {
         carryOut(wanted, &effects)
     }
 
-    /// Steps the core and keeps the leader lease up to date. The caller must carry out the returned effects.
+    /// Steps the core and keeps the leadership and its lease up to date. The caller must carry out the returned effects.
     mutating func stepCore(_ input: Raft.Input, _ effects: inout Effects) -> Raft.Effects {
         reportLease()
         let wanted = stepRaft(input, &effects)
+        if let change = wanted.leadership {
+            leadership = change.role == .leader ? Leadership(of: change.term, since: ticks) : nil
+        }
         followLease(wanted)
         return wanted
     }
@@ -87,7 +91,10 @@ extension ReplicaNode {
             expireRequests(&effects)
             // Retry requests that the leader or the consensus core rejected.
             handOverHeld(&effects)
-            if raft.facts.isLeader { followers.note(raft.memberStatuses, at: ticks) }
+            invariant(
+                leadership?.term == (raft.facts.isLeader ? raft.term : nil),
+                "only the leader has a leadership, of its term")
+            recordFollowerProgress()
             // Retry the preallocation of a segment that failed earlier for lack of space.
             // Otherwise the member could lose its leadership when it needs the segment.
             if isDiskFull || storage.lacksSpare { record(storage.step(.retry), &effects) }
@@ -108,6 +115,11 @@ extension ReplicaNode {
             record(storage.step(.seal), &effects)
         }
         verifyIfDue(&effects)
+    }
+
+    mutating func recordFollowerProgress() {
+        let statuses = raft.memberStatuses
+        leadership?.followers.note(statuses, at: ticks)
     }
 
     /// The interval in ticks at which deadlines are checked.
@@ -161,21 +173,16 @@ extension ReplicaNode {
     private mutating func leadershipChanged(_ change: LeadershipChange, _ effects: inout Effects) {
         if change.role == .leader {
             clock.lead(change.term, lastStamp: raft.lastStamp, at: now)
-            forwarded = [:]
-            introduced = [:]
             featureLevelRequested = 0
-            leadingSince = ticks
             checkpoints.lead(at: ticks, appliedIndex)
             leaseWatch.lead(since: clock.reading(at: now).nanoseconds)
         } else {
             clock.follow(at: now)
-            followers = FollowerProgress()
             snapshots.isWanted = false
         }
         failLostWaiters(&effects)
         settleTransfers(after: change, &effects)
         effects.events.append(.leadershipChanged(change))
-        wallClock?.loggedEpoch = nil
         keepTimeOfDay(&effects)
         if change.leader != nil {
             ledSince = ticks

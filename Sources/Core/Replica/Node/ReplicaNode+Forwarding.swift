@@ -12,7 +12,7 @@ extension ReplicaNode {
         guard raft.facts.isLeader, raft.term == forward.term else { return }
         var proposals: [Proposal] = []
         var sequences: [UInt64] = []
-        var last = forwarded[sender]
+        var last = leadership?.lastForwarded(by: sender)
         for payload in forward.payloads {
             guard let header = ProposalHeader(frontOf: payload), header.origin == sender, isExecutable(payload) else {
                 return
@@ -23,7 +23,7 @@ extension ReplicaNode {
             sequences.append(header.sequence)
         }
         guard !proposals.isEmpty, let last else { return }
-        forwarded[sender] = last
+        leadership?.recordForwarded(last, by: sender, in: forward.term)
         var isTaken = false
         if mode == .serving, !isDiskFull {
             let wanted = stepCore(.propose(proposals), &effects)

@@ -23,27 +23,30 @@ extension ReplicaNode {
 
     /// Sets the lease's state in the core, before each of its steps.
     @inline(__always)
-    mutating func reportLease() { raft.lease.isHeld = leaderLease.isHeld(at: leaseClock) }
+    mutating func reportLease() {
+        raft.lease.isHeld = raft.lease.numbersHeartbeats && leadership?.lease.isHeld(at: leaseClock) == true
+    }
 
     /// Updates the lease after a step of the core.
     @inline(__always)
     mutating func followLease(_ wanted: Raft.Effects) {
         if let entries = wanted.persist?.persist.append, pledges.appended(entries) {
-            leaderLease.drop()
+            leadership?.lease.drop()
             holdVote()
         }
-        if wanted.leadership != nil {
-            raft.lease.numbersHeartbeats = false
-            leaderLease.drop()
-        }
+        if wanted.leadership != nil { raft.lease.numbersHeartbeats = false }
         if raft.lease.numbersHeartbeats { renewLeaderLease() }
     }
 
     private mutating func renewLeaderLease() {
-        guard let clock = leaseClock else { return leaderLease = LeaderLease(after: raft.round) }
-        leaderLease.sent(raft.round, at: clock)
-        guard leaderLease.isAwaited, let pledged = pledgedByVoters else { return }
-        leaderLease.responded(raft.roundAcknowledged(byHoldersOf: pledges.settled), pledged: pledged, at: clock)
+        guard let clock = leaseClock else {
+            leadership?.lease = LeaderLease(after: raft.round)
+            return
+        }
+        leadership?.lease.sent(raft.round, at: clock)
+        guard leadership?.lease.isAwaited == true, let pledged = pledgedByVoters else { return }
+        let round = raft.roundAcknowledged(byHoldersOf: pledges.settled)
+        leadership?.lease.responded(round, pledged: pledged, at: clock)
     }
 
     /// The shortest time for which all voters keep their votes, in both halves of a joint configuration; nil if a voter has not pledged.
@@ -88,7 +91,7 @@ extension ReplicaNode {
     mutating func keepPledge(_ effects: inout Effects) {
         holdVote()
         if raft.facts.isLeader, !raft.lease.numbersHeartbeats, pledgedByVoters != nil {
-            leaderLease = LeaderLease(after: raft.round)
+            leadership?.lease = LeaderLease(after: raft.round)
             raft.lease.numbersHeartbeats = true
         }
         guard state.members.pledge(of: id.rawValue) ?? 0 != wantedPledge, mode == .serving, pledges.isSettled,

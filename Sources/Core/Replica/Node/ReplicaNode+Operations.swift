@@ -112,7 +112,7 @@ extension ReplicaNode {
     /// A new leader does not know which members are healthy until it has led for an election timeout.
     private func mayNotKnowYet(_ rejection: MembershipError) -> Bool {
         switch rejection {
-        case .unhealthy, .notCaughtUp: ticks - leadingSince < UInt64(options.electionTicks)
+        case .unhealthy, .notCaughtUp: leadership.map { ticks - $0.since < UInt64(options.electionTicks) } ?? true
         case .malformed, .memberIsZero, .unknownMember, .alreadyMember, .removedBefore, .noPeerURL, .peerURLTaken,
             .notLearner, .changeInProgress, .tooManyMembers, .addressTooLong, .noVoters, .notVoter,
             .notEnoughStarted, .tooManyLearners, .transferInProgress, .transferFailed:
@@ -174,7 +174,6 @@ extension ReplicaNode {
 
     /// Completes transfers when there is a leader of a later term.
     mutating func settleTransfers(after change: LeadershipChange, _ effects: inout Effects) {
-        _ = transfers.takeOfOthers()
         guard let leader = change.leader, transfers.count > 0 else { return }
         let over = transfers.own.filter { $0.term < change.term }
         _ = transfers.removeAll { $0.term < change.term }
@@ -194,7 +193,7 @@ extension ReplicaNode {
         for request in transfers.removeAll(where: { $0.leader == id }) {
             effects.reject(request, .membership(.transferFailed))
         }
-        for header in transfers.takeOfOthers() { reject(header, .transferFailed, &effects) }
+        for header in leadership?.takeForwardedTransfers() ?? [] { reject(header, .transferFailed, &effects) }
     }
 
     // MARK: Between members
@@ -211,9 +210,10 @@ extension ReplicaNode {
     mutating func take(_ operation: ForwardedOperation, from sender: MemberID, _ effects: inout Effects) {
         let header = operation.header
         guard raft.facts.isLeader, raft.term == operation.term, header.origin == sender,
-            forwarded[sender]?.precedes(header) ?? true
+            leadership?.lastForwarded(by: sender)?.precedes(header) ?? true
         else { return }
-        forwarded[sender] = ForwardedSequence(incarnationID: header.incarnationID, sequence: header.sequence)
+        let last = ForwardedSequence(incarnationID: header.incarnationID, sequence: header.sequence)
+        leadership?.recordForwarded(last, by: sender, in: operation.term)
         switch begin(operation.operation, header, &effects) {
         case .begun: break
         case .notNow:
@@ -232,7 +232,7 @@ extension ReplicaNode {
         case .transfer(let target):
             let decision = beginTransfer(to: target, &effects)
             guard case .begun = decision else { return decision }
-            return transfers.append(header) ? .begun : .rejected(.transferInProgress)
+            return leadership?.addForwardedTransfer(header) == true ? .begun : .rejected(.transferInProgress)
         }
     }
 

@@ -81,7 +81,7 @@ extension ReplicaNode {
             snapshots.isWanted = false
             consensus(.snapshotAvailable(latest, bytes: UInt64(snapshots.latestBytes)), &effects)
             // The members that waited for it count as making progress from now on, so that the log after the snapshot is kept.
-            followers.note(raft.memberStatuses, at: ticks)
+            recordFollowerProgress()
         } else if ticks >= snapshots.notBeforeTick {
             beginSnapshot(&effects)
         }

@@ -4,11 +4,10 @@ internal import Raft
 
 /// Logs how cluster time relates to the time of day. That dates every entry, the same on all members.
 extension ReplicaNode {
-    /// What the owner has reported with ``Input/timeOfDay(offset:random:)``, and what this member has logged as the leader of this term.
+    /// What the owner has reported with ``Input/timeOfDay(offset:random:)``.
     struct WallClock: Sendable {
         var offset: UInt64
         var random: UInt64
-        var loggedEpoch: UInt64?
     }
 
     /// Smaller differences, in nanoseconds, are not logged.
@@ -18,12 +17,12 @@ extension ReplicaNode {
     mutating func keepTimeOfDay(_ effects: inout Effects) {
         guard raft.facts.isLeader, mode == .serving, let wall = wallClock, knowsTimeOfDay else { return }
         let epoch = now.nanoseconds &+ wall.offset &- clock.reading(at: now).nanoseconds
-        if let logged = wall.loggedEpoch {
+        if let logged = leadership?.loggedEpoch {
             let difference = Int64(bitPattern: epoch &- logged).magnitude
             guard difference > Self.timeOfDayToleranceNanoseconds, !isDiskFull else { return }
         }
         let command = Command.timeOfDay(TimeOfDay(epoch: epoch, random: wall.random))
-        if appendOwn(command.encode(), &effects) != nil { wallClock?.loggedEpoch = epoch }
+        if appendOwn(command.encode(), &effects) != nil { leadership?.loggedEpoch = epoch }
     }
 
     /// Whether every member knows the entry. A member that has just started may lead before it has applied the entry that shows it.

@@ -43,13 +43,11 @@ public struct ReplicaNode: Sendable {
     var nextSequence: UInt64 = 1
     /// Starts at a random number, so that late responses to an earlier incarnation's requests match none of this one.
     var nextReadNumber: UInt64
-    /// On a leader: the last request of each member that was appended or rejected in this term.
-    var forwarded: [MemberID: ForwardedSequence] = [:]
     var peers = KnownPeers()
     var setBackGuard: SetBackGuard
     var admission: Admission
-    /// On a leader: the registrations that were proposed in this term.
-    var introduced: [MemberID: MemberAttributes] = [:]
+    /// Set exactly while the core is leader.
+    var leadership: Leadership?
     /// The feature level that this member has requested; on a leader, in this term.
     var featureLevelRequested: UInt32 = 0
     /// The highest feature level that an operator has requested at this member.
@@ -60,12 +58,8 @@ public struct ReplicaNode: Sendable {
     var inUseSince: UInt64?
     /// The tick at which this member learned that it was removed.
     var removedSince: UInt64?
-    /// On a leader: the replication progress of the other members.
-    var followers = FollowerProgress()
     /// The tracking of due leases.
     var leaseWatch: LeaseWatch
-    /// On a leader: the period in which no other member can be leader.
-    var leaderLease = LeaderLease(after: 0)
     /// The pledges to keep votes that are in the log but not in the state yet.
     var pledges: VotePledges
     /// The tick from which this member may again request to have its pledge recorded.
@@ -89,8 +83,6 @@ public struct ReplicaNode: Sendable {
     var mode = Mode.serving
     var isDiskFull = false
     var ticks: UInt64 = 0
-    /// On a leader: the tick at which it became leader.
-    var leadingSince: UInt64 = 0
 
     /// Whether the member is running, and how far it has shut down.
     enum Mode: Sendable {
@@ -181,7 +173,7 @@ public struct ReplicaNode: Sendable {
             clock.skip(duration)
             keepTimeOfDay(&effects)
         case .timeOfDay(let offset, let random):
-            wallClock = WallClock(offset: offset, random: random, loggedEpoch: wallClock?.loggedEpoch)
+            wallClock = WallClock(offset: offset, random: random)
             keepTimeOfDay(&effects)
         case .stepDown(let duration): stepDown(for: duration, &effects)
         case .handOver: handOver(&effects)
