@@ -92,7 +92,7 @@ import Testing
         cluster.network.loss = 100
         cluster.put("a", at: followers[0], deadline: 60_000)
         let node = try #require(cluster[followers[0]])
-        let sequence = node.nextSequence - 1
+        let sequence = node.pending.nextSequence - 1
         func reject(_ term: Term, _ incarnation: UInt64, from sender: MemberID) {
             let rejection = ForwardError(term: term, incarnationID: incarnation, sequences: [sequence, sequence, 77])
             cluster.step(followers[0], .received([.forwardRejection(rejection)], from: cluster.sender(sender)))
@@ -100,12 +100,12 @@ import Testing
         reject(node.raft.term.next, node.incarnationID, from: leader)
         reject(node.raft.term, node.incarnationID + 1, from: leader)
         reject(node.raft.term, node.incarnationID, from: followers[1])
-        #expect(cluster[followers[0]]?.held.count == 0)
+        #expect(cluster[followers[0]]?.pending.held.count == 0)
         reject(node.raft.term, node.incarnationID, from: leader)
-        #expect(cluster[followers[0]]?.held.count == 1)
-        #expect(cluster[followers[0]]?.waiters.count == 0)
+        #expect(cluster[followers[0]]?.pending.held.count == 1)
+        #expect(cluster[followers[0]]?.pending.writes.count == 0)
         reject(node.raft.term, node.incarnationID, from: leader)
-        #expect(cluster[followers[0]]?.held.count == 1)
+        #expect(cluster[followers[0]]?.pending.held.count == 1)
     }
 
     @Test("requests are identified by incarnation: a restart or another disk starts a new sequence")

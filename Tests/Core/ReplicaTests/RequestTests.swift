@@ -108,7 +108,7 @@ import Testing
             deadline: cluster.machine(member).clock(at: cluster.now) + .seconds(1))
         request.usesReserve = true
         cluster.step(member, .requests([request]))
-        #expect(cluster[member]?.held.count == 3)
+        #expect(cluster[member]?.pending.held.count == 3)
     }
 
     @Test("a command that no entry can hold is rejected, and not followed when a peer sends one")

@@ -146,10 +146,10 @@ extension ReplicaNode {
 
     /// The same for an encoded command that all members are known to support.
     mutating func appendOwn(_ bytes: [UInt8], _ effects: inout Effects) -> UInt64? {
-        let header = ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence)
+        let header = ProposalHeader(origin: id, incarnationID: incarnationID, sequence: pending.nextSequence)
         let payload = header.payload(with: bytes)
         guard isExecutable(payload) else { return nil }
-        nextSequence += 1
+        _ = pending.takeSequences(1)
         let wanted = stepCore(.propose([Proposal(id: ProposalID(header.sequence), payload: payload)]), &effects)
         carryOut(wanted, &effects)
         return wanted.dropped.isEmpty ? header.sequence : nil

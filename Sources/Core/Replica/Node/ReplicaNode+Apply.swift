@@ -27,7 +27,7 @@ extension ReplicaNode {
         }
         // The consensus core counts a received snapshot as applied at once, but the state contains it only after it is restored.
         guard mode != .failed, !snapshots.isRestoring else { return }
-        for request in reads.takeReadable(at: appliedIndex) {
+        for request in pending.reads.takeReadable(at: appliedIndex) {
             effects.results.append(RequestResult(id: request.id, result: .readable))
         }
         var isSwept = false
@@ -183,7 +183,7 @@ extension ReplicaNode {
             }
         #endif
         if leaseWatch.isUnderway { leaseWatch.applied(sequence) }
-        guard let waiter = waiters.remove(sequence) else { return false }
+        guard let waiter = pending.removeWrite(sequence) else { return false }
         effects.results.append(RequestResult(id: waiter.id, result: .applied(outcome)))
         guard case .success(let result) = outcome.result else { return false }
         return result.readSize.hasDeferred

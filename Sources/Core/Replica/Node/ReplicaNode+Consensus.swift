@@ -55,8 +55,8 @@ extension ReplicaNode {
             send(wanted.sendAfterPersist, &effects)
         }
         if wanted.persist != nil || wanted.restore != nil { reportConfiguration(&effects) }
-        for ready in wanted.readsReady { reads.ready(ready.id.number, at: ready.index) }
-        for read in wanted.readsDropped { hold(reads.take(read.number), &effects) }
+        for ready in wanted.readsReady { pending.reads.ready(ready.id.number, at: ready.index) }
+        for read in wanted.readsDropped { hold(pending.reads.take(read.number), &effects) }
         if wanted.snapshotWanted { snapshotWanted(&effects) }
         for request in wanted.readSnapshotChunks { readChunk(request, &effects) }
         for chunk in wanted.storeSnapshotChunks { storeChunk(chunk, &effects) }
@@ -205,20 +205,20 @@ extension ReplicaNode {
 
     mutating func handOver(_ effects: inout Effects) {
         mode = .leaving
-        for request in held.takeAll() { effects.reject(request.id, .stopping(handedOver: false)) }
+        pending.rejectHeld(&effects)
         giveUpLeadership(&effects)
     }
 
     /// Closes the log. Requests that were handed over can still get a result until it is closed.
     mutating func close(_ effects: inout Effects) {
         mode = .closing
-        rejectAll(includingHandedOver: false, &effects)
+        pending.rejectAll(includingHandedOver: false, &effects)
         record(storage.step(.close), &effects)
     }
 
     mutating func closed(_ effects: inout Effects) {
         mode = .closed
-        rejectAll(includingHandedOver: true, &effects)
+        pending.rejectAll(includingHandedOver: true, &effects)
         effects.events.append(.closed)
     }
 

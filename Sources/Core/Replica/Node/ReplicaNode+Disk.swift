@@ -61,7 +61,7 @@ extension ReplicaNode {
     private mutating func diskFilled(_ failure: DiskError, _ effects: inout Effects) {
         isDiskFull = true
         effects.events.append(.diskFull(failure))
-        for request in held.removeAll(where: \.isWrite) { effects.reject(request.id, .diskFull) }
+        for request in pending.held.removeAll(where: \.isWrite) { effects.reject(request.id, .diskFull) }
         giveUpLeadership(&effects)
     }
 }

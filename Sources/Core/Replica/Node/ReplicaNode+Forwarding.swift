@@ -39,8 +39,7 @@ extension ReplicaNode {
     /// Forwards a command of this member's own to the leader. The command must be allowed by `mayLog(_:)`. There is no response:
     /// the caller checks the state and retries.
     mutating func forwardOwn(_ command: Command, to leader: MemberID, _ effects: inout Effects) {
-        let header = ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence)
-        nextSequence += 1
+        let header = nextHeader()
         forward([header.payload(with: command.encode())], to: leader, &effects)
     }
 
@@ -54,11 +53,6 @@ extension ReplicaNode {
     /// Holds the requests that the leader did not append, so that they are handed over again.
     mutating func take(_ rejection: ForwardError, from sender: MemberID, _ effects: inout Effects) {
         guard rejection.incarnationID == incarnationID else { return }
-        let entries = Set(rejection.sequences)
-        let rejected = waiters.removeAll { _, waiter in
-            waiter.leader == sender && waiter.term == rejection.term && waiter.retry != nil
-                && entries.contains(waiter.entry)
-        }
-        hold(rejected.compactMap(\.retry), &effects)
+        hold(pending.takeBack(rejection, from: sender), &effects)
     }
 }

@@ -83,7 +83,7 @@ extension ReplicaNode {
         guard removedSince == nil else { return }
         removedSince = ticks
         mode = .leaving
-        for request in held.takeAll() { effects.reject(request.id, .stopping(handedOver: false)) }
+        pending.rejectHeld(&effects)
         effects.events.append(.removed)
     }
 }

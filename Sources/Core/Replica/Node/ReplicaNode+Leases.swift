@@ -16,7 +16,7 @@ extension ReplicaNode {
         let time = clusterTime(at: now)
         // The start and the end of a lease are both read from a clock with a limited resolution.
         let evaluated = leaseWatch.look(
-            at: time - min(time, options.clockStepNanoseconds), heldSince: held.writesSince)
+            at: time - min(time, options.clockStepNanoseconds), heldSince: pending.held.writesSince)
         guard state.leases.count > 0 else { return }
         // All members do this, so the next leader has already checked which leases are due.
         let due = state.leasesDue(by: evaluated, atMost: leasesPerEntryMax)

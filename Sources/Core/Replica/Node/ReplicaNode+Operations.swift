@@ -18,11 +18,6 @@ extension ReplicaNode {
         }
     }
 
-    private mutating func nextHeader() -> ProposalHeader {
-        defer { nextSequence += 1 }
-        return ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence)
-    }
-
     /// The leader's decision about an operation.
     private enum Decision {
         case begun
@@ -40,7 +35,7 @@ extension ReplicaNode {
             id: request.id, deadline: request.deadline, term: raft.term, leader: leader,
             retry: leader == id ? nil : request, entry: header.sequence)
         guard leader == id else {
-            waiters.insert(waiter, sequence: header.sequence)
+            pending.wait(for: waiter, sequence: header.sequence)
             return forward(.change(change), header, to: leader, &effects)
         }
         switch begin(change, header, waitedForBy: waiter, &effects) {
@@ -76,10 +71,7 @@ extension ReplicaNode {
             carryOut(wanted, &effects)
             return MembershipError(rejection).map { .rejected($0) } ?? .notNow
         }
-        if let waiter {
-            waiters.insert(waiter, sequence: header.sequence)
-            begunChange = (header.sequence, raft.term, raft.configurationIndex)
-        }
+        if let waiter { pending.beganChange(waiter, at: raft.configurationIndex) }
         carryOut(wanted, &effects)
         return .begun
     }
@@ -127,15 +119,12 @@ extension ReplicaNode {
     }
 
     /// Responds to the membership change that this committed configuration completes.
-    /// For a joint change the tag was in the joint configuration before it.
     mutating func respond(_ entry: ConfigurationEntry, _ effects: inout Effects) {
-        if let header = ProposalHeader(frontOf: entry.tag), header.origin == id, header.incarnationID == incarnationID {
-            jointChange = header.sequence
-            begunChange = nil
+        let header = ProposalHeader(frontOf: entry.tag)
+        let own = header?.origin == id && header?.incarnationID == incarnationID ? header?.sequence : nil
+        guard let waiter = pending.appliedConfiguration(isJoint: entry.configuration.isJoint, ownSequence: own) else {
+            return
         }
-        guard !entry.configuration.isJoint, let sequence = jointChange else { return }
-        jointChange = nil
-        guard let waiter = waiters.remove(sequence) else { return }
         effects.results.append(RequestResult(id: waiter.id, result: .configuration(entry.configuration)))
     }
 
@@ -152,11 +141,11 @@ extension ReplicaNode {
             id: request.id, deadline: request.deadline, sequence: header.sequence, target: target, leader: leader,
             term: raft.term)
         guard leader == id else {
-            transfers.append(transfer)
+            pending.transfers.append(transfer)
             return forward(.transfer(to: target), header, to: leader, &effects)
         }
         switch beginTransfer(to: target, &effects) {
-        case .begun: transfers.append(transfer)
+        case .begun: pending.transfers.append(transfer)
         case .notNow: hold([request], &effects)
         case .rejected(let reason): effects.reject(request.id, .membership(reason))
         }
@@ -174,9 +163,9 @@ extension ReplicaNode {
 
     /// Completes transfers when there is a leader of a later term.
     mutating func settleTransfers(after change: LeadershipChange, _ effects: inout Effects) {
-        guard let leader = change.leader, transfers.count > 0 else { return }
-        let over = transfers.own.filter { $0.term < change.term }
-        _ = transfers.removeAll { $0.term < change.term }
+        guard let leader = change.leader, pending.transfers.count > 0 else { return }
+        let over = pending.transfers.own.filter { $0.term < change.term }
+        _ = pending.transfers.removeAll { $0.term < change.term }
         for transfer in over {
             if transfer.target.map({ $0 == leader }) ?? (leader != transfer.leader) {
                 effects.results.append(RequestResult(id: transfer.id, result: .leader(leader)))
@@ -190,7 +179,7 @@ extension ReplicaNode {
     mutating func endFailedTransfers(_ effects: inout Effects) {
         guard raft.facts.isLeader, raft.transferTarget == nil else { return }
         let id = id
-        for request in transfers.removeAll(where: { $0.leader == id }) {
+        for request in pending.transfers.removeAll(where: { $0.leader == id }) {
             effects.reject(request, .membership(.transferFailed))
         }
         for header in leadership?.takeForwardedTransfers() ?? [] { reject(header, .transferFailed, &effects) }
@@ -245,13 +234,13 @@ extension ReplicaNode {
     /// Reports the leader's reason to the client.
     mutating func take(_ rejection: OperationError, from sender: MemberID, _ effects: inout Effects) {
         guard rejection.incarnationID == incarnationID else { return }
-        if let waiter = waiters[rejection.sequence], waiter.leader == sender, waiter.term == rejection.term,
+        if let waiter = pending.writes[rejection.sequence], waiter.leader == sender, waiter.term == rejection.term,
             waiter.retry != nil
         {
-            _ = waiters.remove(rejection.sequence)
+            _ = pending.removeWrite(rejection.sequence)
             effects.reject(waiter.id, .membership(rejection.reason))
         }
-        let ended = transfers.removeAll {
+        let ended = pending.transfers.removeAll {
             $0.sequence == rejection.sequence && $0.leader == sender && $0.term == rejection.term
         }
         for request in ended { effects.reject(request, .membership(rejection.reason)) }

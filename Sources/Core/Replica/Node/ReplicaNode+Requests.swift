@@ -19,7 +19,7 @@ extension ReplicaNode {
     mutating func admit(_ requests: [Request], _ effects: inout Effects) {
         var admitted = SortedRequests()
         var count = requestsPending
-        var bytes = commandBytesPending
+        var bytes = pending.commandBytes
         for var request in requests {
             if let rejection = rejection(of: request, whilePending: count, bytes: bytes) {
                 effects.reject(request.id, rejection)
@@ -31,7 +31,7 @@ extension ReplicaNode {
             admitted.append(request)
         }
         // Requests that arrived earlier go first.
-        if held.hasWrites { hold(admitted.writes, &effects) } else { handOver(admitted.writes, &effects) }
+        if pending.held.hasWrites { hold(admitted.writes, &effects) } else { handOver(admitted.writes, &effects) }
         ask(admitted.reads, &effects)
         operate(admitted.operations, &effects)
     }
@@ -53,9 +53,6 @@ extension ReplicaNode {
         return isDiskFull ? .diskFull : nil
     }
 
-    /// The bytes of all commands that this member keeps to hand them over.
-    private var commandBytesPending: Int { held.commandBytes + waiters.commandBytes }
-
     /// Hands writes to the leader in order. Holds them while there is none.
     mutating func handOver(_ requests: [Request], _ effects: inout Effects) {
         let writes = withholdNewKinds(from: requests, &effects)
@@ -74,15 +71,20 @@ extension ReplicaNode {
         }
         let allowsBatches = state.featureLevel >= CommandBatch.featureLevel
         let entries = WriteEntries.make(
-            commands, from: ProposalHeader(origin: id, incarnationID: incarnationID, sequence: nextSequence),
+            commands, from: nextHeader(count: writes.count),
             bytesMax: allowsBatches ? min(WriteEntries.batchBytesMax, storage.options.entryBytesMax) : 0)
-        nextSequence += UInt64(writes.count)
         if leader == id {
             propose(writes, entries, &effects)
         } else {
             wait(for: writes, in: entries, at: leader, mayRetry: true)
             forward(entries.map(\.payload), to: leader, &effects)
         }
+    }
+
+    /// The header for the next entry or operation of this member, which has `count` requests.
+    @inline(__always)
+    mutating func nextHeader(count: Int = 1) -> ProposalHeader {
+        ProposalHeader(origin: id, incarnationID: incarnationID, sequence: pending.takeSequences(count))
     }
 
     /// The leader, if requests can be handed to it.
@@ -99,7 +101,7 @@ extension ReplicaNode {
             let waiter = PendingWrite(
                 id: request.id, deadline: request.deadline, term: raft.term, leader: leader,
                 retry: mayRetry ? request : nil, entry: entry)
-            waiters.insert(waiter, sequence: sequence)
+            pending.wait(for: waiter, sequence: sequence)
             sequence += 1
         }
     }
@@ -140,16 +142,16 @@ extension ReplicaNode {
             } else if request.requiresLeader, raft.facts.leader == nil {
                 effects.reject(request.id, .noLeader)
             } else {
-                held.append(request)
+                pending.held.append(request)
             }
         }
     }
 
     /// Hands the held requests to the current leader.
     mutating func handOverHeld(_ effects: inout Effects) {
-        guard !held.isEmpty, raft.facts.leader != nil else { return }
+        guard !pending.held.isEmpty, raft.facts.leader != nil else { return }
         var sorted = SortedRequests()
-        for request in held.takeAll() { sorted.append(request) }
+        for request in pending.held.takeAll() { sorted.append(request) }
         handOver(sorted.writes, &effects)
         ask(sorted.reads, &effects)
         operate(sorted.operations, &effects)
@@ -157,15 +159,7 @@ extension ReplicaNode {
 
     /// Reports writes whose leader is lost: they may or may not be applied later.
     mutating func failLostWaiters(_ effects: inout Effects) {
-        guard !waiters.isEmpty else { return }
-        let (term, id, isLeader) = (raft.term, id, raft.facts.isLeader)
-        // With a slow disk, a leader that removes itself commits the whole change and steps down before it has applied any of it.
-        if let begun = begunChange, begun.term == term, begun.index <= raft.commitIndex { jointChange = begun.sequence }
-        // A change whose joint configuration is committed will complete under any leader.
-        let certain = jointChange
-        let lost = waiters.removeAll { sequence, waiter in
-            sequence != certain && (waiter.term != term || (waiter.leader == id && !isLeader))
-        }
+        let lost = pending.removeLost(by: id, in: raft.term, isLeader: raft.facts.isLeader, commit: raft.commitIndex)
         for waiter in lost { effects.reject(waiter.id, Self.fateWithoutLeader) }
     }
 
@@ -177,36 +171,8 @@ extension ReplicaNode {
     }
 
     mutating func expireRequests(_ effects: inout Effects) {
-        let now = now
-        for request in held.removeAll(where: { $0.deadline <= now }) {
-            effects.reject(request.id, .timedOutBeforeHandOver)
-        }
-        for request in reads.removeAll(where: { $0.deadline <= now }) {
-            effects.reject(request.id, .timedOutBeforeHandOver)
-        }
-        for waiter in waiters.removeAll(where: { $1.deadline <= now }) { effects.reject(waiter.id, .timedOut) }
-        for request in transfers.removeAll(where: { $0.deadline <= now }) { effects.reject(request, .timedOut) }
-        if ticks % Self.housekeepingTicks == 0 { waiters.unshare(before: nextSequence) }
-    }
-
-    /// Ends all requests that were not handed over. If no more results can arrive, ends the others too.
-    mutating func rejectAll(includingHandedOver isLast: Bool, _ effects: inout Effects) {
-        for request in held.takeAll() { effects.reject(request.id, .stopping(handedOver: false)) }
-        for request in reads.removeAll(where: { _ in true }) {
-            effects.reject(request.id, .stopping(handedOver: false))
-        }
-        guard isLast else { return }
-        for waiter in waiters.removeAll(where: { _, _ in true }) {
-            effects.reject(waiter.id, .stopping(handedOver: true))
-        }
-        for request in transfers.removeAll(where: { _ in true }) {
-            effects.reject(request, .stopping(handedOver: true))
-        }
-    }
-
-    mutating func cancel(_ request: RequestID) {
-        held.removeAll { $0.id == request }
-        reads.removeAll { $0.id == request }
+        pending.expire(at: now, &effects)
+        if ticks % Self.housekeepingTicks == 0 { pending.unshareCommands() }
     }
 
     // MARK: Reads
@@ -214,9 +180,7 @@ extension ReplicaNode {
     /// Requests the index at which these reads are linearizable, once for all of them.
     private mutating func ask(_ requests: [Request], _ effects: inout Effects) {
         guard !requests.isEmpty else { return }
-        let number = nextReadNumber
-        nextReadNumber &+= 1
-        reads.append(requests, number: number)
+        let number = pending.wait(forReads: requests)
         consensus(.read(ReadID(origin: id.rawValue, number: number)), &effects)
     }
 }
@@ -230,7 +194,7 @@ extension ReplicaNode {
                 guard case .write(let command) = request.operation,
                     case .success(.renewLeases(let ids)) = Command.decode(command),
                     hasMutation(.acknowledgesRenewalBeforeCommit),
-                    waiters.remove(first + UInt64(offset)) != nil
+                    pending.removeWrite(first + UInt64(offset)) != nil
                 else { continue }
                 let result = CommandResult.renewLeases(ids.map { state.leases[$0]?.timeToLive })
                 let outcome = Outcome(result: .success(result), revision: state.revision)

@@ -142,7 +142,7 @@ extension ReplicaNode {
     mutating func restore(_ metadata: SnapshotMetadata, _ effects: inout Effects) {
         applying.removeAll()
         isApplyUnfinished = false
-        jointChange = nil
+        pending.forgetJointChange()
         retained.removeAll()
         snapshots.restoring = Indirect(
             SnapshotWork.Restoring(metadata: metadata, decoder: StateSnapshotDecoder(), offset: 0))

@@ -32,17 +32,7 @@ public struct ReplicaNode: Sendable {
     var retained: RetainedLog
     var snapshots: SnapshotWork
 
-    var waiters = PendingWrites()
-    var held = HeldRequests()
-    var reads = PendingReads()
-    var transfers = Transfers()
-    /// The sequence number of this member's own membership change, from when its joint configuration is committed until the change is complete.
-    var jointChange: UInt64?
-    /// The first entry of this member's own membership change, from when it appends that entry as the leader until it has applied it.
-    var begunChange: (sequence: UInt64, term: Term, index: LogIndex)?
-    var nextSequence: UInt64 = 1
-    /// Starts at a random number, so that late responses to an earlier incarnation's requests match none of this one.
-    var nextReadNumber: UInt64
+    var pending: PendingRequests
     var peers = KnownPeers()
     var setBackGuard: SetBackGuard
     var admission: Admission
@@ -111,7 +101,7 @@ public struct ReplicaNode: Sendable {
                 storeID: recovered.storeID, number: recovered.incarnation, nonce: random.next()),
             name: description.name, clientURLs: description.clientURLs,
             featureLevel: options.commandSet.level, version: description.version)
-        nextReadNumber = random.next()
+        pending = PendingRequests(firstReadNumber: random.next())
         self.storage = storage
         self.state = state
         options.configure(&self.state)
@@ -156,7 +146,7 @@ public struct ReplicaNode: Sendable {
         case .received(let messages, let sender): receive(messages, from: sender, &effects)
         case .rejectedByPeer(let peerRejection, let peer): handleRejection(peerRejection, by: peer, &effects)
         case .requests(let requests): admit(requests, &effects)
-        case .cancelled(let request): cancel(request)
+        case .cancelled(let request): pending.cancel(request)
         case .disk(let completions): completed(completions, &effects)
         case .connected(let member):
             peers.connect(member)
@@ -186,7 +176,7 @@ public struct ReplicaNode: Sendable {
         switch input {
         case .disk(let completions): completed(completions, &effects)
         case .requests(let requests): admit(requests, &effects)
-        case .cancelled(let request): cancel(request)
+        case .cancelled(let request): pending.cancel(request)
         case .tick:
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
@@ -212,7 +202,7 @@ public struct ReplicaNode: Sendable {
     public var appliedIndex: LogIndex { LogIndex(state.appliedIndex) }
 
     /// Number of requests without a response.
-    public var requestsPending: Int { waiters.count + held.count + reads.count + transfers.count }
+    public var requestsPending: Int { pending.count }
 
     /// Whether this member's disk was reset to an earlier copy. The lost votes and acknowledgements may have counted in elections and commits that
     /// the member does not know, so it neither votes nor acknowledges entries.
@@ -224,7 +214,7 @@ public struct ReplicaNode: Sendable {
     @inline(__always)
     private func checkInvariants() {
         invariant(
-            held.isEmpty || held.count - options.requestsReserved <= options.requestsPendingMax,
+            pending.held.isEmpty || pending.held.count - options.requestsReserved <= options.requestsPendingMax,
             "held requests are bounded")
         invariant(!setBackGuard.isSetBack || !raft.mayLead, "a member whose disk was set back does not campaign")
         invariant(raft.appliedIndex <= raft.commitIndex, "only what is committed is applied")

@@ -200,7 +200,9 @@ struct RandomRun {
         if !isQuiet { cluster.violations.append("the cluster does not come to rest:\n\(cluster.situation)") }
         for case let node? in members.map({ cluster[$0] }) {
             let kept = node.raft.lastIndex.position - node.raft.firstIndex.previous.position
-            if kept > 100 || node.applying.memoryCount > 0 || node.held.commandBytes + node.waiters.commandBytes > 0 {
+            if kept > 100 || node.applying.memoryCount > 0
+                || node.pending.held.commandBytes + node.pending.writes.commandBytes > 0
+            {
                 cluster.violations.append("member \(node.id) keeps too much:\n\(cluster.situation)")
             }
         }
@@ -279,7 +281,7 @@ extension SimulatedCluster {
                 "\(member.id): \(node.isAdmitted ? "" : "unrecognised ")\(raft.role) term \(raft.term.number) leader \(raft.leader?.rawValue ?? 0)"
                 + " log \(raft.firstIndex.position)...\(raft.lastIndex.position) durable \(raft.durableIndex.position)"
                 + " commit \(raft.commitIndex.position) applied \(raft.appliedIndex.position)/\(node.state.appliedIndex)"
-                + " held \(node.held.count) waiters \(node.waiters.count) reads \(node.reads.count)"
+                + " held \(node.pending.held.count) waiters \(node.pending.writes.count) reads \(node.pending.reads.count)"
                 + " restoring \(node.snapshots.isRestoring) writing \(node.snapshots.writing != nil)"
                 + " latest \(node.snapshots.latest?.index.position ?? 0) full \(node.isOutOfSpace)"
                 + " \(node.mode) voters \(raft.configuration.voters.map(\.rawValue))"
