@@ -101,7 +101,7 @@ extension ReplicaNode {
     /// A member with a corrupt state neither leads nor campaigns.
     mutating func applyAlarms(_ effects: inout Effects) {
         let isCorrupt = state.alarms.raised.contains { $0.alarm == Alarm(member: id.rawValue, kind: .corrupt) }
-        allowLeading(!isCorrupt && !isSetBack && ticks >= standsDownUntil, &effects)
+        allowLeading(!isCorrupt && !isSetBack && !lifecycle.isSteppingDown(at: ticks), &effects)
         if isCorrupt { giveUpLeadership(&effects) }
     }
 }

@@ -109,7 +109,7 @@ extension ReplicaNode {
             keepChecking(&effects)
         }
         if ticks % max(1, UInt64(options.electionTicks) / 4) == 0 { reportOwnState(&effects) }
-        if let since = removedSince, ticks - since >= UInt64(options.electionTicks) { return close(&effects) }
+        if lifecycle.isRemoved(forAtLeast: UInt64(options.electionTicks), at: ticks) { return close(&effects) }
         if ticks % UInt64(options.electionTicks) == 0 {
             callIfForgotten(&effects)
             record(storage.step(.seal), &effects)
@@ -198,32 +198,32 @@ extension ReplicaNode {
 
     /// Becomes a follower at once, even if there is no other voter.
     mutating func stepDown(for duration: Duration, _ effects: inout Effects) {
-        standsDownUntil = ticks + (Instant(nanoseconds: 0) + duration).nanoseconds / options.tickNanoseconds
+        lifecycle.stepDown(until: ticks + (Instant(nanoseconds: 0) + duration).nanoseconds / options.tickNanoseconds)
         allowLeading(false, &effects)
         consensus(.abstain(through: raft.term.next), &effects)
     }
 
     mutating func handOver(_ effects: inout Effects) {
-        mode = .leaving
+        lifecycle.leave()
         pending.rejectHeld(&effects)
         giveUpLeadership(&effects)
     }
 
     /// Closes the log. Requests that were handed over can still get a result until it is closed.
     mutating func close(_ effects: inout Effects) {
-        mode = .closing
+        lifecycle.beginClosing()
         pending.rejectAll(includingHandedOver: false, &effects)
         record(storage.step(.close), &effects)
     }
 
     mutating func closed(_ effects: inout Effects) {
-        mode = .closed
+        lifecycle.finishClosing()
         pending.rejectAll(includingHandedOver: true, &effects)
         effects.events.append(.closed)
     }
 
     mutating func fail(_ failure: ReplicaError, _ effects: inout Effects) {
-        mode = .failed
+        lifecycle.fail()
         effects.events.append(.failed(failure))
     }
 }

@@ -33,8 +33,7 @@ extension ReplicaNode {
             effects.rejectedPeers.append(PeerRejection(sender, because: rejectionReason))
             return false
         }
-        // No member sends anything to a copy.
-        inUseSince = nil
+        lifecycle.receivedMessage()
         // Store nothing about unknown members, because any process can claim any ID.
         if peers.incarnation(of: sender.member) != sender.incarnation, raft.configuration.contains(sender.member) {
             peers.record(sender)
@@ -68,10 +67,8 @@ extension ReplicaNode {
     /// No member sends anything to the copy, because the others are connected to the original. A member that restarts after a power failure gets the
     /// same rejection until the others' connections to its previous process have timed out, so only a rejection that is repeated after that time counts.
     private mutating func stopIfInUse(_ effects: inout Effects) {
-        let since = inUseSince ?? ticks
-        inUseSince = since
-        let patience = max(3 * UInt64(options.electionTicks), Self.inUseNanoseconds / options.tickNanoseconds)
-        if ticks - since >= patience { fail(.memberInUse, &effects) }
+        let timeout = max(3 * UInt64(options.electionTicks), Self.inUseNanoseconds / options.tickNanoseconds)
+        if lifecycle.rejectedAsInUse(at: ticks) >= timeout { fail(.memberInUse, &effects) }
     }
 
     /// Longer than it takes to detect a broken connection to a machine without power.
@@ -80,9 +77,7 @@ extension ReplicaNode {
     /// Starts leaving the cluster. The member closes after an election timeout:
     /// as a leader it may have to notify other removed members, and responses are pending.
     mutating func beRemoved(_ effects: inout Effects) {
-        guard removedSince == nil else { return }
-        removedSince = ticks
-        mode = .leaving
+        guard lifecycle.beRemoved(at: ticks) else { return }
         pending.rejectHeld(&effects)
         effects.events.append(.removed)
     }

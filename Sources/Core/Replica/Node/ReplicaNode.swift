@@ -44,18 +44,12 @@ public struct ReplicaNode: Sendable {
     var featureLevelWanted: UInt32 = 0
     /// The tick at which this member last learned of a leader.
     var ledSince: UInt64 = 0
-    /// The tick at which a peer first reported that another process runs as this member.
-    var inUseSince: UInt64?
-    /// The tick at which this member learned that it was removed.
-    var removedSince: UInt64?
     /// The tracking of due leases.
     var leaseWatch: LeaseWatch
     /// The pledges to keep votes that are in the log but not in the state yet.
     var pledges: VotePledges
     /// The tick from which this member may again request to have its pledge recorded.
     var pledgeAgainAt: UInt64 = 0
-    /// The tick until which this member must not lead.
-    var standsDownUntil: UInt64 = 0
     /// The comparison of this member's state with the others'.
     var checkpoints = CorruptionCheck()
     /// The schedule for reading the stored data again.
@@ -70,21 +64,9 @@ public struct ReplicaNode: Sendable {
     /// The first revision whose events some watcher has not received yet; nil if there is none. Versions that these watchers need are not removed.
     public var watchedFrom: Revision?
 
-    var mode = Mode.serving
+    var lifecycle = Lifecycle()
     var isDiskFull = false
     var ticks: UInt64 = 0
-
-    /// Whether the member is running, and how far it has shut down.
-    enum Mode: Sendable {
-        case serving
-        /// Leadership is being transferred, and no more requests are accepted.
-        case leaving
-        /// The log is being closed. Outstanding disk operations are completed, and no new work starts.
-        case closing
-        case closed
-        /// A failure was reported. All further input is ignored.
-        case failed
-    }
 
     init(
         member: MemberID, options: Options, recovered: RecoveredLog, base: RecoveredState, start: ClusterStart,
@@ -193,6 +175,9 @@ public struct ReplicaNode: Sendable {
     public var storeID: UInt64 { attributes.incarnation.storeID }
     /// The number of starts of this member's directory, this one included.
     public var incarnation: UInt64 { attributes.incarnation.number }
+
+    @inline(__always)
+    var mode: Lifecycle.Mode { lifecycle.mode }
 
     /// The number that identifies this member's requests in the log.
     @inline(__always)

@@ -1,0 +1,22 @@
+import Testing
+
+@testable import Replica
+
+@Suite struct LifecycleTests {
+    @Test("the time since a removal counts from its first report")
+    func removal() {
+        var lifecycle = Lifecycle()
+        let isNew = [lifecycle.beRemoved(at: 5), lifecycle.beRemoved(at: 8)]
+        #expect(isNew == [true, false] && lifecycle.mode == .leaving)
+        #expect(!lifecycle.isRemoved(forAtLeast: 10, at: 14) && lifecycle.isRemoved(forAtLeast: 10, at: 15))
+    }
+
+    @Test("a message ends the time for which a process is taken for a copy")
+    func inUse() {
+        var lifecycle = Lifecycle()
+        var ticks = [lifecycle.rejectedAsInUse(at: 5), lifecycle.rejectedAsInUse(at: 9)]
+        lifecycle.receivedMessage()
+        ticks.append(lifecycle.rejectedAsInUse(at: 20))
+        #expect(ticks == [0, 4, 0])
+    }
+}
