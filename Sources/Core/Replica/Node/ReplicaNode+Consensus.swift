@@ -173,7 +173,7 @@ extension ReplicaNode {
     private mutating func leadershipChanged(_ change: LeadershipChange, _ effects: inout Effects) {
         if change.role == .leader {
             clock.lead(change.term, lastStamp: raft.lastStamp, at: now)
-            featureLevelRequested = 0
+            levelRequests.forgetSent()
             checkpoints.lead(at: ticks, appliedIndex)
             leaseWatch.lead(since: clock.reading(at: now).nanoseconds)
         } else {
@@ -185,7 +185,7 @@ extension ReplicaNode {
         effects.events.append(.leadershipChanged(change))
         keepTimeOfDay(&effects)
         if change.leader != nil {
-            ledSince = ticks
+            levelRequests.learnedOfLeader(at: ticks)
             handOverHeld(&effects)
         }
     }

@@ -28,22 +28,22 @@ extension ReplicaNode {
 
     /// Raises the cluster's feature level as far as requested, if all members, learners included, are recorded as supporting it.
     mutating func keepFeatureLevel(_ effects: inout Effects) {
-        let wanted = max(automaticFeatureLevel, featureLevelWanted)
+        let wanted = max(automaticFeatureLevel, levelRequests.wanted)
         guard state.featureLevel < wanted, mode == .serving, !isDiskFull,
             let common = state.members.featureLevel(of: raft.configuration.members.map(\.rawValue))
         else { return }
         // A request that was forwarded to the leader may be lost, so it is repeated once per election timeout.
         if !raft.facts.isLeader, ticks % UInt64(options.electionTicks) < Self.housekeepingTicks {
-            featureLevelRequested = 0
+            levelRequests.forgetSent()
         }
         let level = min(common, wanted)
-        guard level > max(state.featureLevel, featureLevelRequested) else { return }
+        guard level > state.featureLevel, !levelRequests.hasSent(level) else { return }
         if raft.facts.isLeader {
             guard raft.mayServeReads, raft.transferTarget == nil else { return }
-            if proposeOwn(.raiseFeatureLevel(level), &effects) != nil { featureLevelRequested = level }
-        } else if level <= featureLevelWanted, let leader = reachableLeader {
+            if proposeOwn(.raiseFeatureLevel(level), &effects) != nil { levelRequests.recordSent(level) }
+        } else if level <= levelRequests.wanted, let leader = reachableLeader {
             forwardOwn(.raiseFeatureLevel(level), to: leader, &effects)
-            featureLevelRequested = level
+            levelRequests.recordSent(level)
         }
     }
 
@@ -89,7 +89,7 @@ extension ReplicaNode {
     private mutating func withhold(_ request: Request, _ level: UInt32, raises: Bool, _ effects: inout Effects) {
         let behind = raft.configuration.members.filter { (state.members[$0.rawValue]?.featureLevel ?? 0) < level }
         // Members are recorded soon after a leader is elected. So a new cluster holds requests that it will support in a moment.
-        let isNew = ticks - ledSince < 2 * UInt64(options.electionTicks)
+        let isNew = levelRequests.isLeaderNew(at: ticks, electionTicks: options.electionTicks)
         let isExpected = behind.allSatisfy { isNew && state.members[$0.rawValue] == nil }
         // A member whose state lacks its own release has not caught up, and knows neither the level nor the other members.
         var isCatchingUp = level <= options.commandSet.level && (state.members[id.rawValue]?.featureLevel ?? 0) < level
@@ -99,7 +99,7 @@ extension ReplicaNode {
         if isCatchingUp {
             hold([request], &effects)
         } else if isExpected, raises || level <= automaticFeatureLevel {
-            if raises { featureLevelWanted = max(featureLevelWanted, level) }
+            if raises { levelRequests.want(level) }
             hold([request], &effects)
         } else {
             effects.reject(request.id, .featureLevel(needed: level, heldBackBy: behind))

@@ -38,12 +38,7 @@ public struct ReplicaNode: Sendable {
     var admission: Admission
     /// Set exactly while the core is leader.
     var leadership: Leadership?
-    /// The feature level that this member has requested; on a leader, in this term.
-    var featureLevelRequested: UInt32 = 0
-    /// The highest feature level that an operator has requested at this member.
-    var featureLevelWanted: UInt32 = 0
-    /// The tick at which this member last learned of a leader.
-    var ledSince: UInt64 = 0
+    var levelRequests = FeatureLevelRequests()
     /// The tracking of due leases.
     var leaseWatch: LeaseWatch
     /// The pledges to keep votes that are in the log but not in the state yet.

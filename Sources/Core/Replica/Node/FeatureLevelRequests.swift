@@ -1,0 +1,28 @@
+internal import Bytes
+
+/// The raises of the cluster's feature level that operators want from this member, and the one that it has sent.
+struct FeatureLevelRequests: Sendable {
+    /// The highest level that an operator has requested at this member.
+    private(set) var wanted: UInt32 = 0
+    /// The level that this member has proposed or forwarded, as long as that may still succeed.
+    private var sent: UInt32 = 0
+    /// The tick at which this member last learned of a leader.
+    private var leaderSince: UInt64 = 0
+
+    mutating func want(_ level: UInt32) { wanted = max(wanted, level) }
+
+    func hasSent(_ level: UInt32) -> Bool { level <= sent }
+
+    mutating func recordSent(_ level: UInt32) {
+        invariant(level > sent, "a raise is sent again only when the last one may be lost")
+        sent = level
+    }
+
+    /// The last raise may be lost, so it may be sent again.
+    mutating func forgetSent() { sent = 0 }
+
+    mutating func learnedOfLeader(at tick: UInt64) { leaderSince = tick }
+
+    /// Whether the leader may not have recorded the levels of all members yet.
+    func isLeaderNew(at tick: UInt64, electionTicks: Int) -> Bool { tick - leaderSince < 2 * UInt64(electionTicks) }
+}

@@ -1,0 +1,15 @@
+import Testing
+
+@testable import Replica
+
+@Suite struct FeatureLevelRequestsTests {
+    @Test("the highest wanted level stays, also when the raise that was sent may be lost")
+    func raises() {
+        var requests = FeatureLevelRequests()
+        for level in [5, 4] as [UInt32] { requests.want(level) }
+        requests.recordSent(4)
+        #expect(requests.hasSent(4) && !requests.hasSent(5))
+        requests.forgetSent()
+        #expect(!requests.hasSent(4) && requests.wanted == 5)
+    }
+}
