@@ -7,6 +7,8 @@ struct ApplyQueue: Sendable {
     private var taken = 0
     /// The first entry, from its first command until it is removed.
     var begun: Begun?
+    /// Whether the state machine has applied only a part of the first entry.
+    var isFirstUnfinished = false
 
     struct Begun: Sendable {
         var commands: EntryCommands
@@ -46,6 +48,7 @@ struct ApplyQueue: Sendable {
 
     mutating func removeAll() {
         begun = nil
+        isFirstUnfinished = false
         entries = []
         taken = 0
     }

@@ -100,13 +100,13 @@ extension ReplicaNode {
                 if count == 1, case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
                 if respond(with: outcome, to: begun, &effects) || mode == .failed { budget = 0 }
             }
-            isApplyUnfinished = begun.isCommandUnfinished || !begun.commands.isAtEnd
+            applying.isFirstUnfinished = begun.isCommandUnfinished || !begun.commands.isAtEnd
         } while isApplyUnfinished && budget > 0
         guard !isApplyUnfinished else {
             applying.begun = begun
             #if Mutations
                 if !begun.isCommandUnfinished, hasMutation(.snapshotsHalfBatch) {
-                    isApplyUnfinished = false
+                    applying.isFirstUnfinished = false
                     beginSnapshot(&effects)
                 }
             #endif

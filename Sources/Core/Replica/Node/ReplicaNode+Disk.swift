@@ -33,7 +33,7 @@ extension ReplicaNode {
             snapshotRead(id, offset: offset, bytes: bytes, isLast: isLast, &effects)
         case .snapshotNotRead(let id, let failure): snapshotNotRead(id, failure, &effects)
         case .reread(let bytes, let isLast):
-            bytesReread += UInt64(bytes)
+            scrub.recordRead(bytes: bytes)
             if isLast { scrub.endRound(after: options.scrubTicks) }
         case .damageFound(let damage): effects.events.append(.damageFound(damage))
         case .damageRepaired(let damage): effects.events.append(.damageRepaired(damage))

@@ -96,11 +96,11 @@ extension ReplicaNode {
         }
         guard state.members.pledge(of: id.rawValue) ?? 0 != wantedPledge, mode == .serving, pledges.isSettled,
             // Only a pledge of the disk that is recorded for this member is reliable.
-            state.members[id.rawValue] == attributes, ticks >= pledgeAgainAt, let leader = reachableLeader
+            state.members[id.rawValue] == attributes, pledges.mayRequest(at: ticks), let leader = reachableLeader
         else { return }
         let command = Command.pledgeVote(VotePledge(member: id.rawValue, nanoseconds: wantedPledge))
         guard mayLog(command.encode()[...]) else { return }
-        pledgeAgainAt = ticks + UInt64(options.electionTicks)
+        pledges.requested(at: ticks, timeLimit: UInt64(options.electionTicks))
         if leader == id { _ = proposeOwn(command, &effects) } else { forwardOwn(command, to: leader, &effects) }
     }
 

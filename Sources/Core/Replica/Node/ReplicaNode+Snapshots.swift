@@ -141,7 +141,6 @@ extension ReplicaNode {
     /// Requests whose entries are in the snapshot are not applied here one by one. Their outcome stays unknown until their deadline.
     mutating func restore(_ metadata: SnapshotMetadata, _ effects: inout Effects) {
         applying.removeAll()
-        isApplyUnfinished = false
         pending.forgetJointChange()
         retained.removeAll()
         snapshots.restoring = Indirect(

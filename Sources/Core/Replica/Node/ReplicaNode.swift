@@ -27,8 +27,6 @@ public struct ReplicaNode: Sendable {
     var wallClock: WallClock?
     var gate = PersistGate()
     var applying = ApplyQueue()
-    /// Whether the state machine has applied only a part of the first entry in `applying`.
-    var isApplyUnfinished = false
     var retained: RetainedLog
     var snapshots: SnapshotWork
 
@@ -43,14 +41,10 @@ public struct ReplicaNode: Sendable {
     var leaseWatch: LeaseWatch
     /// The pledges to keep votes that are in the log but not in the state yet.
     var pledges: VotePledges
-    /// The tick from which this member may again request to have its pledge recorded.
-    var pledgeAgainAt: UInt64 = 0
     /// The comparison of this member's state with the others'.
     var checkpoints = CorruptionCheck()
     /// The schedule for reading the stored data again.
     var scrub = ScrubSchedule()
-    /// Bytes that were read again since the start to find corruption.
-    public internal(set) var bytesReread: UInt64 = 0
     /// The recovery of lost log entries, while some are missing.
     var repair: LogRepair?
     /// The configuration that was last reported.
@@ -180,6 +174,13 @@ public struct ReplicaNode: Sendable {
 
     /// The last entry that ``state`` includes.
     public var appliedIndex: LogIndex { LogIndex(state.appliedIndex) }
+
+    /// Whether the state machine has applied only a part of an entry.
+    @inline(__always)
+    var isApplyUnfinished: Bool { applying.isFirstUnfinished }
+
+    /// Bytes that were read again since the start to find corruption.
+    public var bytesReread: UInt64 { scrub.bytesRead }
 
     /// Number of requests without a response.
     public var requestsPending: Int { pending.count }

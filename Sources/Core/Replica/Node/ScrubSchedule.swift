@@ -2,6 +2,8 @@
 struct ScrubSchedule: Sendable {
     private(set) var nextTick: UInt64 = 0
     private(set) var isUnderWay = false
+    /// Bytes that were read since the start of the member.
+    private(set) var bytesRead: UInt64 = 0
     private var began: UInt64 = 0
     private var ticksPerPiece: UInt64 = 1
 
@@ -14,6 +16,8 @@ struct ScrubSchedule: Sendable {
     }
 
     mutating func readPiece(at tick: UInt64) { nextTick = tick + ticksPerPiece }
+
+    mutating func recordRead(bytes: Int) { bytesRead += UInt64(bytes) }
 
     /// Ends a round. The next one starts when the configured time is over.
     mutating func endRound(after ticks: UInt64) {

@@ -9,6 +9,8 @@ struct VotePledges: Sendable {
     private var underway: [(index: LogIndex, pledge: VotePledge)] = []
     /// The state includes all pledges up to this index.
     private(set) var settled: LogIndex
+    /// The tick from which this member may again request to have its own pledge recorded.
+    private var requestAgainAt: UInt64 = 0
 
     init(settled: LogIndex) { self.settled = settled }
 
@@ -39,6 +41,11 @@ struct VotePledges: Sendable {
         underway.removeAll { $0.index <= index }
         settled = index
     }
+
+    func mayRequest(at tick: UInt64) -> Bool { tick >= requestAgainAt }
+
+    /// This member has proposed or forwarded its pledge. `timeLimit` is the time after which that counts as lost, in ticks.
+    mutating func requested(at tick: UInt64, timeLimit: UInt64) { requestAgainAt = tick + timeLimit }
 
     /// The longest time that the member may have pledged in entries that are not applied yet.
     func longest(of member: UInt64) -> UInt64 {
