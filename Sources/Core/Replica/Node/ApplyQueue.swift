@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Raft
 
@@ -36,6 +37,7 @@ struct ApplyQueue: Sendable {
     }
 
     mutating func removeFirst() {
+        invariant(!isFirstUnfinished, "an entry leaves the queue only when it is applied as a whole")
         taken += 1
         begun = nil
         if isEmpty {

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Determinism
 internal import Raft
 
@@ -40,6 +41,8 @@ struct ClusterClock: Sendable {
         term = lastTerm
     }
 
+    func isLeading(in term: Term) -> Bool { leads && term == self.term }
+
     /// The estimate at `now`.
     func reading(at now: Instant) -> ClusterTime {
         let read = now.nanosecondsSince(received)
@@ -58,7 +61,7 @@ struct ClusterClock: Sendable {
 
     /// Stores the stamp of a leader of `term`. Ignores stamps that arrive late or twice.
     mutating func observe(_ stamp: ClusterTime, in term: Term, at now: Instant) {
-        guard term >= self.term, !(leads && term == self.term) else { return }
+        guard term >= self.term, !isLeading(in: term) else { return }
         #if Mutations
             if term == self.term, stamp <= reading(at: now), hasMutation(.clusterTimeNeverCorrects) {
                 (value, received) = (reading(at: now), now)
@@ -81,7 +84,8 @@ struct ClusterClock: Sendable {
     ///
     /// Every log entry arrived with a message of its term or a later one, so the stored stamp is never older than the end of the log.
     mutating func lead(_ term: Term, lastStamp: ClusterTime, at now: Instant) {
-        guard !(leads && term == self.term) else { return }
+        guard !isLeading(in: term) else { return }
+        invariant(term >= self.term, "a new leader has no stamp of a later term")
         value = max(lastStamp, reading(at: now))
         received = now
         leads = true

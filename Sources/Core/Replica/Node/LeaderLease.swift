@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Determinism
 
 /// The period in which no other member can be leader (dissertation §6.4.1).
@@ -34,6 +35,7 @@ struct LeaderLease: Sendable {
     /// Records the last round that was sent. Call it in the step that sent the round; a known round is ignored.
     mutating func sent(_ round: UInt64, at now: Instant) {
         guard round != last else { return }
+        invariant(round > last, "the rounds of one leadership only rise")
         last = round
         // If several rounds are outstanding, the oldest counts.
         // Otherwise responses that take longer than a heartbeat interval would never renew the lease.
@@ -43,6 +45,7 @@ struct LeaderLease: Sendable {
     /// A majority has responded to all rounds up to this one. Its members keep their votes for `pledged` nanoseconds after they received it.
     mutating func responded(_ round: UInt64, pledged: UInt64, at now: Instant) {
         guard let awaited, round >= awaited.round else { return }
+        invariant(awaited.round <= last, "a lease begins with a round that was sent")
         self.awaited = nil
         let margin = pledged / Self.driftDivisor + Self.clockStep
         let lasts = Duration.nanoseconds(Int64(clamping: pledged > margin ? pledged - margin : 0))

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Raft
 
 /// Collects the entries that a log has lost, from the promised end downwards. Each entry identifies the one before it,
@@ -63,6 +64,7 @@ struct LogRepair: Sendable {
     /// Returns whether the response contained the wanted entries. Late and duplicate responses are ignored.
     mutating func take(_ reply: RepairReply, from peer: MemberID, at tick: UInt64) -> Bool {
         guard requested?.peer == peer, reply.wanted == wanted else { return false }
+        invariant(!passed.contains(peer), "a peer is asked once in a round for an entry")
         switch reply {
         case .unknown:
             requested = nil
@@ -75,6 +77,7 @@ struct LogRepair: Sendable {
             rounds = 0
             pool.insert(run)
             followDown()
+            invariant(wanted.index < run.end.index, "each accepted response brings a repair closer to its end")
             return true
         }
     }

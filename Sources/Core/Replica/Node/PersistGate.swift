@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Determinism
 internal import Raft
 
@@ -15,6 +16,8 @@ struct PersistGate: Sendable {
     var oldestRequested: Instant? { outstanding.first?.requested }
 
     mutating func requested(_ id: PersistID, at now: Instant) {
+        invariant(
+            outstanding.last.map { $0.id < id } ?? true, "persists reach the disk in the order of the core's requests")
         outstanding.append(Outstanding(id: id, requested: now, envelopes: []))
     }
 
@@ -34,6 +37,7 @@ struct PersistGate: Sendable {
             released += outstanding[passed].envelopes
             passed += 1
         }
+        invariant(passed == 1, "persists complete one by one, in the order of their requests")
         outstanding.removeFirst(passed)
         return released
     }

@@ -52,6 +52,8 @@ extension ReplicaNode {
             record(storage.step(.persist(request.id, request.persist)), &effects)
         }
         if !wanted.sendAfterPersist.isEmpty, !gate.hold(wanted.sendAfterPersist) {
+            invariant(raft.facts.durableTerm == raft.facts.term, "a promise leaves only when its term is durable")
+            invariant(raft.durableIndex == raft.facts.last, "a promise leaves only when the log before it is durable")
             send(wanted.sendAfterPersist, &effects)
         }
         if wanted.persist != nil || wanted.restore != nil { reportConfiguration(&effects) }
@@ -91,9 +93,7 @@ extension ReplicaNode {
             expireRequests(&effects)
             // Retry requests that the leader or the consensus core rejected.
             handOverHeld(&effects)
-            invariant(
-                leadership?.term == (raft.facts.isLeader ? raft.term : nil),
-                "only the leader has a leadership, of its term")
+            checkLeadership()
             recordFollowerProgress()
             // Retry the preallocation of a segment that failed earlier for lack of space.
             // Otherwise the member could lose its leadership when it needs the segment.
@@ -115,6 +115,16 @@ extension ReplicaNode {
             record(storage.step(.seal), &effects)
         }
         verifyIfDue(&effects)
+    }
+
+    /// The facts that several values of a leader share. Checked with the housekeeping, not in every step.
+    private func checkLeadership() {
+        invariant(
+            leadership?.term == (raft.facts.isLeader ? raft.term : nil), "only the leader has a leadership, of its term"
+        )
+        guard raft.facts.isLeader else { return }
+        invariant(clock.isLeading(in: raft.term), "the leader produces cluster time")
+        invariant(clock.reading(at: now) >= raft.lastStamp, "the leader's cluster time is not behind its log")
     }
 
     mutating func recordFollowerProgress() {

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Raft
 internal import Storage
 
@@ -16,6 +17,9 @@ extension ReplicaNode {
                 effects.send.append(PeerEnvelope(to: envelope.to, message: .raft(envelope.message)))
             }
             consensus(.persisted(id), &effects)
+            invariant(
+                released.last?.message.term ?? .zero <= raft.facts.durableTerm,
+                "the term of a released promise is durable")
         }
         for event in news.events { handle(event, &effects) }
     }

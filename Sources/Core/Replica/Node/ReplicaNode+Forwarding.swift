@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Raft
 internal import Storage
@@ -28,6 +29,7 @@ extension ReplicaNode {
         if mode == .serving, !isDiskFull {
             let wanted = stepCore(.propose(proposals), &effects)
             isTaken = wanted.dropped.isEmpty
+            invariant(isTaken || wanted.accepted.isEmpty, "no part of a rejected forward was appended")
             carryOut(wanted, &effects)
         }
         if !isTaken {

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import Raft
@@ -25,6 +26,7 @@ extension ReplicaNode {
     @inline(__always)
     mutating func reportLease() {
         raft.lease.isHeld = raft.lease.numbersHeartbeats && leadership?.lease.isHeld(at: leaseClock) == true
+        invariant(!raft.lease.isHeld || pledges.isSettled, "a leader has no lease while a pledge is in progress")
     }
 
     /// Updates the lease after a step of the core.
@@ -39,6 +41,7 @@ extension ReplicaNode {
     }
 
     private mutating func renewLeaderLease() {
+        invariant(raft.facts.isLeader, "only a leader counts rounds for a lease")
         guard let clock = leaseClock else {
             leadership?.lease = LeaderLease(after: raft.round)
             return

@@ -1,3 +1,4 @@
+internal import Bytes
 public import Raft
 internal import Storage
 
@@ -10,12 +11,15 @@ extension ReplicaNode {
 
     /// Continues a repair. Called after every step, since any step may have changed the log.
     mutating func advanceRepair(_ effects: inout Effects) {
-        guard let promised = repair?.promised else { return }
+        guard let promised = repair?.promised else {
+            return invariant(raft.promisedEnd == nil, "a member that has lost entries repairs its log")
+        }
         guard raft.promisedEnd != nil else {
             repair = nil
             effects.events.append(.logRepaired(promised))
             return
         }
+        invariant(raft.promisedEnd == promised, "a repair leads to the end that the core has promised")
         // The entries are already appended and being written to the disk.
         guard raft.term(at: promised.index) != promised.term else { return }
         if let wanted = repair?.wanted, wanted.index <= raft.lastIndex {

@@ -104,11 +104,13 @@ extension ReplicaNode {
             pending.wait(for: waiter, sequence: sequence)
             sequence += 1
         }
+        invariant(later.isEmpty, "every entry begins with one of the writes")
     }
 
     private mutating func propose(_ writes: [Request], _ entries: [Proposal], _ effects: inout Effects) {
         let wanted = stepCore(.propose(entries), &effects)
         let isTaken = wanted.dropped.isEmpty
+        invariant(isTaken || wanted.accepted.isEmpty, "no write that is held again was appended")
         if isTaken { wait(for: writes, in: entries, at: id, mayRetry: false) }
         #if Mutations
             if isTaken { respondToRenewals(writes, from: entries[0].id.rawValue, &effects) }
@@ -118,6 +120,8 @@ extension ReplicaNode {
     }
 
     func forward(_ payloads: [[UInt8]], to leader: MemberID, _ effects: inout Effects) {
+        invariant(leader != id, "a leader appends its requests itself")
+        invariant(leader == raft.facts.leader, "a forward goes to the leader of the term that it names")
         var start = 0
         while start < payloads.count {
             var end = start

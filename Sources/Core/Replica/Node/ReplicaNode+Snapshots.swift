@@ -57,6 +57,8 @@ extension ReplicaNode {
     }
 
     mutating func snapshotBecameDurable(_ metadata: SnapshotMetadata, bytes: Int, _ effects: inout Effects) {
+        invariant(
+            snapshots.writing?.value.metadata.index == metadata.index, "the durable snapshot is the one that was begun")
         snapshots.writing = nil
         snapshots.became(metadata, bytes: bytes)
         effects.events.append(.snapshotTaken(metadata, bytes: bytes))
@@ -140,6 +142,7 @@ extension ReplicaNode {
     ///
     /// Requests whose entries are in the snapshot are not applied here one by one. Their outcome stays unknown until their deadline.
     mutating func restore(_ metadata: SnapshotMetadata, _ effects: inout Effects) {
+        invariant(metadata.index > appliedIndex, "a received snapshot is newer than the state")
         applying.removeAll()
         pending.forgetJointChange()
         retained.removeAll()

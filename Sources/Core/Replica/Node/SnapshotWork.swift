@@ -82,6 +82,8 @@ struct SnapshotWork: Sendable {
 
     /// A snapshot that replaces a damaged one at the same index gets its format, and so its bytes: a follower may have a part of them.
     mutating func began(_ metadata: SnapshotMetadata, of state: CoordinationState) {
+        invariant(restoring == nil, "no snapshot is taken of a state that is being replaced")
+        invariant(metadata.index.position == state.appliedIndex, "a snapshot has the state of its index")
         let format = last.flatMap { $0.index == metadata.index ? $0.format : nil } ?? state.fastestSnapshotFormat
         last = (metadata.index, format)
         let encoder = StateSnapshotEncoder(state, format: format)
@@ -118,6 +120,7 @@ struct SnapshotWork: Sendable {
 
     /// The state was replaced by a received snapshot.
     mutating func restored(_ metadata: SnapshotMetadata, bytes: Int) {
+        invariant(restoring?.value.metadata == metadata, "the installed snapshot is the last one that was received")
         last = restoring.map { (metadata.index, $0.value.decoder.format) }
         restoring = nil
         entriesSince = 0

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Raft
 
@@ -19,6 +20,7 @@ struct VotePledges: Sendable {
     /// Records appended entries, which replace everything from the first one's index on. Returns whether any of them changes pledges or voters.
     mutating func appended(_ entries: [Entry]) -> Bool {
         guard let first = entries.first else { return false }
+        invariant(first.index > settled, "an applied pledge is never replaced")
         underway.removeAll { $0.index >= first.index }
         var isChange = false
         for entry in entries {
@@ -38,6 +40,7 @@ struct VotePledges: Sendable {
 
     /// A pledge was applied, or a state that includes all entries up to `index` was installed.
     mutating func applied(through index: LogIndex) {
+        invariant(index >= settled, "pledges are applied in the order of the log")
         underway.removeAll { $0.index <= index }
         settled = index
     }

@@ -16,7 +16,9 @@ struct PendingWrites: Sendable {
 
     mutating func insert(_ waiter: PendingWrite, sequence: UInt64) {
         commandBytes += waiter.retry?.commandBytes ?? 0
+        let count = waiters.count
         waiters.set(waiter, for: sequence)
+        invariant(waiters.count > count, "no two writes have the same sequence number")
     }
 
     mutating func remove(_ sequence: UInt64) -> PendingWrite? {
