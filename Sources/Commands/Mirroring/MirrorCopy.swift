@@ -72,7 +72,7 @@ final class MirrorCopy {
         try await claim()
         if try await mayContinue() {
             observer.note("continuing after revision \(complete.number)")
-        } else if claimed.hasCorrectedRules {
+        } else if claimed.allows(.fullMirrors) {
             try await beginScan()
         } else {
             try await copyAll()
@@ -111,7 +111,7 @@ final class MirrorCopy {
         try await checkHistory()
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
-        if let rules, claimed.hasCorrectedRules {
+        if let rules, claimed.allows(.fullMirrors) {
             let bytes = rules.encode()
             for offset in stride(from: 0, to: bytes.count, by: options.stepBytes) {
                 try await send(.tables(Array(bytes[offset...].prefix(options.stepBytes))))
@@ -127,7 +127,7 @@ final class MirrorCopy {
             try await goOnWithoutRules(
                 because: rules == nil
                     ? "the user of the first site lacks the role root"
-                    : "the second site is below feature level \(Command.correctedRulesLevel)")
+                    : "the second site is below feature level \(Feature.fullMirrors.level)")
         }
         rulesVersion = rules?.version ?? 0
     }
@@ -337,10 +337,11 @@ final class MirrorCopy {
     }
 
     private func add(_ keyValue: MVCC.KeyValue, isChange: Bool) async throws {
-        guard claimed.hasCorrectedRules || !keyValue.needsNewestRegistries else {
+        guard (claimed.allows(.unicodeNames) && claimed.allows(.partitionLoad)) || !keyValue.needsNewestRegistries
+        else {
             throw MirrorError(
                 "the first site has names with the step unicode, or partitions that follow load, and the second site is below feature level "
-                    + "\(Command.correctedRulesLevel). Upgrade the second site")
+                    + "\(max(Feature.unicodeNames.level, Feature.partitionLoad.level)). Upgrade the second site")
         }
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
         guard let full = batch.add(StoredVersion(keyValue, order: last.order)) else { return }
@@ -378,7 +379,7 @@ final class MirrorCopy {
 }
 
 extension MigrationResponse {
-    var hasCorrectedRules: Bool { featureLevel >= Command.correctedRulesLevel }
+    func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
 }
 
 extension HoldfastClient {

@@ -88,7 +88,7 @@ package struct SecondSite: Sendable {
             knownLostRevisions: max(0, known - done.revision),
             lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
             doesFirstSiteRespond: first != nil, authenticates: done.authenticates || hadAuthentication,
-            doSequencesJump: done.hasCorrectedRules)
+            doSequencesJump: done.allows(.takeoverHistory))
     }
 }
 

@@ -11,7 +11,7 @@ import Testing
 
     private func log(isCorrected: Bool) throws -> Log {
         var log = Log()
-        try log.add(.raiseFeatureLevel(Command.correctedRulesLevel - (isCorrected ? 0 : 1)))
+        try log.add(.raiseFeatureLevel(isCorrected ? 5 : 4))
         return log
     }
 

@@ -71,7 +71,7 @@ import Testing
         #expect(rejection(of: put(400), at: id, &cluster) == nil)
         #expect(
             rejection(of: put(60_000), at: id, &cluster)
-                == .featureLevel(needed: Self.newer.longCommandLevel, heldBackBy: []))
+                == .featureLevel(needed: Feature.longCommands.level, heldBackBy: []))
         cluster.run(milliseconds: 1_000)
         #expect(levels(cluster) == [Self.older.level])
         for operation in [finish, finish, put(60_000)] {
@@ -98,7 +98,7 @@ import Testing
         var (cluster, leader, followers) = try cluster(Self.older)
         upgrade([followers[0], leader], &cluster)
         for id in [followers[0], leader] {
-            for (operation, level) in [(put(600), Self.newer.longCommandLevel), (finish, Self.newer.level)] {
+            for (operation, level) in [(put(600), Feature.longCommands.level), (finish, Self.newer.level)] {
                 let reason = rejection(of: operation, at: id, &cluster)
                 #expect(
                     reason == .featureLevel(needed: level, heldBackBy: [followers[1]]) && reason?.isDefinite == true)

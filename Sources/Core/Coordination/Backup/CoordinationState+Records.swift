@@ -47,7 +47,7 @@ extension ClientRequestRecord {
 }
 
 extension KeyValue {
-    /// Whether this is a record of a registry that releases below ``Command/correctedRulesLevel`` cannot read.
+    /// Whether this is a record of a registry that releases without ``Feature/unicodeNames`` and ``Feature/partitionLoad`` cannot read.
     public var needsNewestRegistries: Bool {
         if key.starts(with: ClaimName.namespaceKey([])) {
             return UniqueNamespace.read(value)?.policy.steps.contains(.unicode) == true

@@ -66,10 +66,7 @@ public enum Command: Hashable, Sendable {
     }
 
     /// The highest feature level that this release supports.
-    public static let featureLevel = max(CommandFormat.newestKindLevel, CommandFormat.longCommandLevel)
-
-    /// From this level on entries follow rules that earlier releases had wrong. The manual's page on compatibility lists them.
-    public static let correctedRulesLevel: UInt32 = 5
+    public static let featureLevel = Feature.allCases.map(\.level).reduce(CommandFormat.newestKindLevel, max)
 
     /// The feature level of every cluster before its first entry. It never changes, because logs are read again from their first entry.
     public static let firstFeatureLevel: UInt32 = 1

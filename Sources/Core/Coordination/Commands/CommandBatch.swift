@@ -4,7 +4,6 @@ public import Bytes
 ///
 ///     kind (1 byte) · version (1 byte) · commands, each after its length (varint)
 public enum CommandBatch {
-    public static let featureLevel = CommandFormat.featureLevel(of: .batch)
     public static let commandsMax = 1_024
     /// The bytes before the first command, and the most that each command takes beside its own.
     public static let headerBytes = 2

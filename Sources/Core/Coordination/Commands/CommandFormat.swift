@@ -101,10 +101,11 @@ enum CommandFormat {
             .unique, .partitions:
             2
         case .migration, .policy, .attributed: 4
-        case .reclaim: Reclaim.featureLevel
-        case .unicodeNames: NamingPolicy.unicodeLevel
-        case .partitionLoad: LoadPlan.featureLevel
-        case .timeOfDay, .batch: Command.correctedRulesLevel
+        case .reclaim: Feature.reclaim.level
+        case .unicodeNames: Feature.unicodeNames.level
+        case .partitionLoad: Feature.partitionLoad.level
+        case .timeOfDay: Feature.timeOfDay.level
+        case .batch: Feature.batches.level
         }
     }
 
@@ -114,8 +115,6 @@ enum CommandFormat {
     /// The level of the first release.
     static let firstReleaseLevel: UInt32 = 2
 
-    /// The feature level that introduced commands longer than ``shortCommandBytesMax``. Older releases store no entries of that length.
-    static let longCommandLevel: UInt32 = 3
     /// The maximum length that every release can log, if it is configured for it: 8 MiB, less what a replica puts before a command.
     static let shortCommandBytesMax = 8 << 20 - 1 << 10
 

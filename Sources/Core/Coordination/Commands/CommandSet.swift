@@ -9,10 +9,8 @@ public struct CommandSet: Hashable, Sendable {
     /// The leader raises every cluster to this level as soon as every member supports it. After an upgrade, higher levels wait for the operator:
     /// until then, members can go back to an older release.
     public let levelRaisedAtOnce: UInt32
-    /// An encoded command longer than this needs ``longCommandLevel``.
+    /// An encoded command longer than this needs ``Feature/longCommands``.
     public let shortCommandBytesMax: Int
-    /// The feature level that introduced long commands.
-    public let longCommandLevel: UInt32
     /// Whether commands about leases count as introduced with `newestLevel`, for upgrade tests.
     private let countsLeasesAsNewest: Bool
 
@@ -45,7 +43,6 @@ public struct CommandSet: Hashable, Sendable {
         newestLevel = level
         levelRaisedAtOnce = CommandFormat.firstReleaseLevel
         self.shortCommandBytesMax = shortCommandBytesMax
-        longCommandLevel = CommandFormat.longCommandLevel
         countsLeasesAsNewest = false
     }
 
@@ -54,21 +51,20 @@ public struct CommandSet: Hashable, Sendable {
         self.newestLevel = newestLevel
         levelRaisedAtOnce = level
         shortCommandBytesMax = CommandFormat.shortCommandBytesMax
-        longCommandLevel = CommandFormat.longCommandLevel
         self.countsLeasesAsNewest = countsLeasesAsNewest
     }
 
     /// Whether a cluster with this feature level may log every command of at most this length, whatever its kind.
     @inlinable
     public func allowsEverything(at featureLevel: UInt32, bytesMax: Int) -> Bool {
-        featureLevel >= newestLevel && (bytesMax <= shortCommandBytesMax || featureLevel >= longCommandLevel)
+        featureLevel >= newestLevel && (bytesMax <= shortCommandBytesMax || featureLevel >= Feature.longCommands.level)
     }
 
     /// The feature level that a cluster needs before the encoded command may be logged; 0 for bytes that are not a command.
     public func levelNeeded(by command: ArraySlice<UInt8>) -> UInt32 {
         command.withUnsafeBytes { bytes in
             var reader = CommandReader(cursor: ByteCursor(bytes))
-            var needed: UInt32 = bytes.count > shortCommandBytesMax ? longCommandLevel : 0
+            var needed: UInt32 = bytes.count > shortCommandBytesMax ? Feature.longCommands.level : 0
             while let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init(rawValue:)) {
                 needed = max(needed, levelNeeded(by: kind))
                 guard (try? reader.byte()) != nil, reader.skipsToCommand(behind: kind) else { break }

@@ -45,11 +45,11 @@ extension CoordinationState {
         }
     }
 
-    /// With the corrected rules, keys of queues whose names continue this one's do not count.
+    /// With ``Feature/nestedLockNames``, keys of queues whose names continue this one's do not count.
     private func holder(of queue: EtcdLockQueue) -> KeyValue? {
         guard let oldest = (try? view.range(queue.oldest))?.keyValues.first else { return nil }
         func isOwn(_ key: [UInt8]) -> Bool { !key.dropFirst(queue.name.count + 1).contains(UInt8(ascii: "/")) }
-        guard hasCorrectedRules, !isOwn(oldest.key) else { return oldest }
+        guard allows(.nestedLockNames), !isOwn(oldest.key) else { return oldest }
         let keys = (try? view.range(RangeQuery(queue.range, keysOnly: true)))?.keyValues ?? []
         return keys.filter { isOwn($0.key) }.min { $0.created < $1.created }
     }

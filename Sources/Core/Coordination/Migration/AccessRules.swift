@@ -56,7 +56,9 @@ extension CoordinationState {
     mutating func adopt(_ rules: AccessRules) {
         for quota in rules.quotas { _ = quotas.set(quota, in: view) }
         var other = rules.auth
-        if hasCorrectedRules, !other.isEnabled, auth.isEnabled || (other.users.isEmpty && other.roles.isEmpty) {
+        if allows(.lastingAuthentication), !other.isEnabled,
+            auth.isEnabled || (other.users.isEmpty && other.roles.isEmpty)
+        {
             return
         }
         #if Mutations

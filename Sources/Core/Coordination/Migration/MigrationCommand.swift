@@ -40,8 +40,8 @@ public enum MigrationStep: Hashable, Sendable {
         }
     }
 
-    /// Whether members below ``Command/correctedRulesLevel`` cannot decode it.
-    public var needsCorrectedRules: Bool {
+    /// Whether members without ``Feature/fullMirrors`` cannot decode it.
+    public var needsFullMirrors: Bool {
         switch self {
         case .fill, .rules: true
         case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: false

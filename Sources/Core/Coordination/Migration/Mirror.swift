@@ -104,7 +104,7 @@ extension CoordinationState {
         else { throw RegistryError(.stalePlan, "the mirror has no complete copy yet") }
         var new = NewHistory(keys: Self.withoutChanges(after: complete, view), rules: copy.rules)
         migration = .finished(source: source, revision: complete)
-        guard hasCorrectedRules else { return takeOverAtLevel4(new.keys, complete) }
+        guard allows(.takeoverHistory) else { return takeOverAtLevel4(new.keys, complete) }
         if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {
             new.clocks = (theirs * 1_000_000, mirror.reportedAt)
         }

@@ -33,7 +33,7 @@ public struct PartitionCommand: Hashable, Sendable {
 
     var isOfLeader: Bool { if case .propose = action { true } else { false } }
 
-    /// Whether it needs ``LoadPlan/featureLevel``.
+    /// Whether it needs ``Feature/partitionLoad``.
     var isOfLoad: Bool {
         switch action {
         case .configure(let settings): settings.assignor == .load

@@ -49,7 +49,7 @@ extension CoordinationState {
         let rejection =
             switch command {
             case .audit(let settings):
-                audit.configure(settings, at: time(at: place), revision: revision, sparesRecords: mayReclaim)
+                audit.configure(settings, at: time(at: place), revision: revision, sparesRecords: allows(.reclaim))
             case .quota(let quota): quotas.set(quota, in: view)
             case .reclaim(let reclaim): apply(reclaim, at: place)
             }

@@ -60,9 +60,9 @@ extension CoordinationState {
 
     var letsQueuesDrain: Bool {
         #if Mutations
-            if hasCorrectedRules, hasMutation(.fullQueueCannotDrain) { return false }
+            if allows(.queueDraining), hasMutation(.fullQueueCannotDrain) { return false }
         #endif
-        return hasCorrectedRules
+        return allows(.queueDraining)
     }
 
     /// Whether the worker of a queue needs the command, so that it is executed although the store is full. An operator's alarm stops it nevertheless.

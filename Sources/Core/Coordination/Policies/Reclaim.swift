@@ -19,9 +19,6 @@ public enum Reclaim: Hashable, Sendable {
         case audit = 4
     }
 
-    /// From this level on, too, a full table of client IDs gives way to new ones, and audit records lose their values before they are deleted.
-    public static let featureLevel: UInt32 = 5
-
     func encode(to bytes: inout [UInt8]) {
         switch self {
         case .registryHistory(let revision):

@@ -23,7 +23,8 @@ extension CoordinationState {
         var isNew = false
         if case .issued(let client, let sequence) = id {
             isNew = operations.touch(
-                client, of: user, with: sequence, acknowledged: conditions.acknowledged, at: time, isExact: mayReclaim)
+                client, of: user, with: sequence, acknowledged: conditions.acknowledged, at: time,
+                isExact: allows(.reclaim))
         }
         if !isNew, let outcome = earlierOutcome(of: id, by: user, digest: conditions.digest, at: time) {
             return outcome
@@ -72,7 +73,7 @@ extension CoordinationState {
         case .failure(.leaseNotFound): break
         case .success, .failure: return true
         }
-        guard case .named = id, hasCorrectedRules else { return true }
+        guard case .named = id, allows(.reusableRequestIDs) else { return true }
         #if Mutations
             if hasMutation(.storesRejectionOfNamedRequest) { return true }
         #endif
@@ -91,7 +92,7 @@ extension CoordinationState {
         operations.forget(dueBy: time)
         switch command {
         case .open:
-            switch operations.open(for: user, at: time, evicts: mayReclaim) {
+            switch operations.open(for: user, at: time, evicts: allows(.reclaim)) {
             case .success(let client): return finish(.operation(.opened(client: client)), at: place, about: payload)
             case .failure(let rejection): return finish(.rejected(rejection), at: place, about: payload)
             }

@@ -159,7 +159,7 @@ public struct StateSnapshotEncoder: Sendable {
 extension CoordinationState {
     /// Chunks of versions if every member can read them, and they have no compacted versions.
     public var fastestSnapshotFormat: SnapshotFormat {
-        featureLevel >= StateSnapshotFormat.chunksLevel && view.isSwept && !isMigrating ? .chunks : .byKey
+        allows(.snapshotChunks) && view.isSwept && !isMigrating ? .chunks : .byKey
     }
 }
 

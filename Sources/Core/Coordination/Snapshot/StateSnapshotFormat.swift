@@ -27,8 +27,6 @@
 /// without that part, its state would differ from that of other members.
 enum StateSnapshotFormat {
     static let format: UInt8 = 2
-    /// From this feature level on the store may be in chunks.
-    static let chunksLevel: UInt32 = 5
 
     enum Section: UInt8 {
         case end = 0

@@ -53,7 +53,7 @@ extension CoordinationState {
         leases.note(change, of: key)
         if !quotas.isEmpty { quotas.note(change, of: key) }
         guard audit.isRecording else { return }
-        audit.note(change, of: key, deletion: .delete, at: time(at: place), sparesRecords: mayReclaim) { [view] in
+        audit.note(change, of: key, deletion: .delete, at: time(at: place), sparesRecords: allows(.reclaim)) { [view] in
             view.lastChange(of: key)
         }
     }

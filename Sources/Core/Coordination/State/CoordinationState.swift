@@ -360,7 +360,7 @@ public struct CoordinationState: Sendable {
                 if movesKeys { leases.note(summary, of: key) }
                 if !quotas.isEmpty { quotas.note(summary, of: key) }
                 guard isRecorded else { continue }
-                audit.note(summary, of: key, deletion: deletion, at: time(at: place), sparesRecords: mayReclaim) {
+                audit.note(summary, of: key, deletion: deletion, at: time(at: place), sparesRecords: allows(.reclaim)) {
                     change
                 }
             }
@@ -391,10 +391,8 @@ public struct CoordinationState: Sendable {
         _ = store.apply(.compact(Compaction(revision: floor)), by: .registry, leaseExists: { _ in false })
     }
 
-    /// Whether every member knows ``Reclaim``, and the rules of its feature level apply.
-    public var mayReclaim: Bool { featureLevel >= Reclaim.featureLevel }
-
-    public var hasCorrectedRules: Bool { featureLevel >= Command.correctedRulesLevel }
+    /// Whether the cluster's feature level includes the feature, so that every member supports it.
+    public func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
 
     /// Deletes the keys of leases that end, at one revision, and makes the registries' changes that follow from it.
     mutating func delete(_ keys: [[UInt8]], at place: Place, _ budget: inout Int) -> ApplyProgress {

@@ -143,7 +143,8 @@ extension ClaimChanges {
 
     /// A reservation that is sent again must not undo its confirmation. Only `confirm` gives a permanent claim an end.
     private func staysConfirmed(_ record: ClaimRecord) -> Bool {
-        guard record.expires == 0, record.lease == .none, registry.featureLevel >= Command.correctedRulesLevel else {
+        guard record.expires == 0, record.lease == .none, registry.featureLevel >= Feature.lastingConfirmations.level
+        else {
             return false
         }
         #if Mutations

@@ -18,9 +18,6 @@ public struct NameForms: Hashable, Sendable {
 
 /// The steps `unicode` and `lookalike`.
 extension NamingPolicy {
-    /// Older releases cannot read a namespace with these steps.
-    public static let unicodeLevel: UInt32 = 5
-
     /// Why the policy cannot be stored, as a sentence; nil if it can.
     public var problem: String? {
         if steps.contains(.lookalike), !steps.contains(.unicode) {

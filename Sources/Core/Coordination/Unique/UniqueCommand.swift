@@ -17,7 +17,7 @@ public enum UniqueCommand: Hashable, Sendable {
     /// If that is not defined, the blocks stay extended.
     case index(namespace: [UInt8], standstill: Revision, [NameForms])
 
-    /// Whether it needs ``NamingPolicy/unicodeLevel``.
+    /// Whether it needs ``Feature/unicodeNames``.
     var isOfUnicode: Bool {
         switch self {
         case .change(let steps), .submit(let steps, _): steps.contains { !$0.lookalikes.isEmpty }

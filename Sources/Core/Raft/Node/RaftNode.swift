@@ -83,6 +83,7 @@ public struct RaftNode: Hashable, Sendable {
         let before = facts
         now = stamp
         var effects = Effects()
+        var needsSettling = true
         switch input {
         case .tick: tick(&effects)
         case .received(let message, let sender): receive(message, from: sender, &effects)
@@ -94,12 +95,8 @@ public struct RaftNode: Hashable, Sendable {
         case .recoveredEntries(let run): restoreLostEntries(run)
         case .lastKnownState(let known): compare(with: known, &effects)
         // These two only restrict later elections. There is nothing to settle, and a leader would repeat its request for a snapshot.
-        case .allowLeading(let isAllowed):
-            mayLead = isAllowed
-            return effects
-        case .requireLogEnd(let end):
-            requiredLogEnd = end
-            return effects
+        case .allowLeading(let isAllowed): (mayLead, needsSettling) = (isAllowed, false)
+        case .requireLogEnd(let end): (requiredLogEnd, needsSettling) = (end, false)
         case .persisted(let persist): persisted(persist, &effects)
         case .applied(let index): applied(through: index)
         case .compact(let index): compact(through: index)
@@ -111,7 +108,7 @@ public struct RaftNode: Hashable, Sendable {
         case .snapshotReceived(let metadata): snapshotReceived(metadata, &effects)
         case .snapshotRejected(let metadata): snapshotRejected(metadata, &effects)
         }
-        settle(&effects)
+        if needsSettling { settle(&effects) }
         facts = currentFacts
         if before.role != facts.role || before.leader != facts.leader || before.term != facts.term {
             effects.leadership = LeadershipChange(term: facts.term, role: facts.role, leader: facts.leader)

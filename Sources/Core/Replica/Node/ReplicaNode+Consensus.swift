@@ -119,10 +119,8 @@ extension ReplicaNode {
 
     /// The facts that several values of a leader share. Checked with the housekeeping, not in every step.
     private func checkLeadership() {
-        invariant(
-            leadership?.term == (raft.facts.isLeader ? raft.term : nil), "only the leader has a leadership, of its term"
-        )
-        guard raft.facts.isLeader else { return }
+        guard raft.facts.isLeader else { return invariant(leadership == nil, "only the leader has a leadership") }
+        invariant(leadership?.term == raft.term, "a leadership is of the current term")
         invariant(clock.isLeading(in: raft.term), "the leader produces cluster time")
         invariant(clock.reading(at: now) >= raft.lastStamp, "the leader's cluster time is not behind its log")
     }

@@ -37,7 +37,7 @@ extension ReplicaNode {
     mutating func reportOwnState(_ effects: inout Effects) {
         guard raft.facts.isLeader, setBackGuard.recordOwnEnd(durableEnd) else { return }
         for member in peers.connected
-        where state.members[member.rawValue]?.featureLevel ?? 0 >= CommandSet.current.longCommandLevel {
+        where state.members[member.rawValue]?.featureLevel ?? 0 >= Feature.logEndReports.level {
             sendKnownState(to: member, &effects)
         }
     }

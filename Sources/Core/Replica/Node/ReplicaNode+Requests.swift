@@ -69,7 +69,7 @@ extension ReplicaNode {
                 return command
             #endif
         }
-        let allowsBatches = state.featureLevel >= CommandBatch.featureLevel
+        let allowsBatches = state.allows(.batches)
         let entries = WriteEntries.make(
             commands, from: nextHeader(count: writes.count),
             bytesMax: allowsBatches ? min(WriteEntries.batchBytesMax, storage.options.entryBytesMax) : 0)

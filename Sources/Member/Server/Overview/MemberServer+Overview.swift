@@ -26,8 +26,6 @@ struct OverviewState {
 /// Members report their state to each other, so that each can show the whole cluster.
 extension MemberServer {
     private static let reportFrame = FrameKind(rawValue: 19)
-    /// Members that support less would log a warning for each report.
-    private static let reportLevel: UInt32 = 4
 
     /// Call this once a second.
     @_optimize(none)
@@ -89,7 +87,7 @@ extension MemberServer {
     }
 
     private func sendsReports(_ member: MemberID, _ node: ReplicaNode) -> Bool {
-        node.state.members[member.rawValue]?.featureLevel ?? 0 >= Self.reportLevel
+        node.state.members[member.rawValue]?.featureLevel ?? 0 >= Feature.memberReports.level
     }
 
     @_optimize(none)

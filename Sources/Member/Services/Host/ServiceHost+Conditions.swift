@@ -90,10 +90,10 @@ extension ServiceHost {
                     "holdfast: holdfast-fence must be lock/<name>=<token>, held/<name>=<token>, claim/<namespace>/<value>=<token>, partition/<group>/<number>=<epoch>, item/<queue>/<id>=<token> or lease/<id>=<token>"
                 )
             }
-            if case .item = fence.resource, node?.state.hasCorrectedRules != true {
+            if case .item = fence.resource, node?.state.allows(.queueItemTokens) != true {
                 throw RequestError(
                     .failedPrecondition,
-                    "holdfast: the token of a queue item needs feature level \(Command.correctedRulesLevel): run `holdfast upgrade finish`"
+                    "holdfast: the token of a queue item needs feature level \(Feature.queueItemTokens.level): run `holdfast upgrade finish`"
                 )
             }
             conditions.fences.append(fence)

@@ -143,5 +143,5 @@ extension ServiceHost {
     }
 
     /// Whether every member knows ``Coordination/Reclaim``.
-    var mayReclaim: Bool { node?.state.featureLevel ?? 0 >= Reclaim.featureLevel }
+    var mayReclaim: Bool { node?.state.allows(.reclaim) == true }
 }

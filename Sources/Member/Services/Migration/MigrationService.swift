@@ -47,11 +47,11 @@ final class MigrationService: Service {
         guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, let step) = command, step.needsCorrectedRules, member.node?.state.hasCorrectedRules != true
+        if case .step(_, _, let step) = command, step.needsFullMirrors, member.node?.state.allows(.fullMirrors) != true
         {
             throw RequestError(
                 .failedPrecondition,
-                "holdfast: this step of a mirror needs feature level \(Command.correctedRulesLevel): run `holdfast upgrade finish`"
+                "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
             )
         }
         if command.addsVersions, let copy, !member.quota.hasRoom(for: request.command.count, in: copy) {
@@ -80,7 +80,7 @@ final class MigrationService: Service {
     private func addingDetails(of request: MigrationApplyRequest, to command: MigrationCommand) -> MigrationCommand {
         guard case .step(let attempt, let number, .report(var report)) = command else { return command }
         report.details = nil
-        if member.node?.state.hasCorrectedRules == true {
+        if member.node?.state.allows(.fullMirrors) == true {
             // The request may have waited, and the sender's clock may be ahead. The earlier time is true in both cases.
             let now = Clocks.realtime() / 1_000_000
             let own = now - min(now, UInt64(report.lagMilliseconds))

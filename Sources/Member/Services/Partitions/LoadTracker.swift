@@ -46,10 +46,11 @@ final class LoadTracker {
     /// Takes the report of a client. The caller passes it on to the peers.
     func admit(_ request: ReportLoadsRequest, bytes: Int) throws(RequestError) {
         guard let node = member.node, node.raft.leader != nil else { throw RequestError(EtcdError.noLeader) }
-        guard node.state.featureLevel >= LoadPlan.featureLevel else {
+        guard node.state.allows(.partitionLoad) else {
             throw RequestError(
                 .failedPrecondition,
-                "holdfast: reports of load need feature level \(LoadPlan.featureLevel): run `holdfast upgrade finish`")
+                "holdfast: reports of load need feature level \(Feature.partitionLoad.level): run `holdfast upgrade finish`"
+            )
         }
         guard request.loads.count <= ReportLoadsRequest.loadsMax,
             request.loads.allSatisfy({

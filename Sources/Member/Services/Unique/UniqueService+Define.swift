@@ -37,11 +37,11 @@ extension UniqueService {
             try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
             let isUnicode = next.policy.steps.contains(.unicode)
             // Otherwise the namespace would be locked for a change that cannot be logged.
-            guard request.dryRun || !isUnicode || member.node?.state.featureLevel ?? 0 >= NamingPolicy.unicodeLevel
+            guard request.dryRun || !isUnicode || member.node?.state.allows(.unicodeNames) == true
             else {
                 throw RequestError(
                     .failedPrecondition,
-                    "holdfast: the step unicode needs feature level \(NamingPolicy.unicodeLevel): run `holdfast upgrade finish`"
+                    "holdfast: the step unicode needs feature level \(Feature.unicodeNames.level): run `holdfast upgrade finish`"
                 )
             }
             let definitionBytes = Self.definitionBytesMax + (isUnicode ? UniqueLimits.reservedFormsBytesMax : 0)

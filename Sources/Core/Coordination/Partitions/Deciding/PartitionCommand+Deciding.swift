@@ -206,7 +206,7 @@ extension PartitionCommand {
             state.goBack(to: before)
         }
         var puts = [PutOperation(key: state.keys.decision, value: decision.encoded)]
-        if decision.verdict == .approve, registry.featureLevel >= PartitionRollback.featureLevel {
+        if decision.verdict == .approve, registry.featureLevel >= Feature.partitionRollback.level {
             puts.append(PutOperation(key: state.keys.rollback, value: PartitionRollback(state).encoded))
         }
         let changes = puts.map(MVCC.Operation.put) + withdrawal(state, registry)

@@ -5,9 +5,6 @@ public import MVCC
 ///
 /// Each change is valid only for the epoch from which it was planned, so a plan of a former leader does no harm.
 public struct LoadPlan: Hashable, Sendable {
-    /// Older releases cannot read a group that follows load.
-    public static let featureLevel: UInt32 = 5
-
     public struct Change: Hashable, Sendable {
         public var partition: PartitionGrant
         /// The member that gets the partition, or its first part.

@@ -3,9 +3,6 @@ internal import MVCC
 
 /// The owners of a group's partitions before the last approved plan. The history of the table has them too, but busy locks push that out within seconds.
 struct PartitionRollback {
-    /// Older releases do not write this record.
-    static let featureLevel: UInt32 = 4
-
     /// Those of the initial partitions, or of their first ranges.
     private var owners: [Revision] = []
     /// Those of the further ranges of each initial partition, in the order of their keys.

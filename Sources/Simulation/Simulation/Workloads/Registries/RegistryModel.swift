@@ -53,7 +53,8 @@ struct RegistryModel {
         case .registry(.fence(let advance), _): return locks.record(advance, outcome)
         case .registry(.unique(let command), _): return claims.record(command, outcome, leases: leases, at: time, view)
         case .registry(.partitions(let command), _): return partitions.look(command.action, view)
-        case .raiseFeatureLevel(let level): if level >= Command.correctedRulesLevel { claims.keepsPermanent = true }
+        case .raiseFeatureLevel(let level):
+            if level >= Feature.lastingConfirmations.level { claims.keepsPermanent = true }
         case .grantLease(let lease, _):
             if case .success(.grantLease) = outcome.result { leases.insert(lease) }
         case .revokeLease(let lease): if case .success(.revokeLease) = outcome.result { return end([lease], view) }

@@ -1,0 +1,56 @@
+/// Something that waits for a feature level, because older releases cannot read it or would apply an entry differently.
+///
+/// The behaviour below each level stays in the code: logs that were written at that level are applied again at every start.
+public enum Feature: CaseIterable, Sendable {
+    /// Commands longer than ``CommandSet/shortCommandBytesMax``. Older releases store no entries of that length.
+    case longCommands
+    /// Leaders regularly report where their log ends. Older members would log a warning for each message.
+    case logEndReports
+
+    /// An approved plan stores the previous owners of the partitions, for a rollback.
+    case partitionRollback
+    /// Members report their state to each other for the overview. Older members would log a warning for each report.
+    case memberReports
+
+    /// Several writes share a log entry: ``CommandBatch``.
+    case batches
+    /// Snapshots may have the store in chunks.
+    case snapshotChunks
+    /// Leaders log how cluster time relates to the time of day: ``TimeOfDay``.
+    case timeOfDay
+    /// ``Reclaim`` entries. Also, a full table of client IDs gives way to new ones, and audit records lose their values before they are deleted.
+    case reclaim
+    /// The steps `unicode` and `lookalike` of a ``NamingPolicy``.
+    case unicodeNames
+    /// Groups of partitions that follow load: ``LoadPlan``.
+    case partitionLoad
+    /// A rejection that changed nothing does not use up a named request ID.
+    case reusableRequestIDs
+    /// A reservation that is sent again leaves a confirmed name confirmed.
+    case lastingConfirmations
+    /// The keys of a lock or election do not count for another one whose name is a prefix of its name.
+    case nestedLockNames
+    /// The workers of a queue can empty it although the store is full.
+    case queueDraining
+    /// Items of queues have fencing tokens.
+    case queueItemTokens
+    /// A mirror copies keys in a scan, copies users, roles and quotas, and reports details of its lag.
+    case fullMirrors
+    /// A takeover begins a new history: it keeps lock delays, takes its revision from the time of day, and makes sequences jump.
+    case takeoverHistory
+    /// A migration or a takeover never disables authentication.
+    case lastingAuthentication
+
+    /// The feature level that introduced it. It never changes after a release.
+    @inlinable
+    public var level: UInt32 {
+        switch self {
+        case .longCommands, .logEndReports: 3
+        case .partitionRollback, .memberReports: 4
+        case .batches, .snapshotChunks, .timeOfDay, .reclaim, .unicodeNames, .partitionLoad, .reusableRequestIDs,
+            .lastingConfirmations, .nestedLockNames, .queueDraining, .queueItemTokens, .fullMirrors, .takeoverHistory,
+            .lastingAuthentication:
+            5
+        }
+    }
+}
