@@ -1,9 +1,9 @@
 internal import Glibc
 internal import LinuxSystem
 internal import LocalCluster
+internal import PeerTransport
 internal import Server
 internal import ServerConfiguration
-internal import PeerTransport
 
 /// `cluster`: runs a Holdfast cluster on this machine with one command.
 ///

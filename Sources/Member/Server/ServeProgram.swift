@@ -97,7 +97,7 @@ public enum ServeProgram {
         _ settings: ServerSettings, log: Logger, limits: MemberLimits = MemberLimits()
     ) -> StartError? {
         do throws(StartError) {
-            let member = try MemberServer(settings: ServiceDiscovery.complete(settings, log), log: log, limits: limits)
+            let member = try MemberProcess(settings: ServiceDiscovery.complete(settings, log), log: log, limits: limits)
             if case .failed(let code, let message) = member.run() { return StartError(message, code: code) }
             log.info("stopped")
             return nil

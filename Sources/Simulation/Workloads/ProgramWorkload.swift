@@ -1,5 +1,5 @@
-package import Holdfast
 internal import ChildPrograms
+package import Holdfast
 
 /// Runs programs under a lock, as `holdfast lock` and `queue work` do. Some exit with code 0 at SIGTERM, and some ignore it. So do their children.
 package final class ProgramWorkload: Workload {

@@ -1,5 +1,5 @@
-internal import Holdfast
 internal import ChildPrograms
+internal import Holdfast
 
 /// Stands in for a child process, which a simulation does not have. It may have started another that outlives it.
 final class SimulatedProgram: SupervisedProcess {

@@ -1,5 +1,5 @@
-import LinuxSystem
 import Identifiers
+import LinuxSystem
 import Reactor
 import Synchronization
 import Testing

@@ -1,6 +1,6 @@
 import Bytes
-import LinuxSystem
 import Identifiers
+import LinuxSystem
 import Reactor
 import Testing
 import TimeTestKit

@@ -17,7 +17,7 @@ import Testing
     func `a call without a login is rejected if authentication is enabled before it acts`(method: AnyMethod) throws {
         let member = try MemberInMemory()
         try SampleRequests.prepare(member)
-        let before = member.host.node?.raft.configuration
+        let before = member.host.node.raft.configuration
         let call = try SampleRequests.begin(method, at: member)
         try #require(call.status == nil)
         // The read of the call is confirmed after this entry, as on a follower that lags.
@@ -26,7 +26,7 @@ import Testing
         for request in waiting { member.host.inputs.append(request) }
         member.finish(call)
         #expect(call.error?.message == EtcdError.userEmpty.message)
-        #expect(member.host.node?.raft.configuration == before)
+        #expect(member.host.node.raft.configuration == before)
     }
 
     @Test func `a joining member serves only its status and probes`() throws {
@@ -70,7 +70,7 @@ import Testing
         #expect(calls.last?.error == RequestError(EtcdError.tooManyRequests))
         for call in calls { member.host.cancelled(call.call) }
         member.settle()
-        #expect(member.host.deferred.share.total == 0 && member.host.node?.requestsPending == 0)
+        #expect(member.host.deferred.share.total == 0 && member.host.node.requestsPending == 0)
     }
 
     @Test(arguments: [(UInt64(1), StatusCode?.some(.unavailable)), (Alarm.everyone, nil)])

@@ -46,7 +46,7 @@ import Testing
 
     private func codes(_ results: [BatchResult]) -> [StatusCode?] { results.map { StatusCode(rawValue: Int($0.code)) } }
 
-    private var state: CoordinationState { get throws { try #require(member.host.node).state } }
+    private var state: CoordinationState { get throws { member.host.node.state } }
 
     @Test func `each call has its own result, and the writes share an entry`() throws {
         let before = try state.appliedIndex

@@ -1,4 +1,5 @@
 import Coordination
+import Credentials
 import EtcdAPI
 import Foundation
 import GRPC
@@ -8,7 +9,6 @@ import MVCC
 import Protobuf
 import Raft
 import Replica
-import Credentials
 import Testing
 
 @testable import Services
@@ -29,17 +29,17 @@ import Testing
     }
 
     private func asRoot(_ command: AuthCommand, _ member: MemberInMemory) throws -> Command {
-        .authorised(Principal(UserName("root"), at: try #require(member.host.node).state.auth.revision), .auth(command))
+        .authorised(Principal(UserName("root"), at: member.host.node.state.auth.revision), .auth(command))
     }
 
     /// Proposes a login, and returns its token. The login is in the log and not applied yet, as on a follower that lags.
     private func beginLogin(_ member: MemberInMemory) throws -> [UInt8] {
         let letters = [UInt8](repeating: UInt8(ascii: "a"), count: CallToken.letterCount)
         let token = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: 60_000_000_000)
-        let revision = try #require(member.host.node).state.auth.revision
+        let revision = member.host.node.state.auth.revision
         member.host.propose(.auth(.authenticate(ann, checkedAt: revision, token)))
         member.stepInputs()
-        return CallToken.text(letters, index: try #require(member.host.node).raft.lastIndex.position)
+        return CallToken.text(letters, index: member.host.node.raft.lastIndex.position)
     }
 
     @Test func `calls that wait for a lock end with their permission, and one whose key stays says unknown`() throws {
@@ -98,7 +98,7 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: path) }
         let member = try MemberInMemory(flags: ["--auth-token=jwt,sign-method=HS256,priv-key=\(path)"])
         try prepare(member)
-        var (user, revision) = ("ann", try #require(member.host.node).state.auth.revision.number)
+        var (user, revision) = ("ann", member.host.node.state.auth.revision.number)
         if isEnabledBefore {
             try member.apply(.auth(.enable))
             try member.apply(asRoot(.addUser(UserName("bob"), .password(hash: [1])), member))
@@ -121,7 +121,7 @@ import Testing
         try earlier.apply(.auth(.enable))
         if revokes { try earlier.apply(asRoot(.revokeRole(RoleName("root"), from: ann), earlier)) }
         let member = try MemberInMemory(after: earlier, settles: false)
-        #expect(member.host.condition.awaitedRestriction?.index == earlier.host.node?.raft.lastIndex)
+        #expect(member.host.condition.awaitedRestriction?.index == earlier.host.node.raft.lastIndex)
         let read = RangeRequest(key: key, serializable: true)
         #expect(try member.request(.kvRange, read).status == .unavailable)
         #expect(try watch(member, token: nil).status == .unavailable)
@@ -136,6 +136,6 @@ import Testing
         let member = try MemberInMemory(after: earlier, settles: false)
         let read = try member.request(.kvRange, RangeRequest(key: key, serializable: true))
         member.settle()
-        #expect(read.status == .ok && member.host.node?.raft.leader == nil)
+        #expect(read.status == .ok && member.host.node.raft.leader == nil)
     }
 }

@@ -56,7 +56,7 @@ import Testing
 
     @Test func `every method waits for its minimum revision`() throws {
         let member = try MemberInMemory(copying: base)
-        let next = UInt64(try #require(member.host.node).state.revision.number) + 1
+        let next = UInt64(member.host.node.state.revision.number) + 1
         let calls = try AnyMethod.all.map { try SampleRequests.begin($0, at: member) { $0.minRevision = next } }
         member.settle()
         #expect(calls.allSatisfy { $0.status == nil && $0.responses.isEmpty })
@@ -80,14 +80,14 @@ import Testing
         try #require(SampleRequests.send(.locksRelease, to: base).status == .ok && call.status == nil)
         try base.finishPassword(of: call)
         #expect(call.error?.message.contains("STALE_TOKEN") == true)
-        #expect(base.host.node?.state.auth[UserName("bob")] == nil)
+        #expect(base.host.node.state.auth[UserName("bob")] == nil)
     }
 
     @Test func `a lock that is lost during a change of a policy leaves the namespace unlocked`() throws {
         let change = #"{"namespace":{"name":"users","version":1,"steps":["trim"]}}"#
         let call = try SampleRequests.begin(.uniqueDefine, change, at: base) { $0.fences = valid }
-        let before = base.host.node?.state.revision
-        for _ in 0..<100 where base.host.node?.state.revision == before {
+        let before = base.host.node.state.revision
+        for _ in 0..<100 where base.host.node.state.revision == before {
             base.host.endTurn()
             base.finishDiskOperations()
             base.stepInputs()

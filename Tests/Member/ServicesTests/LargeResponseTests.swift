@@ -116,7 +116,7 @@ import Testing
         let call = try member.request(
             .kvTxn, TxnRequest(success: reads + [RequestOp(request: .put(PutRequest(key: [9], value: [])))]))
         member.finish(call)
-        let (error, written) = (try #require(call.error), try #require(member.host.node?.state.view.get([9])))
+        let (error, written) = (try #require(call.error), try #require(member.host.node.state.view.get([9])))
         #expect(error.code == .resourceExhausted && error.outcome == .unknown)
         #expect(error.message.hasPrefix("holdfast: the write was applied at revision \(written.modified.number), but"))
         let read = try member.request(.kvTxn, TxnRequest(success: reads))

@@ -20,19 +20,18 @@ final class MemberInMemory {
     let connection = RecordingConnection()
     private let clock: ManualClock
     private let flags: [String]
-    private var disk = SimulatedDisk()
-    private var operations: [DiskOperation] = []
+    private var disk: SimulatedDisk
+    private var operations: [DiskOperation]
 
     static let requestsPendingMax = 200
 
     struct NotStarted: Error {}
 
-    private init(flags: [String], at now: Instant) throws {
+    private static func setUp(_ flags: [String], _ clock: ManualClock) throws -> ServiceSetup {
         guard case .run(let settings, _) = ServerSettings.parse(arguments: flags + ["--bcrypt-cost=4"]) else {
             throw NotStarted()
         }
-        (self.flags, clock) = (flags, ManualClock(at: now))
-        host = try ServiceHost(
+        return try ServiceSetup(
             settings, EventLoop(clock: .hand(clock)), Logger(component: "test", now: { 0 }, sink: { _ in }),
             responseBytesMax: 1 << 30, memoryLimit: settings.memoryLimit.bytes(available: 1 << 40))
     }
@@ -40,10 +39,11 @@ final class MemberInMemory {
     deinit { host.stop() }
 
     /// A member that continues from the state of another one.
-    convenience init(copying other: MemberInMemory, flags: [String]? = nil) throws {
-        try self.init(flags: flags ?? other.flags, at: other.clock.now)
+    init(copying other: MemberInMemory, flags: [String]? = nil) throws {
+        (self.flags, clock) = (flags ?? other.flags, ManualClock(at: other.clock.now))
         (disk, operations) = (other.disk, other.operations)
-        host.start(try #require(other.host.node), entries: [], clusterID: 7, isInitialMember: true)
+        host = ServiceHost(
+            try Self.setUp(self.flags, clock), node: other.host.node, entries: [], clusterID: 7, isInitialMember: true)
         host.condition = other.host.condition
     }
 
@@ -52,12 +52,12 @@ final class MemberInMemory {
     ///   - earlier: a member of another release, from whose disk this one starts.
     ///   - settles: if not, it has not applied its log yet.
     ///   - joins: whether it was added to a cluster that never sends it anything.
-    convenience init(
+    init(
         flags: [String] = [], voters: UInt64 = 1, commandSet: CommandSet = .current,
         after earlier: MemberInMemory? = nil, settles: Bool = true, joins: Bool = false
     ) throws {
-        try self.init(flags: flags, at: Instant(nanoseconds: 1_000_000_000))
-        if let earlier { disk = earlier.disk }
+        let now = Instant(nanoseconds: 1_000_000_000)
+        var disk = earlier?.disk ?? SimulatedDisk()
         let (id, ids) = (MemberID(1), (1...voters).map { MemberID($0) })
         let members = Configuration(
             voters: ids, addresses: ids.map { .init(member: $0, peerURLs: ["http://127.0.0.\($0.rawValue):2380"]) })
@@ -70,19 +70,20 @@ final class MemberInMemory {
             start: joins ? .existingCluster : .newCluster(members),
             description: MemberDescription(name: "m1", clientURLs: [], version: ""),
             seed: 1)
-        var progress = recovery.begin(now: host.loop.now)
+        var progress = recovery.begin(now: now)
         while case .working(let operations) = progress, !operations.isEmpty {
-            progress = recovery.completed(operations.map { disk.perform($0) }, now: host.loop.now)
+            progress = recovery.completed(operations.map { disk.perform($0) }, now: now)
         }
         guard case .ready(let node, let recovered, let operations) = progress else { throw NotStarted() }
-        self.operations = operations
-        host.start(node, entries: recovered.entries, clusterID: 7, isInitialMember: !joins)
+        (self.flags, clock, self.disk, self.operations) = (flags, ManualClock(at: now), disk, operations)
+        host = ServiceHost(
+            try Self.setUp(flags, clock), node: node, entries: recovered.entries, clusterID: 7, isInitialMember: !joins)
         guard settles else { return }
         for _ in 0..<100 {
             host.enqueueTick()
             settle()
         }
-        try #require(host.node?.raft.isLeader == (voters == 1 && !joins))
+        try #require(host.node.raft.isLeader == (voters == 1 && !joins))
     }
 
     private static var storage: StorageOptions {
@@ -159,7 +160,7 @@ final class MemberInMemory {
         var inputs: [Replica.Input] = []
         host.drainInputs { input in
             inputs.append(input)
-            guard let effects = host.step(input, now: host.loop.now, boottime: nil) else { return }
+            let effects = host.step(input, now: host.loop.now, boottime: nil)
             operations += effects.disk
             for result in effects.results { host.complete(result) }
         }

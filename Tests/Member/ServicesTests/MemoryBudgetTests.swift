@@ -34,7 +34,7 @@ import Testing
             #expect(try put(1, on: member) == nil)
             #expect(member.host.memory.storeBytes <= member.host.memory.storeBytesMax)
         }
-        let view = try #require(member.host.node?.state.view)
+        let view = member.host.node.state.view
         #expect(view.compacted > .initial && view.compacted < view.revision, "only the older part goes")
     }
 
@@ -42,14 +42,14 @@ import Testing
     func full(_ compacts: Bool) throws {
         let member = try member(["--quota-compaction=\(compacts)"])
         let refusal = try (1...70).lazy.compactMap { try put(compacts ? $0 : 1, on: member) }.first
-        #expect(refusal == RequestError(EtcdError.noSpace) && member.host.node?.state.alarms.isRaised(.noSpace) == true)
+        #expect(refusal == RequestError(EtcdError.noSpace) && member.host.node.state.alarms.isRaised(.noSpace) == true)
         try member.pass(.seconds(1))
-        #expect(member.host.node?.state.alarms.isRaised(.noSpace) == true)
+        #expect(member.host.node.state.alarms.isRaised(.noSpace) == true)
         let deletion = try member.request(.kvDeleteRange, DeleteRangeRequest(key: [1], rangeEnd: [0]))
         member.settle()
         #expect(deletion.status == .ok)
         if !compacts {
-            try member.apply(.compact(Compaction(revision: try #require(member.host.node?.state.revision))))
+            try member.apply(.compact(Compaction(revision: member.host.node.state.revision)))
         }
         for _ in 0..<4 {
             member.host.measureMemory(resident: 1 << 20)
@@ -90,12 +90,12 @@ import Testing
         let member = try member()
         member.host.measureMemory(resident: 39 << 20)
         member.settle()
-        #expect(member.host.node?.state.alarms.isRaised(.noSpace) == true && member.host.isOutOfMemory)
+        #expect(member.host.node.state.alarms.isRaised(.noSpace) == true && member.host.isOutOfMemory)
         member.host.measureMemory(resident: 1 << 20)
         for isPeerFull in [true, false] {
             member.host.isPeerOutOfMemory = isPeerFull
             try member.pass(.seconds(1))
-            #expect(member.host.node?.state.alarms.isRaised(.noSpace) == isPeerFull)
+            #expect(member.host.node.state.alarms.isRaised(.noSpace) == isPeerFull)
         }
     }
 

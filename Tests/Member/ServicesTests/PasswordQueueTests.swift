@@ -1,9 +1,9 @@
 import Coordination
+import Credentials
 import Determinism
 import GRPC
 import LinuxSystem
 import Replica
-import Credentials
 import Testing
 
 @testable import Services

@@ -101,7 +101,7 @@ import Testing
         var configuration: Configuration
 
         init(_ member: MemberInMemory) throws {
-            let node = try #require(member.host.node)
+            let node = member.host.node
             let state = node.state
             numbers = [
                 Int(state.revision.number), Int(state.view.compacted.number), state.leases.count,
@@ -156,7 +156,7 @@ import Testing
 
     /// The part of a condition that a copy of a member does not have. Returns what it does to each call.
     private func begin(_ condition: Condition, on member: MemberInMemory) throws -> (RecordedCall) -> Void {
-        let id = Array("u/order;expires=\((member.host.node?.state.time ?? 0) / 1_000_000 + 600_000)".utf8)
+        let id = Array("u/order;expires=\((member.host.node.state.time) / 1_000_000 + 600_000)".utf8)
         switch condition {
         case .memoryLimit: member.host.memory.add(1 << 30)
         case .rate: _ = try SampleRequests.send(.kvPut, to: member)

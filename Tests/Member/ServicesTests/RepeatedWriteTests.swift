@@ -35,7 +35,7 @@ import Testing
     }
 
     private func newID(validForMilliseconds time: UInt64 = 30_000) throws -> String {
-        "u/1;expires=\(try #require(member.host.node?.state.time) / 1_000_000 + time)"
+        "u/1;expires=\(member.host.node.state.time / 1_000_000 + time)"
     }
 
     @Test("a repetition with an invalid token, or with none, does not say that the write was not applied")

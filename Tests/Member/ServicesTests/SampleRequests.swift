@@ -161,7 +161,7 @@ enum SampleRequests {
 extension MemberInMemory {
     /// Passwords are checked and hashed on another thread.
     func finishPassword(of call: RecordedCall) throws {
-        for _ in 0..<3_000 where call.status == nil && host.node?.raft.isLeader == true {
+        for _ in 0..<3_000 where call.status == nil && host.node.raft.isLeader == true {
             try host.loop.turn(waitingAtMost: .milliseconds(100))
             settle()
         }
@@ -173,7 +173,7 @@ extension MemberInMemory {
         let letters = Array(
             (user + String(repeating: "x", count: CallToken.letterCount)).utf8.prefix(CallToken.letterCount))
         let token = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: 60_000_000_000)
-        let revision = try #require(host.node?.state.auth.revision)
+        let revision = host.node.state.auth.revision
         let outcome = try apply(.auth(.authenticate(UserName(user), checkedAt: revision, token)))
         guard case .success(.auth(.authenticated(_, let index))) = outcome.result else { throw NotStarted() }
         return CallToken.text(letters, index: index)

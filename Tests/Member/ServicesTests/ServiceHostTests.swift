@@ -33,7 +33,7 @@ import Testing
 
     @Test("a turn steps once for each kind of input, in a fixed order, and once for consecutive messages of a peer")
     func orderOfInput() throws {
-        let own = try #require(member.host.node?.sender)
+        let own = member.host.node.sender
         let peers = [2, 2, 3].map { Sender(member: MemberID($0), incarnation: own.incarnation) }
         _ = try member.request(.kvPut, PutRequest(key: key))
         member.stepInputs()
@@ -118,7 +118,7 @@ import Testing
         member.settle()
 
         // The login is in the log and not applied yet, as on a follower that lags.
-        let node = try #require(member.host.node)
+        let node = member.host.node
         try #require(node.state.auth.isEnabled)
         let letters = [UInt8](repeating: UInt8(ascii: "a"), count: CallToken.letterCount)
         let token = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: 60_000_000_000)

@@ -52,7 +52,7 @@ import Testing
                 == .ok)
         #expect(try send(.userGrantRole, #"{"user":"ann","role":"x"}"#, as: root).status == .ok)
         member.host.memory = MemoryBudget(limit: 1 << 19)
-        let expiry = try #require(member.host.node?.state.time) / 1_000_000 + 30_000
+        let expiry = member.host.node.state.time / 1_000_000 + 30_000
         func delete(_ number: Int, as token: [UInt8]) throws -> RecordedCall {
             try send(.kvDeleteRange, #"{"key":"eA=="}"#, as: token, id: "u/\(number);expires=\(expiry)")
         }
@@ -75,7 +75,7 @@ import Testing
         for _ in 0..<60 { #expect(try send(.operationsOpen, as: ann).status == .ok) }
         member.host.measureMemory(resident: 0)
         member.settle()
-        let table = try #require(member.host.node?.state.operations)
+        let table = member.host.node.state.operations
         #expect(table.usage(of: .root).clients == 1 && (5..<40).contains(table.usage(of: UserName("ann")).clients))
     }
 

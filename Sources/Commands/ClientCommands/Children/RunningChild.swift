@@ -1,6 +1,6 @@
+internal import ChildPrograms
 internal import Glibc
 internal import LinuxSystem
-internal import ChildPrograms
 internal import Synchronization
 
 /// A user's program that a command has started. It shares the standard streams.

@@ -1,6 +1,6 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import LinuxSystem
-internal import ChildPrograms
 internal import Synchronization
 
 /// For the commands that run their program once, while they hold a lock, a leadership or a registration.

@@ -1,6 +1,6 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import LinuxSystem
-internal import ChildPrograms
 
 /// A user's program that a command runs while it holds something: once, or for each partition, item or batch of changes.
 struct SupervisedProgram: Sendable {

@@ -72,7 +72,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         hasEnded = true
         postponed = PostponedResponses()
         if let misuse = transport.end(now: member.loop.now.nanoseconds) {
-            member.connectionEnded(
+            member.ports.connectionEnded(
                 peer, misuse.isAbuse ? .abuse : .end(percentUsed: misuse.percentUsed, hasRequested: hasRequested))
         }
         endCalls()

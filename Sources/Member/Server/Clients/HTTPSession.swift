@@ -1,7 +1,7 @@
 internal import Determinism
 internal import EtcdAPI
-internal import JSONAPI
 internal import HTTP1
+internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Replica
@@ -99,7 +99,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func closed(_ connection: Connection, _ reason: CloseReason) {
-        if !isRejected { member.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
+        if !isRejected { member.ports.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
         endLink()
         buffered.end()
         socket?.closed()
@@ -145,7 +145,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     /// The response is complete.
     func endLink() {
         if hasLink { link.close() }
-        if isPage { member.pages.remove(self) }
+        if isPage { member.page.feeds.remove(self) }
     }
 
     // MARK: Responses
@@ -197,7 +197,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     func endEvents() {
         guard isPage else { return }
-        member.pages.remove(self)
+        member.page.feeds.remove(self)
         isPage = false
         endStream(nil)
     }
@@ -243,7 +243,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         }
         if step.isRejection {
             isRejected = true
-            member.recordAbuse(.abuse, of: connection)
+            member.ports.recordAbuse(.abuse, of: connection)
         }
         if step.closes {
             endLink()
@@ -270,9 +270,9 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         if scope != .probes, member.settings.servesWebPage,
             let route = PageRoute(request.path, member.json.routes)
         {
-            commonFields = member.pageFields
+            commonFields = member.page.fields
             if case .call = route { hasLink = true }
-            return member.serve(route, request, of: self)
+            return member.page.serve(route, request, of: self)
         }
         commonFields = member.settings.origins.fields(for: request)
         hasLink = hasLink || JSONRoutes.claims(request.path)

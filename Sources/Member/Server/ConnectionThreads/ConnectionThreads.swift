@@ -79,7 +79,7 @@ final class ConnectionThreads {
             let transport = ThreadedTransport(key, peer: peer, certifiedName: name, thread, member.grpcLimits)
             let session = member.makeGRPCSession(over: transport)
             thread.sessions.set((session, transport), for: key)
-            if member.isLeaving { session.shutDown() }
+            if member.process.isLeaving { session.shutDown() }
         case .http1(let detached, let input):
             thread.connectionCount -= 1
             do throws(SystemError) {
@@ -88,13 +88,13 @@ final class ConnectionThreads {
                 connection.handler = session
                 input.withUnsafeBytes { session.received($0, on: connection) }
             } catch {
-                member.connectionEnded(.init(peer: detached.peer, rejection: "\(error)"))
+                member.ports.connectionEnded(.init(peer: detached.peer, rejection: "\(error)"))
             }
         case .unserved(let unserved):
             thread.connectionCount -= 1
-            member.connectionEnded(unserved)
+            member.ports.connectionEnded(unserved)
         case .failure(let error):
-            member.stop(.failed(code: 1, "the event loop of a connection thread failed: \(error)"))
+            member.process.stop(.failed(code: 1, "the event loop of a connection thread failed: \(error)"))
         }
     }
 

@@ -123,7 +123,7 @@ enum ForceNewCluster {
         let options: StorageOptions
         do throws(SystemError) {
             let directory = try Directory.open(path)
-            options = MemberServer.storageOptions(settings, in: path, freeBytes: try directory.freeBytes())
+            options = MemberOptions.storage(settings, in: path, freeBytes: try directory.freeBytes())
             executor = DiskExecutor(directory)
         } catch {
             throw SnapshotError("\(error)")

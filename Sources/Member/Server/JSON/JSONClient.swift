@@ -1,5 +1,5 @@
-internal import JSONAPI
 internal import HTTP1
+internal import JSONAPI
 internal import LinuxSystem
 
 /// A client of the JSON API. It receives the responses of one call at a time.

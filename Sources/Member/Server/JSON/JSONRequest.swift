@@ -1,9 +1,9 @@
 internal import Bytes
 internal import EtcdAPI
 internal import GRPC
-internal import JSONAPI
 internal import HTTP1
 internal import JSON
+internal import JSONAPI
 
 /// A request to the JSON API, as a gRPC call.
 struct JSONRequest {

@@ -1,7 +1,7 @@
 internal import EtcdAPI
 internal import GRPC
-internal import JSONAPI
 internal import HTTP1
+internal import JSONAPI
 internal import Reactor
 internal import ServerConfiguration
 internal import WebSocket
@@ -11,9 +11,9 @@ extension MemberServer {
     func respond(_ request: HTTP1Request, of session: HTTPSession) {
         // As in etcd, the response to OPTIONS is the same for every path.
         if request.method == "OPTIONS" { return session.respond(HTTP1Response(status: 200)) }
-        if request.path == "/metrics" { return serveMetrics(request, of: session) }
+        if request.path == "/metrics" { return MetricsPage(member: self).serve(request, of: session) }
         guard session.scope != .probes, JSONRoutes.claims(request.path) else {
-            return serveHealth(request, of: session)
+            return health.serve(request, of: session)
         }
         guard settings.servesGateway, let method = json.routes.method(at: request.path) else {
             return session.respond(.text(404, "Not Found\n"))
@@ -51,7 +51,7 @@ extension MemberServer {
     /// The same for all connections. A body may contain a gRPC message of the maximum size, encoded as base64.
     var httpLimits: HTTP1Limits {
         var limits = HTTP1Limits()
-        limits.bodyBytesMax = grpcLimits.messageBytesMax / 3 * 4 + MemberServer.requestOverheadBytes
+        limits.bodyBytesMax = grpcLimits.messageBytesMax / 3 * 4 + MemberOptions.requestOverheadBytes
         return limits
     }
 

@@ -1,8 +1,8 @@
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
-internal import JSONAPI
 internal import HTTP1
+internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
 internal import WebSocket

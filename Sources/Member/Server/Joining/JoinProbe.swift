@@ -1,9 +1,9 @@
 internal import Determinism
 internal import LinuxSystem
+internal import PeerTransport
 internal import Raft
 internal import Reactor
 internal import ServerConfiguration
-internal import PeerTransport
 
 /// Asks the listed members for this member's identity, in rounds.
 ///

@@ -1,7 +1,7 @@
 internal import LinuxSystem
+internal import PeerTransport
 internal import Raft
 internal import Reactor
-internal import PeerTransport
 
 /// Asks members once for the addresses of the others: for a member whose log is older than the last change of addresses.
 ///

@@ -36,7 +36,7 @@ extension EmbeddedMember {
             let leases = named?.map(LeaseID.init) ?? member.leasesByDeadline
             for lease in leases { member.host.propose(.revokeLease(lease)) }
             member.wait(
-                until: { member in leases.allSatisfy { member.host.node?.state.leases[$0] == nil } }, then: done)
+                until: { member in leases.allSatisfy { member.host.node.state.leases[$0] == nil } }, then: done)
         }
     }
 
@@ -46,15 +46,16 @@ extension EmbeddedMember {
     /// Runs `work` on the member's thread, or calls `hasEnded` if the member has stopped.
     private func post(otherwise hasEnded: () -> Void = {}, _ work: @escaping @Sendable (MemberServer) -> Void) {
         guard let running = shared.state.withLock({ $0.running }) else { return hasEnded() }
-        running.handle.post { work(running.member.value) }
+        running.handle.post { if let server = running.member.value.server { work(server) } }
     }
 }
 
 extension MemberServer {
-    fileprivate var leasesByDeadline: [LeaseID] { host.node?.state.leases.byDeadline.map(\.id) ?? [] }
+    fileprivate var leasesByDeadline: [LeaseID] { host.node.state.leases.byDeadline.map(\.id) }
 
     fileprivate var hasOverdueLease: Bool {
-        guard let node = host.node, let next = node.state.leases.byDeadline.first else { return false }
+        let node = host.node
+        guard let next = node.state.leases.byDeadline.first else { return false }
         return next.lease.deadline <= node.clusterTime(at: loop.now)
     }
 

@@ -21,7 +21,7 @@ public final class EmbeddedMember {
             var exit: MemberExit?
             var failure: StartError?
             var log: [UInt8] = []
-            var running: (handle: LoopHandle, member: LoopConfined<MemberServer>)?
+            var running: (handle: LoopHandle, member: LoopConfined<MemberProcess>)?
 
             /// Why the member did not start, or stopped without being asked to.
             var ending: StartError? {
@@ -117,7 +117,7 @@ public final class EmbeddedMember {
             shared.state.withLock { $0.address = address }
         }
         do throws(StartError) {
-            let member = try MemberServer(settings: settings, log: log, waitsForClients: true)
+            let member = try MemberProcess(settings: settings, log: log, waitsForClients: true)
             let handle = member.loop.handle
             shared.state.withLock { $0.running = (handle, LoopConfined(member, to: handle)) }
             let exit = member.run()

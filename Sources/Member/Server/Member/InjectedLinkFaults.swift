@@ -1,6 +1,6 @@
 internal import Observability
-internal import Raft
 package import PeerTransport
+internal import Raft
 
 /// The network faults that `cluster` has injected, as they affect one member.
 package struct InjectedLinkFaults: Sendable {
@@ -17,17 +17,17 @@ package struct InjectedLinkFaults: Sendable {
 extension MemberServer {
     @_optimize(none)
     func applyLinkFaults(in configuration: Configuration? = nil) {
-        guard let injected = limitChanges.readLinkFaults?(), let links else { return }
+        guard let injected = process.limitChanges.readLinkFaults?() else { return }
         var faults: [MemberID: LinkFault] = [:]
-        for address in (configuration ?? knownConfiguration)?.addresses ?? [] where address.member != id {
+        for address in (configuration ?? knownConfiguration).addresses where address.member != id {
             faults[address.member] = injected.fault(address.peerURLs)
         }
         links.inject(faults)
-        guard injected.descriptions != overviewState.injectedFaults else { return }
-        overviewState.injectedFaults = injected.descriptions
+        guard injected.descriptions != reporter.injectedFaults else { return }
+        reporter.injectedFaults = injected.descriptions
         let text =
             injected.descriptions.isEmpty ? "the network is healed" : injected.descriptions.joined(separator: "; ")
         log.warn("injected network faults have changed", ["what": .text(text)])
-        noteEvent(text)
+        reporter.noteEvent(text)
     }
 }

@@ -2,12 +2,12 @@ internal import Bytes
 internal import Coordination
 internal import LinuxSystem
 internal import Observability
+internal import PeerTransport
 internal import Raft
 internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
-internal import PeerTransport
 
 /// The connections to the other members.
 extension MemberServer {
@@ -21,45 +21,56 @@ extension MemberServer {
         "; stop the members of the old cluster, and restore all members from the same backup, with the same flags"
 
     @_optimize(none)
-    func openPeerPort() throws(StartError) {
-        guard let node = host.node else { return }
-        if StaleDirectoryMarker.exists(in: folder) { markOutdated(node.incarnation) }
+    static func makeLinks(of node: ReplicaNode, _ origin: MemberIdentity, _ process: MemberProcess) -> PeerLinks {
         let identity = PeerIdentity(
-            cluster: clusterID, member: id, store: node.storeID, incarnation: node.incarnation,
+            cluster: origin.clusterID, member: origin.member, store: node.storeID, incarnation: node.incarnation,
             nonce: node.attributes.incarnation.nonce)
-        let linkLog = log.scoped(to: "transport")
-        let isRestored = origin?.way == .restored || origin?.way == .imported
-        let links = PeerLinks(identity, on: loop, limits: transportLimits, seed: SystemRandom.seed()) {
+        let linkLog = process.log.scoped(to: "transport")
+        let isRestored = origin.way == .restored || origin.way == .imported
+        return PeerLinks(identity, on: process.loop, limits: process.options.transport, seed: SystemRandom.seed()) {
             let isOtherStart = isRestored && $0.contains(HandshakeError.wrongCluster.description)
             linkLog.warn("peer connection", ["what": .text($0 + (isOtherStart ? Self.restoreAdvice : ""))])
         }
+    }
+
+    @_optimize(none)
+    func openPeerPort() throws(StartError) {
+        if StaleDirectoryMarker.exists(in: process.folder) { markOutdated(host.node.incarnation) }
         links.handler = self
         links.admission = { [unowned self] peer in
-            self.host.node?.rejectionReason(for: Sender(peer)).map { PeerTransport.HandshakeError($0) }
+            self.host.node.rejectionReason(for: Sender(peer)).map { PeerTransport.HandshakeError($0) }
         }
         links.account = { [unowned self] in self.account() }
-        self.links = links
         for endpoint in settings.listenPeerURLs {
             let address = try endpoint.socketAddress("--listen-peer-urls")
-            _ = try MemberServer.listening(at: address, "--listen-peer-urls") { () throws(SystemError) in
-                try links.listen(on: address, tls: endpoint.isSecure ? certificates.peers : nil)
+            _ = try PortBinding.listening(at: address, "--listen-peer-urls") { () throws(SystemError) in
+                try links.listen(on: address, tls: endpoint.isSecure ? process.certificates.peers : nil)
             }
         }
-        connectPeers(knownConfiguration ?? node.raft.configuration)
+        connectPeers(knownConfiguration)
+    }
+
+    /// The encoded ``ClusterInfo`` for information requests; nil while this member does not take part in the cluster.
+    func account() -> [UInt8]? {
+        let node = host.node
+        guard node.isAdmitted else { return nil }
+        let configuration = node.raft.committedConfiguration
+        let started = configuration.members.filter { node.state.members[$0.rawValue] != nil }
+        return ClusterInfo(
+            clusterID: clusterID, commitIndex: node.raft.commitIndex, configuration: configuration, started: started
+        ).encoded
     }
 
     /// The configuration in the log. The log of a joining member contains none yet, and no peer contacts that member before it has dialed them:
     /// until then this is the configuration that it joined with.
-    var knownConfiguration: Configuration? {
-        guard let configuration = host.node?.raft.configuration, !configuration.members.isEmpty else {
-            return origin?.configuration
-        }
+    var knownConfiguration: Configuration {
+        let configuration = host.node.raft.configuration
+        guard !configuration.members.isEmpty else { return origin.configuration }
         return configuration
     }
 
     @_optimize(none)
     func connectPeers(_ configuration: Configuration) {
-        guard let links else { return }
         applyLinkFaults(in: configuration)
         var wanted: Set<MemberID> = []
         for address in configuration.addresses where address.member != id {
@@ -82,7 +93,7 @@ extension MemberServer {
     private static let farewellTimeouts = 3
 
     private func dropStrangers() {
-        guard let links, let node = host.node else { return }
+        let node = host.node
         for peer in links.peers where !node.raft.configuration.contains(peer) { links.removePeer(peer) }
     }
 
@@ -94,13 +105,13 @@ extension MemberServer {
                 "peer": .identifier(peerRejection.sender.member.rawValue),
                 "because": .text(PeerTransport.HandshakeError(peerRejection.because).description),
             ])
-        links?.dropIncoming(from: peerRejection.sender.member)
+        links.dropIncoming(from: peerRejection.sender.member)
     }
 
     /// Records on disk that the other members rejected this directory as an older copy.
     func markOutdated(_ incarnation: UInt64) {
         do throws(SystemError) {
-            try StaleDirectoryMarker.leave(incarnation, in: folder)
+            try StaleDirectoryMarker.leave(incarnation, in: process.folder)
         } catch {
             log.error(
                 "cannot mark this data directory as an old copy: do not start it again",
@@ -110,9 +121,9 @@ extension MemberServer {
 
     /// The cluster has recorded this process, so the directory is the member's current one: removes the mark of an older copy.
     func registered() {
-        guard StaleDirectoryMarker.exists(in: folder) else { return }
+        guard StaleDirectoryMarker.exists(in: process.folder) else { return }
         do throws(SystemError) {
-            try StaleDirectoryMarker.remove(in: folder)
+            try StaleDirectoryMarker.remove(in: process.folder)
             log.info("the cluster accepts this data directory again, after it was rejected as an old copy")
         } catch {
             log.warn(
@@ -121,13 +132,12 @@ extension MemberServer {
     }
 
     func send(_ envelope: PeerEnvelope) {
-        links?.send(kind: Self.replicaFrame, group: Self.group, to: envelope.to, envelope.message.precedence) {
+        links.send(kind: Self.replicaFrame, group: Self.group, to: envelope.to, envelope.message.precedence) {
             envelope.message.encode(into: &$0)
         }
     }
 
     func sendToPeers(loadReport: UnsafeRawBufferPointer) {
-        guard let links else { return }
         for peer in links.peers {
             links.send(kind: Self.loadFrame, group: Self.group, to: peer, .inOrder(bytes: loadReport.count)) {
                 $0 += loadReport
@@ -136,23 +146,25 @@ extension MemberServer {
     }
 
     /// The endpoints at which a member can be dialed. Host names are resolved when it is dialed.
-    func places(of address: Configuration.Address) -> [PeerEndpoint] { address.peerURLs.compactMap(certificates.place) }
+    func places(of address: Configuration.Address) -> [PeerEndpoint] {
+        address.peerURLs.compactMap(process.certificates.place)
+    }
 }
 
 extension MemberServer: PeerLinksHandler {
     func linked(_ member: MemberID) {
         log.info("connected to peer", ["peer": .identifier(member.rawValue)])
         host.enqueue(notice: .connected(member))
-        noteLink(to: member, isUp: true)
+        reporter.noteLink(to: member, isUp: true)
     }
 
     func unlinked(_ member: MemberID) {
         log.info("lost the connection to peer", ["peer": .identifier(member.rawValue)])
         host.enqueue(notice: .disconnected(member))
-        noteLink(to: member, isUp: false)
+        reporter.noteLink(to: member, isUp: false)
     }
 
-    func attemptFailed(_ member: MemberID) { searchAddresses() }
+    func attemptFailed(_ member: MemberID) { addressSearch.begin() }
 
     func refused(_ member: MemberID) {
         log.info("peer refuses connections: its process is not running", ["peer": .identifier(member.rawValue)])
@@ -160,7 +172,9 @@ extension MemberServer: PeerLinksHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
-        if takeProbe(bytes, kind, from: sender.member) || takeReport(bytes, kind, from: sender.member) { return }
+        if takeProbe(bytes, kind, from: sender.member) || reporter.takeReport(bytes, kind, from: sender.member) {
+            return
+        }
         if kind == Self.loadFrame { return host.take(loadReport: bytes) }
         guard kind == Self.replicaFrame, group == Self.group, let message = PeerMessage(decoding: bytes) else {
             log.warn(
@@ -175,7 +189,8 @@ extension MemberServer: PeerLinksHandler {
         log.warn(
             "peer rejected the connection",
             ["peer": .identifier(member.rawValue), "because": .text(String(describing: rejection))])
-        guard let rejectionReason = PeerRejectionReason(rejection), let node = host.node else { return }
+        guard let rejectionReason = PeerRejectionReason(rejection) else { return }
+        let node = host.node
         host.enqueue(notice: .rejectedByPeer(PeerRejection(node.sender, because: rejectionReason), by: member))
     }
 }

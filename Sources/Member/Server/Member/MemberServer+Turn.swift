@@ -12,13 +12,11 @@ internal import Storage
 /// Has the host step the replica at the end of each turn, and carries out the replica's effects.
 extension MemberServer {
     func endTurn() {
-        if host.node == nil { advanceRecovery() }
-        guard host.node != nil else { return }
         connectionThreads?.receive()
         followTimeOfDay()
         host.drainInputs { step($0) }
         host.endTurn()
-        limitChanges.observeTurn?(host)
+        observeTurn?(host)
         backups?.collect()
         flushSessions()
         advanceJSONLinks()
@@ -55,14 +53,14 @@ extension MemberServer {
         let now = if case .requests = input { loop.readClock() } else { loop.now }
         // A leader lease is checked against the time of this step, however long ago the turn began.
         let boottime = settings.leaderLeaseReads ? Instant(nanoseconds: Clocks.boottime()) : nil
-        let (began, applied) = (Clocks.monotonic(), host.node?.appliedIndex)
-        guard let effects = host.step(input, now: now, boottime: boottime) else { return }
+        let (began, applied) = (Clocks.monotonic(), host.node.appliedIndex)
+        let effects = host.step(input, now: now, boottime: boottime)
         recordStep(input, began: began, applied: applied)
         carryOut(effects)
     }
 
     private func carryOut(_ effects: Replica.Effects) {
-        if !effects.disk.isEmpty { disk?.submit(effects.disk) }
+        if !effects.disk.isEmpty { disk.submit(effects.disk) }
         for envelope in effects.send {
             if !effects.results.isEmpty, envelope.isCommitIndex {
                 commitIndexes.append(envelope)
@@ -96,7 +94,7 @@ extension MemberServer {
     }
 
     private func logWaiting(for members: [MemberID]) {
-        guard origin?.way == .bootstrapping else {
+        guard origin.way == .bootstrapping else {
             log.info("waiting for a leader to register this member: a majority of the members must run")
             return
         }
@@ -119,7 +117,7 @@ extension MemberServer {
         switch event {
         case .leadershipChanged(let change):
             metrics.leaders.note(change.leader)
-            noteLeader(change.leader, in: change.term)
+            reporter.noteLeader(change.leader, in: change.term)
             log.info(
                 "leadership",
                 [
@@ -171,7 +169,7 @@ extension MemberServer {
                 "log repaired: this member can vote for every member and become leader again",
                 [
                     "through": .unsigned(promised.index.position),
-                    "last": .unsigned(host.node?.raft.lastIndex.position ?? 0),
+                    "last": .unsigned(host.node.raft.lastIndex.position),
                 ])
         case .damageFound(let damage):
             metrics.damageFound += 1
@@ -198,9 +196,9 @@ extension MemberServer {
             exitWhenClosed = .removed(id, directory: settings.dataDirectory)
             log.error("this member was removed from the cluster; stopping")
         case .failed(let failure):
-            if case .directoryOutdated = failure, let node = host.node { markOutdated(node.incarnation) }
-            stop(MemberExit(failure, member: id, directory: folder))
-        case .closed: stop(exitWhenClosed)
+            if case .directoryOutdated = failure { markOutdated(host.node.incarnation) }
+            process.stop(MemberExit(failure, member: id, directory: process.folder))
+        case .closed: process.stop(exitWhenClosed)
         }
     }
 }

@@ -1,6 +1,6 @@
+internal import PeerTransport
 internal import Raft
 internal import Replica
-internal import PeerTransport
 
 /// Entries, snapshots and requests keep their order between members, since each builds on the one before. Heartbeats,
 /// votes and acknowledgements are short and may overtake them: a leader whose heartbeats waited behind a long entry would be considered failed.

@@ -1,8 +1,8 @@
 internal import Coordination
 internal import LinuxSystem
+internal import PeerTransport
 internal import ServerConfiguration
 internal import Storage
-internal import PeerTransport
 
 /// The output of `holdfast version`: the release, its commit, and the newest formats that it reads and writes.
 public enum VersionText {

@@ -11,15 +11,14 @@ struct DirectoryMetrics {
         if case .diskSetBack = event { wasSetBack = true }
     }
 
-    /// - Parameter node: nil while the member starts.
-    func write(_ node: ReplicaNode?, _ text: inout MetricsText) {
+    func write(_ node: ReplicaNode, _ text: inout MetricsText) {
         text.single(
             "holdfast_disk_set_back_total", .counter,
             "1 if this process started from a data directory that was set back to an earlier copy.", wasSetBack ? 1 : 0)
         text.single(
             "holdfast_log_entries_missing", .gauge,
             "Acknowledged log entries that this member has lost and is recovering from its peers.",
-            node?.missingEntries ?? 0)
+            node.missingEntries)
     }
 }
 

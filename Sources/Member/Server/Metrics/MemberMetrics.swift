@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import HTTP1
 internal import HoldfastAPI
 internal import LinuxSystem

@@ -1,6 +1,6 @@
 internal import LinuxSystem
-internal import Raft
 internal import PeerTransport
+internal import Raft
 
 /// Measures round-trip times and clock offsets of the peers.
 extension MemberServer {
@@ -8,7 +8,6 @@ extension MemberServer {
     private static let probeResponseFrame = FrameKind(rawValue: 18)
 
     func probePeers() {
-        guard let links else { return }
         let peers = links.peers
         metrics.probes.keepOnly(peers)
         for peer in peers where links.isLinked(to: peer) {
@@ -23,7 +22,7 @@ extension MemberServer {
         switch kind {
         case Self.probeFrame:
             if let response = PeerProbes.respond(to: bytes, realtime: Clocks.realtime()) {
-                links?.send(response, kind: Self.probeResponseFrame, group: Self.group, to: member)
+                links.send(response, kind: Self.probeResponseFrame, group: Self.group, to: member)
             }
             return true
         case Self.probeResponseFrame:

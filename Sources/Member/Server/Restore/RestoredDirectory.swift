@@ -81,7 +81,7 @@ enum RestoredDirectory {
         _ directory: consuming Directory, with state: CoordinationState, as origin: MemberIdentity,
         _ settings: ServerSettings, limits: MemberLimits = MemberLimits()
     ) throws(SnapshotError) {
-        var options = MemberServer.storageOptions(
+        var options = MemberOptions.storage(
             settings, in: directory.path, freeBytes: (try? directory.freeBytes()) ?? .max)
         limits.storage(&options)
         let identity = Identity(clusterID: origin.clusterID, memberID: origin.member, storeID: SystemRandom.seed())

@@ -76,7 +76,7 @@ final class ScheduledBackups {
 
     /// Call this about once a second.
     func everySecond() {
-        guard let node = member.host.node else { return }
+        let node = member.host.node
         let members = node.raft.configuration.members.sorted()
         schedule.place = (members.firstIndex(of: member.id) ?? 0, max(members.count, 1))
         idleSeconds += 1
@@ -90,19 +90,16 @@ final class ScheduledBackups {
 
     /// Call this at the end of each turn: applied entries stay in memory only for a short time.
     func collect() {
-        guard let collected = chunk?.lastIndex, let applied = member.host.node?.appliedIndex,
-            applied.position > collected
-        else {
-            return
-        }
-        guard let entries = member.host.node?.raft.appliedEntries(after: LogIndex(collected), through: applied) else {
+        let applied = member.host.node.appliedIndex
+        guard let collected = chunk?.lastIndex, applied.position > collected else { return }
+        guard let entries = member.host.node.raft.appliedEntries(after: LogIndex(collected), through: applied) else {
             writeChunk()
             return noteGap("this member no longer has the entries after \(collected)")
         }
         chunk?.entries += entries
         chunk?.lastIndex = applied.position
-        chunk?.hash = member.host.node?.state.hash ?? 0
-        chunk?.revision = member.host.node?.state.appliedRevision.number ?? 0
+        chunk?.hash = member.host.node.state.hash
+        chunk?.revision = member.host.node.state.appliedRevision.number
         chunkBytes += entries.reduce(0) { $0 + $1.payload.count + 64 }
         if chunkBytes >= Self.chunkBytes { writeChunk() }
     }
@@ -111,7 +108,7 @@ final class ScheduledBackups {
     @_optimize(none)
     func stop() {
         writeChunk()
-        if member.host.node?.raft.configuration.members == [member.id] { writeChunk(idleAt: Clocks.realtime()) }
+        if member.host.node.raft.configuration.members == [member.id] { writeChunk(idleAt: Clocks.realtime()) }
         shared.isStopping.store(true, ordering: .relaxed)
         for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
         guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
@@ -149,7 +146,8 @@ final class ScheduledBackups {
 
     /// - Parameter idleAt: a time before which every write is collected. Without it, only a chunk with entries is written.
     private func writeChunk(idleAt: UInt64? = nil) {
-        guard var full = chunk, let node = member.host.node, !shared.isStopping.load(ordering: .relaxed) else { return }
+        guard var full = chunk, !shared.isStopping.load(ordering: .relaxed) else { return }
+        let node = member.host.node
         var time = Clocks.realtime()
         if full.entries.isEmpty {
             guard let idleAt, node.state.appliedIndex == full.lastIndex else { return }
@@ -240,7 +238,7 @@ final class ScheduledBackups {
     }
 
     private func space(for state: CoordinationState) -> SpaceGuard {
-        SpaceGuard(dataDirectory: member.folder, storeBytes: member.host.quota.bytes(of: state.view))
+        SpaceGuard(dataDirectory: member.process.folder, storeBytes: member.host.quota.bytes(of: state.view))
     }
 
     private func submit<Output: Sendable>(

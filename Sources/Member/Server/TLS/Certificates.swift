@@ -1,9 +1,9 @@
 internal import LinuxSystem
 internal import Observability
+internal import PeerTransport
 internal import Reactor
 internal import ServerConfiguration
 internal import TLS
-internal import PeerTransport
 
 /// The TLS contexts of a member for clients and peers: its certificates, and the CAs that it trusts.
 final class Certificates {

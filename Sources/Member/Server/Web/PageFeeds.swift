@@ -1,9 +1,9 @@
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
-internal import JSONAPI
 internal import HTTP1
 internal import JSON
+internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
 

@@ -1,6 +1,6 @@
 internal import EtcdAPI
-internal import JSONAPI
 internal import HTTP1
+internal import JSONAPI
 internal import WebPage
 
 /// A path of the web page.

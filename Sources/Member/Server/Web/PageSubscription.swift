@@ -1,8 +1,8 @@
 internal import EtcdAPI
 internal import GRPC
-internal import JSONAPI
 internal import HTTP1
 internal import JSON
+internal import JSONAPI
 
 /// The calls whose responses a page receives as events.
 ///

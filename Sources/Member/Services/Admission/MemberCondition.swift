@@ -14,7 +14,7 @@ public struct MemberCondition {
     public private(set) var unmet: MemberRequirements = [.joined, .localData, .permissions]
 
     /// Whether the member began with the cluster. Its state is then never empty by mistake, only behind.
-    private var isInitialMember = false
+    private let isInitialMember: Bool
     /// Whether the state is known to contain everything that was committed before this data directory was created.
     private var isConfirmed = false
     /// The commit index at the start; nil once it is applied.
@@ -23,8 +23,6 @@ public struct MemberCondition {
     private(set) var awaitedRestriction: (index: LogIndex, term: Term)?
     /// Whether the configuration in force has this member as a learner.
     public internal(set) var isLearner = false
-
-    init() {}
 
     /// - Parameter entries: those that the member has read after its snapshot.
     init(_ node: ReplicaNode, entries: [Entry], isInitialMember: Bool) {

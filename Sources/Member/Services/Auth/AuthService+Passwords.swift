@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Coordination
+internal import Credentials
 internal import EtcdAPI
 internal import GRPC
 internal import LinuxSystem
@@ -7,7 +8,6 @@ internal import MVCC
 internal import Protobuf
 internal import Reactor
 internal import Replica
-internal import Credentials
 internal import ServerConfiguration
 
 /// From a password to a token or a hash:
@@ -52,7 +52,8 @@ extension AuthService {
             try member.requireRoot(call)
             return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
         }
-        guard let auth = member.node?.state.auth, auth.isEnabled else { throw RequestError(EtcdError.authNotEnabled) }
+        let auth = member.node.state.auth
+        guard auth.isEnabled else { throw RequestError(EtcdError.authNotEnabled) }
         guard let user = auth[name] else { return .check(nil, else: cost, at: auth.revision) }
         switch user.credential {
         case .noPassword: throw RequestError.passwordForNoPasswordUser
@@ -95,7 +96,7 @@ extension AuthService {
                     try requestToken(job.task, for: name, at: revision, call)
                 }
             case (.login, .checked(false, let revision)):
-                guard member.node?.state.auth.revision == revision else { return checkAgain(job.task, call) }
+                guard member.node.state.auth.revision == revision else { return checkAgain(job.task, call) }
                 failures.note(call.peer.origin, now: member.loop.now)
                 throw RequestError(EtcdError.authenticationFailed)
             case (.login, .hashed), (.addUser, .checked), (.changePassword, .checked):

@@ -1,10 +1,10 @@
 internal import Coordination
+internal import Credentials
 internal import EtcdAPI
 internal import LinuxSystem
 internal import Raft
 internal import Reactor
 internal import Replica
-internal import Credentials
 internal import ServerConfiguration
 
 /// Tokens: who sent a call, and calls whose tokens this member does not know yet.
@@ -12,12 +12,9 @@ extension AuthService {
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
         let member = member
-        guard member.flags.hasStarted else { return nil }
         guard let text = call.token else {
-            guard member.settings.authenticatesByCertificate, let name = call.certifiedName,
-                let revision = member.node?.state.auth.revision
-            else { return nil }
-            return Principal(UserName(name), at: revision)
+            guard member.settings.authenticatesByCertificate, let name = call.certifiedName else { return nil }
+            return Principal(UserName(name), at: member.node.state.auth.revision)
         }
         let known = checkedTokens.find(text)
         let moment = CheckedTokens.Moment(now: member.loop.now, appliedIndex: member.flags.appliedIndex)
@@ -46,9 +43,9 @@ extension AuthService {
             return Principal(UserName(token.username), at: AuthRevision(token.revision))
         case .simple(let token):
             let member = member
-            guard let time = member.node?.clusterTime(at: member.loop.now), let auth = member.node?.state.auth,
-                let known = auth.token(token.digest, at: time), known.index == token.index
-            else { return nil }
+            let time = member.node.clusterTime(at: member.loop.now)
+            let auth = member.node.state.auth
+            guard let known = auth.token(token.digest, at: time), known.index == token.index else { return nil }
             if known.wantsExtension(at: time) { extend(token) }
             // As in etcd, a simple token is valid with the user's present permissions.
             return Principal(known.user, at: auth.revision)
@@ -79,11 +76,12 @@ extension AuthService {
         case .signed(let token): revision = token.revision
         case nil:
             if case .simple = tokens {
-                return CallToken(text: text).map { $0.index > member.node?.appliedIndex.position ?? .max } ?? false
+                return CallToken(text: text).map { $0.index > member.node.appliedIndex.position } ?? false
             }
             revision = tokens.unverifiedRevision(of: text)
         }
-        guard let revision, let auth = member.node?.state.auth else { return false }
+        guard let revision else { return false }
+        let auth = member.node.state.auth
         // Turning authentication off raises the revision, turning it on does not.
         return auth.isEnabled ? AuthRevision(revision) > auth.revision : AuthRevision(revision) >= auth.revision
     }

@@ -91,7 +91,7 @@ final class AuthService: Service {
 
     // MARK: Reads
 
-    private var auth: AuthStore { member.node?.state.auth ?? AuthStore() }
+    private var auth: AuthStore { member.node.state.auth }
 
     private func status(_: AuthStatusRequest, _ call: Call) -> AuthStatusResponse {
         AuthStatusResponse(header: member.header(), enabled: auth.isEnabled, authRevision: auth.revision.number)

@@ -1,8 +1,8 @@
 internal import Bytes
 internal import Coordination
+internal import Credentials
 internal import Determinism
 internal import LinuxSystem
-internal import Credentials
 
 /// The tokens that this member has lately found valid, so that a call costs no SHA-256 and no check of a signature.
 ///

@@ -1,5 +1,5 @@
-internal import LinuxSystem
 internal import Credentials
+internal import LinuxSystem
 internal import ServerConfiguration
 internal import TLS
 

@@ -59,8 +59,8 @@ extension ClusterService {
     private func newMemberID() -> MemberID {
         while true {
             let member = MemberID(SystemRandom.seed())
-            if member.rawValue != 0, self.member.node?.raft.configuration.contains(member) != true,
-                self.member.node?.state.members.isRemoved(member.rawValue) != true
+            if member.rawValue != 0, !self.member.node.raft.configuration.contains(member),
+                !self.member.node.state.members.isRemoved(member.rawValue)
             {
                 return member
             }

@@ -25,7 +25,7 @@ final class ClusterService: Service {
 
     /// As in etcd, the header has no revision.
     private func respondList(_ call: Call) {
-        let members = member.node.map { member.members(of: $0.raft.committedConfiguration) } ?? []
+        let members = member.members(of: member.node.raft.committedConfiguration)
         call.respond(MemberListResponse(header: member.header(.zero), members: members).encoded())
     }
 }

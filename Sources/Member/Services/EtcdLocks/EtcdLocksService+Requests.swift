@@ -39,7 +39,8 @@ extension EtcdLocksService {
     /// The user's token may expire before the call ends. The release is therefore checked against the user's present permissions.
     private func command(of release: EtcdLockWaiters.Release) -> Command {
         let command = Command.transaction(release.transaction)
-        guard let auth = member.node?.state.auth, auth.isEnabled else { return command }
+        let auth = member.node.state.auth
+        guard auth.isEnabled else { return command }
         return .authorised(Principal(release.user ?? UserName(""), at: auth.revision), command)
     }
 
@@ -124,7 +125,7 @@ extension EtcdLocksService {
 
     /// Repeats postponed requests, except releases of entries that no longer exist.
     func everySecond() {
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         for backgroundRequest in waiters.takePostponed() {
             switch backgroundRequest {
             case .release(let release): if release.place.exists(in: view) { send(backgroundRequest) }

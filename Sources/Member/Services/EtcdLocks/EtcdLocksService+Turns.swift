@@ -19,7 +19,8 @@ extension EtcdLocksService {
     private static let responsesPerTurn = 256
 
     func endTurn() {
-        guard !waiters.isEmpty, let view = member.node?.state.view else { return }
+        guard !waiters.isEmpty else { return }
+        let view = member.node.state.view
         let writer = waiters.writer
         let turn = waiters.watchStreams?.advance(on: view, to: writer)
         if turn?.wantsAnother == true { member.loop.requestTurn() }
@@ -33,7 +34,8 @@ extension EtcdLocksService {
     // MARK: Searches
 
     func beginWaiting(_ waiting: QueueCall) {
-        guard let view = member.node?.state.view, let place = waiting.place else { return }
+        guard let place = waiting.place else { return }
+        let view = member.node.state.view
         waiters.follow(ownEnd(place), from: waiting.entered.next, for: waiting, on: view)
         beginSearch(waiting)
     }
@@ -95,7 +97,7 @@ extension EtcdLocksService {
     }
 
     private func follow(_ interest: WatchFilter, after revision: Revision, _ waiting: QueueCall) {
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         waiting.phase = .following
         waiters.follow(interest, from: revision.next, for: waiting, on: view)
         // Changes during the search are handled in the next turn.
@@ -120,7 +122,8 @@ extension EtcdLocksService {
 
     /// A linearizable read has succeeded. The call starts its search from this state, or its key must still exist in it.
     func readable(_ waiting: QueueCall) {
-        guard !waiting.hasEnded, let view = member.node?.state.view else { return }
+        guard !waiting.hasEnded else { return }
+        let view = member.node.state.view
         guard let place = waiting.place else {
             do throws(RequestError) {
                 try checkReadable(waiting.queue.range, waiting)
@@ -163,7 +166,7 @@ extension EtcdLocksService {
     /// Checks the caller's present permissions.
     private func checkReadable(_ range: KeyRange, _ waiting: QueueCall) throws(RequestError) {
         try member.checkReliable()
-        if let error = member.node?.state.auth.openCallError(range, of: waiting.user) { throw error }
+        if let error = member.node.state.auth.openCallError(range, of: waiting.user) { throw error }
     }
 
     private func leaderResponse(_ keyValue: MVCC.KeyValue) -> [UInt8] {
@@ -209,7 +212,8 @@ extension EtcdLocksService {
     func writable(_ call: Call) {
         guard let waiting = waiters.call(call.requestID), waiting.isFull else { return }
         waiting.isFull = false
-        guard waiting.isBehind, case .following = waiting.phase, let view = member.node?.state.view else { return }
+        guard waiting.isBehind, case .following = waiting.phase else { return }
+        let view = member.node.state.view
         stirred(waiting, view)
     }
 }

@@ -142,7 +142,7 @@ final class EtcdLocksService: Service {
         giveUp(waiting)
         var rejection = rejection
         // The release may fail, for example for lack of a permission, and it leaves a key that has become the oldest.
-        if let place = waiting.place, let view = member.node?.state.view, place.exists(in: view) {
+        if let place = waiting.place, place.exists(in: member.node.state.view) {
             rejection.outcome = .unknown
         }
         waiting.call.fail(rejection)

@@ -101,7 +101,7 @@ final class FencedLocksService: Service {
     /// Responds once the queue entry holds the lock or has been deleted.
     private func wait(for queue: FencedLockQueue, token: Int64, _ call: Call) throws(RequestError) {
         try member.requireReadable(queue.range, call)
-        guard let state = member.node?.state else { return }
+        let state = member.node.state
         switch queue.standing(of: token, in: state.view, at: state.time) {
         case .holds:
             decide(FencedLockWaiters.Decision(wait: .init(call: call, token: token), isHeld: true))
@@ -121,13 +121,15 @@ final class FencedLocksService: Service {
 
     /// Ends the calls that no longer wait, after everything that the turn has applied.
     func endTurn() {
-        guard !waiters.isEmpty, let state = member.node?.state else { return }
+        guard !waiters.isEmpty else { return }
+        let state = member.node.state
         for decision in waiters.advance(state.view, at: state.time) { decide(decision) }
     }
 
     /// The token of a queue entry for which a call waits although the entry holds its lock or is gone.
     fileprivate var overlookedToken: Int64? {
-        guard !waiters.isEmpty, let state = member.node?.state else { return nil }
+        guard !waiters.isEmpty else { return nil }
+        let state = member.node.state
         let decided = waiters.entries.filter { queue, token in
             if case .waits = queue.standing(of: token, in: state.view, at: state.time) { false } else { true }
         }
@@ -148,7 +150,7 @@ final class FencedLocksService: Service {
 
     private func describe(_ queue: FencedLockQueue, _ call: Call) throws(RequestError) {
         try member.requireReadable(queue.range, call)
-        guard let state = member.node?.state else { return }
+        let state = member.node.state
         let holders = Set(queue.holders(in: state.view, at: state.time))
         var response = DescribeLockResponse()
         response.header = member.header()

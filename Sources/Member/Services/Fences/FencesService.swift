@@ -35,7 +35,7 @@ final class FencesService: Service {
     private func check(_ fence: FenceAdvance, _ call: Call) throws(RequestError) {
         let key = FenceAdvance.key(of: fence.resource)
         try member.requireReadable(KeyRange(key: key), call)
-        let highest = member.node?.state.view.get(key).map { FenceAdvance.token(in: $0.value) } ?? 0
+        let highest = member.node.state.view.get(key).map { FenceAdvance.token(in: $0.value) } ?? 0
         if let rejection = fence.rejection(highest: highest) { throw RequestError(rejection) }
         call.respond(HoldfastResponse.fence(highest, member.header()))
     }

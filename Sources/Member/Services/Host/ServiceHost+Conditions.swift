@@ -44,7 +44,9 @@ extension ServiceHost {
     ///
     /// - Parameter user: whose permissions count; nil for the caller's.
     func check(_ fences: [Fence], of call: Call, as user: UserName? = nil) throws(RequestError) {
-        guard !fences.isEmpty, let state = node?.state, let time = node?.clusterTime(at: loop.now) else { return }
+        guard !fences.isEmpty else { return }
+        let state = node.state
+        let time = node.clusterTime(at: loop.now)
         if isAuthEnabled {
             let caller = if let user { Principal(user, at: state.auth.revision) } else { try principal(of: call) }
             if let denial = state.auth.readError(fences, caller) { throw RequestError(denial) }
@@ -90,7 +92,7 @@ extension ServiceHost {
                     "holdfast: holdfast-fence must be lock/<name>=<token>, held/<name>=<token>, claim/<namespace>/<value>=<token>, partition/<group>/<number>=<epoch>, item/<queue>/<id>=<token> or lease/<id>=<token>"
                 )
             }
-            if case .item = fence.resource, node?.state.allows(.queueItemTokens) != true {
+            if case .item = fence.resource, !node.state.allows(.queueItemTokens) {
                 throw RequestError(
                     .failedPrecondition,
                     "holdfast: the token of a queue item needs feature level \(Feature.queueItemTokens.level): run `holdfast upgrade finish`"

@@ -109,7 +109,7 @@ extension ServiceHost {
     /// Rejects a stream that requires a leader if there has been none for too long. A killed leader is replaced within milliseconds,
     /// while its clients connect to the other members. If these rejected them, the clients would have to read everything again.
     func checkLeader(for call: Call) throws(RequestError) {
-        guard call.requiresLeader, node?.raft.leader == nil, let leaderlessSince,
+        guard call.requiresLeader, node.raft.leader == nil, let leaderlessSince,
             loop.now >= leaderlessSince + leaderTimeout
         else { return }
         throw RequestError(EtcdError.noLeader)
@@ -117,7 +117,7 @@ extension ServiceHost {
 
     /// Ends the streams that require a leader, if there has been none for too long.
     func endCallsThatRequireLeader() {
-        guard let node, node.raft.leader == nil else {
+        guard node.raft.leader == nil else {
             leaderlessSince = nil
             return
         }

@@ -5,7 +5,6 @@ internal import Replica
 
 /// What every call needs to know about the replica. It is read once after each step, because that costs less.
 struct ReplicaFlags {
-    var hasStarted = false
     var isAuthEnabled = false
     /// No token was issued in a cluster whose leader has never had a user, so that leader need not look for one in each call.
     var mayBeBehindToken = true
@@ -18,12 +17,12 @@ struct ReplicaFlags {
 extension ServiceHost {
     /// Call this after each change of the replica.
     func readFlags() {
-        if let node { condition.update(node) }
+        condition.update(node)
         flags = ReplicaFlags(
-            hasStarted: true, isAuthEnabled: node?.state.auth.isEnabled == true,
-            mayBeBehindToken: node?.state.auth.revision != .initial || node?.raft.isLeader != true,
-            hasQuotas: node?.state.quotas.isEmpty == false, isAudited: node?.state.audit.isRecording == true,
-            appliedIndex: node?.state.appliedIndex ?? 0, term: node?.raft.term.number ?? 0)
+            isAuthEnabled: node.state.auth.isEnabled,
+            mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
+            hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
+            appliedIndex: node.state.appliedIndex, term: node.raft.term.number)
     }
 
     var isMigrating: Bool { condition.unmet.contains(.noMigration) }

@@ -17,7 +17,7 @@ extension ServiceHost {
 
     /// The attributes that a member has published. This member's own are available before it has published them.
     private func attributes(of member: MemberID) -> MemberAttributes? {
-        node?.state.members[member.rawValue] ?? (member == id ? node?.attributes : nil)
+        node.state.members[member.rawValue] ?? (member == id ? node.attributes : nil)
     }
 
     /// The name of a member; nil if it was added and has not been started yet.

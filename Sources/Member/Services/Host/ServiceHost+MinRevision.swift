@@ -27,7 +27,8 @@ extension ServiceHost {
             throw RequestError(
                 .invalidArgument, "holdfast: holdfast-min-revision must be a revision, in decimal digits")
         }
-        guard number > 0, let present = node?.state.revision, present.number < number else { return nil }
+        let present = node.state.revision
+        guard number > 0, present.number < number else { return nil }
         return Revision(Int64(clamping: number))
     }
 
@@ -45,7 +46,8 @@ extension ServiceHost {
 
     /// Resumes the calls whose revision has been applied in this turn.
     func resumeRevisionWaits() {
-        guard !revisionWaits.isEmpty, let present = node?.state.revision, present != revisionWaitsSeen else { return }
+        let present = node.state.revision
+        guard !revisionWaits.isEmpty, present != revisionWaitsSeen else { return }
         revisionWaitsSeen = present
         for wait in takeRevisionWaits(where: { $0.revision <= present }) { proceed(wait.call, hasRead: false) }
         if inputs.hasRequests { loop.requestTurn() }

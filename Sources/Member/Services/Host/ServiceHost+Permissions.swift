@@ -1,4 +1,5 @@
 internal import Coordination
+internal import Credentials
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
@@ -7,7 +8,6 @@ internal import MVCC
 internal import Raft
 internal import Reactor
 internal import Replica
-internal import Credentials
 
 /// Checks the permissions of callers.
 extension ServiceHost {
@@ -19,7 +19,8 @@ extension ServiceHost {
 
     /// Lets the services check their open calls, if users or roles have changed since the last turn.
     func checkOpenCalls() {
-        guard isAuthEnabled || permissionsVersion.isEnabled, let auth = node?.state.auth else { return }
+        guard isAuthEnabled || permissionsVersion.isEnabled else { return }
+        let auth = node.state.auth
         let version = PermissionsVersion(isEnabled: auth.isEnabled, revision: auth.revision)
         guard version != permissionsVersion else { return }
         permissionsVersion = version
@@ -89,7 +90,8 @@ extension ServiceHost {
     func requirePermission(
         _ call: Call, _ rule: (AuthStore, Principal?) -> AuthError?
     ) throws(RequestError) {
-        guard isAuthEnabled, let auth = node?.state.auth else { return }
+        guard isAuthEnabled else { return }
+        let auth = node.state.auth
         if let rejection = rule(auth, try principal(of: call)) { throw RequestError(rejection) }
     }
 }

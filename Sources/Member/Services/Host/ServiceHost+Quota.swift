@@ -13,7 +13,8 @@ internal import ServerConfiguration
 extension ServiceHost {
     /// Rejects a write for which the store has no room, and raises the alarm.
     func checkRoom(for bytes: Int, usesReserve: Bool = false) throws(RequestError) {
-        guard let view = node?.state.view, !quota.hasRoom(for: bytes, in: view) else { return }
+        let view = node.state.view
+        guard !quota.hasRoom(for: bytes, in: view) else { return }
         if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
         if raiseNoSpace() {
             log.error(
@@ -23,16 +24,16 @@ extension ServiceHost {
         throw RequestError(EtcdError.noSpace)
     }
 
-    func hasRoom(for bytes: Int) -> Bool { (node?.state.view).map { quota.hasRoom(for: bytes, in: $0) } ?? true }
+    func hasRoom(for bytes: Int) -> Bool { quota.hasRoom(for: bytes, in: node.state.view) }
 
     /// Whether a worker needs the command to empty its queue.
     func emptiesQueue(_ command: Command, hasID: Bool = false) -> Bool {
-        node?.state.passesNoSpace(command, hasID: hasID) == true
+        node.state.passesNoSpace(command, hasID: hasID)
     }
 
     /// Returns false if the alarm is active or was just requested.
     func raiseNoSpace() -> Bool {
-        guard !isAlarmRequested, node?.state.alarms.isRaised(.noSpace) == false else { return false }
+        guard !isAlarmRequested, !node.state.alarms.isRaised(.noSpace) else { return false }
         isAlarmRequested = true
         let change = AlarmChange(Alarm(member: id.rawValue, kind: .noSpace), isRaised: true, isOwn: true)
         submit(.write(command: Command.alarm(change).encode()), usesReserve: true)
@@ -41,7 +42,6 @@ extension ServiceHost {
 
     /// Called about once a second.
     func maintainStore() {
-        guard let node else { return }
         let view = node.state.view
         quota.auditBytes = node.state.audit.bytes
         let target = autoCompaction.target(view, now: loop.now)

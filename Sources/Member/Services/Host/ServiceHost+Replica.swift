@@ -30,7 +30,7 @@ extension ServiceHost {
 
     // MARK: Stepping
 
-    /// Passes the collected input to `body`, which must ``step(_:now:boottime:)`` with it. Call this once in each turn, after the start.
+    /// Passes the collected input to `body`, which must ``step(_:now:boottime:)`` with it. Call this once in each turn.
     ///
     /// Disk completions come first, because responses wait for them. Ticks come after messages, so that a message that arrived in time counts
     /// before a timeout. Each kind is taken when it is due, so requests that earlier results cause are still part of this turn.
@@ -55,10 +55,10 @@ extension ServiceHost {
         if inputs.hasMoreWork || !inputs.completions.isEmpty { loop.requestTurn() }
     }
 
-    /// Steps the replica; nil before the start. The caller carries out the effects, and passes their results to ``complete(_:)``.
+    /// Steps the replica. The caller carries out the effects, and passes their results to ``complete(_:)``.
     /// If the replica has more work, ``drainInputs(_:)`` continues it.
-    public func step(_ input: Replica.Input, now: Instant, boottime: Instant?) -> Replica.Effects? {
-        guard let effects = node?.step(input, now: now, boottime: boottime) else { return nil }
+    public func step(_ input: Replica.Input, now: Instant, boottime: Instant?) -> Replica.Effects {
+        let effects = node.step(input, now: now, boottime: boottime)
         if effects.hasMoreWork { inputs.hasMoreWork = true }
         for case .configurationChanged(let configuration) in effects.events {
             condition.isLearner = configuration.learners.contains(id)
@@ -69,6 +69,6 @@ extension ServiceHost {
 
     #if Mutations
         /// Flips one bit in the value of a key in memory. Returns false if that is currently not possible.
-        public func changeByte(ofValueAt key: [UInt8]) -> Bool { node?.changeByte(ofValueAt: key) ?? false }
+        public func changeByte(ofValueAt key: [UInt8]) -> Bool { node.changeByte(ofValueAt: key) }
     #endif
 }

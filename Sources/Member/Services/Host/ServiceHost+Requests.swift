@@ -209,7 +209,7 @@ extension ServiceHost {
     func header(_ revision: Revision? = nil) -> ResponseHeader {
         ResponseHeader(
             clusterID: clusterID, memberID: id.rawValue,
-            revision: (revision ?? node?.state.revision ?? .initial).number, raftTerm: flags.term)
+            revision: (revision ?? node.state.revision).number, raftTerm: flags.term)
     }
 }
 

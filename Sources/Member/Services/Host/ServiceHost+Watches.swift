@@ -5,15 +5,13 @@ internal import Replica
 extension ServiceHost {
     /// Reports the first revision that watchers have not received, so that the store keeps it.
     func updateWatchedRevision() {
-        guard node != nil else { return }
         let (mine, theirs) = (
-            services.etcdLocks.waiters.watchStreams?.watchedFrom, services.watch.watchers?.watchedFrom
+            services.etcdLocks.waiters.watchStreams?.watchedFrom, services.watch.watchers.watchedFrom
         )
-        node?.watchedFrom = mine.map { min($0, theirs ?? $0) } ?? theirs
+        node.watchedFrom = mine.map { min($0, theirs ?? $0) } ?? theirs
     }
 
-    /// Nil until the member has read its log.
-    public var watchers: WatchStreams? { services.watch.watchers }
+    public var watchers: WatchStreams { services.watch.watchers }
 
     public var watchMetrics: WatchMetrics { services.watch.writer.metrics }
 

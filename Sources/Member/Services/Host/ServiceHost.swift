@@ -2,13 +2,12 @@ internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
-internal import LinuxSystem
 internal import MVCC
-public import Observability
+internal import Observability
 public import Raft
-public import Reactor
+internal import Reactor
 public import Replica
-public import ServerConfiguration
+internal import ServerConfiguration
 
 /// A member as its services see it. It owns the replica, the queue of its input, and the requests that wait for it. It has no socket and no disk.
 ///
@@ -22,26 +21,24 @@ public final class ServiceHost {
     let responseBytesMax: Int
     public let requestTimeout: Duration
 
-    /// 0, in cluster 0, until the member has read its log.
-    private(set) var id = MemberID(0)
-    private(set) var clusterID: UInt64 = 0
-    /// Nil until the member has read its log.
-    public internal(set) var node: ReplicaNode?
+    let id: MemberID
+    let clusterID: UInt64
+    public internal(set) var node: ReplicaNode
     var flags = ReplicaFlags()
     var inputs = InputQueue()
     /// Each write and each response is encoded into these, so that it needs no allocation.
     var buffers = (head: [UInt8](), command: [UInt8](), response: [UInt8]())
     /// The origin of the last audited write, with the number of its connection.
     var lastOrigin: (connection: UInt32, origin: WriteOrigin)?
-    public internal(set) var condition = MemberCondition()
+    public internal(set) var condition: MemberCondition
     var unmetAtLastTurn: MemberRequirements = [.joined, .localData]
     var deferred: DeferredCalls
 
     private(set) lazy var services = ServiceTable(of: self)
     /// By the number of the ``RequestID``.
-    var pending = IntegerMap<PendingRequest>(seed: SystemRandom.seed())
+    var pending: IntegerMap<PendingRequest>
     var internalRequests: UInt32 = 0
-    var revisionWaits = IntegerMap<RevisionWait>(seed: SystemRandom.seed())
+    var revisionWaits: IntegerMap<RevisionWait>
     var revisionWaitShare = FairShare(limit: 65_536)
     var revisionWaitsSeen = Revision.zero
     /// Users and roles at the last check of the open calls.
@@ -66,30 +63,23 @@ public final class ServiceHost {
     var compactionsLogged: UInt64 = 0
     private(set) lazy var largeResponses = LargeResponses(self)
 
-    public init(
-        _ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int, memoryLimit: Int
-    ) throws(StartError) {
-        memory = MemoryBudget(limit: memoryLimit)
-        self.settings = settings
-        self.loop = loop
-        self.log = log
-        self.responseBytesMax = responseBytesMax
-        tokenIssuer = try TokenIssuer(settings.tokens)
-        requestTimeout = .seconds(5) + .milliseconds(2 * settings.electionMilliseconds)
-        quota = StoreQuota(bytesMax: settings.quotaBytes)
-        autoCompaction = AutoCompaction(settings.autoCompaction)
-        deferred = DeferredCalls(bytesMax: min(32 << 20, memoryLimit / 16) + 2 * settings.requestBytesMax)
-    }
-
     /// Begins to serve from a replica that has read its log.
     ///
     /// - Parameter entries: those that it has read after its snapshot.
-    public func start(_ node: ReplicaNode, entries: [Entry], clusterID: UInt64, isInitialMember: Bool) {
+    public init(_ setup: ServiceSetup, node: ReplicaNode, entries: [Entry], clusterID: UInt64, isInitialMember: Bool) {
+        (settings, loop, log, memory) = (setup.settings, setup.loop, setup.log, setup.memory)
+        (tokenIssuer, responseBytesMax, requestTimeout) = (
+            setup.tokenIssuer, setup.responseBytesMax, setup.requestTimeout
+        )
+        (id, self.clusterID, self.node) = (node.id, clusterID, node)
+        (pending, revisionWaits) = (IntegerMap(seed: setup.seeds.requests), IntegerMap(seed: setup.seeds.revisionWaits))
         condition = MemberCondition(node, entries: entries, isInitialMember: isInitialMember)
-        (id, self.clusterID) = (node.id, clusterID)
-        services.watch.watchers = WatchStreams(after: node.state.view)
-        self.node = node
+        deferred = DeferredCalls(bytesMax: min(32 << 20, setup.memory.limit / 16) + 2 * setup.settings.requestBytesMax)
+        quota = StoreQuota(bytesMax: setup.settings.quotaBytes)
+        autoCompaction = AutoCompaction(setup.settings.autoCompaction)
         readFlags()
+        // Watchers begin at the revision of the start.
+        _ = services
     }
 
     /// Ends the threads of the services.

@@ -39,8 +39,7 @@ final class InspectService: Service {
     ) -> Route {
         Route(method) { [self] request, call throws(RequestError) in
             try whenReadable(request, call) { [unowned self] () throws(RequestError) in
-                guard let listings = try listings(for: call) else { return }
-                call.respond(try read(listings, request, call).encoded())
+                call.respond(try read(listings(for: call), request, call).encoded())
             }
         }
     }
@@ -55,9 +54,9 @@ final class InspectService: Service {
     }
 
     @_optimize(none)
-    private func listings(for call: Call) throws(RequestError) -> Listings? {
+    private func listings(for call: Call) throws(RequestError) -> Listings {
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
-        guard let node = member.node else { return nil }
+        let node = member.node
         noteTime()
         return try Listings(
             node.state, for: principal, times, at: node.clusterTime(at: member.loop.now), member.header())
@@ -107,7 +106,8 @@ final class InspectService: Service {
     func everySecond() { noteTime() }
 
     private func noteTime() {
-        guard let node = member.node, node.raft.leader != nil else { return }
+        let node = member.node
+        guard node.raft.leader != nil else { return }
         times.note(
             node.state.revision, writtenBy: node.state.time, now: node.clusterTime(at: member.loop.now),
             unixNanoseconds: Clocks.realtime())

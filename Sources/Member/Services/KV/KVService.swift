@@ -121,7 +121,7 @@ final class KVService: Service {
         }
         member.metrics.readTransactions &+= 1
         try member.requireReadable(transaction, call)
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         let result: TransactionResult
         do throws(StoreError) { result = try view.read(transaction) } catch { throw RequestError(error) }
         let (whole, header) = (CommandResult.transaction(result), member.header(view.revision))
@@ -152,8 +152,8 @@ final class KVService: Service {
         }
         member.metrics.ranges &+= 1
         try member.requireReadable(query.range, call)
-        if query.isLookup, let found = member.node?.state.view.lookUp(query) { return respond(found, nil, call) }
-        guard let view = member.node?.state.view else { return }
+        if query.isLookup { return respond(member.node.state.view.lookUp(query), nil, call) }
+        let view = member.node.state.view
         var cursor: RangeCursor
         do throws(StoreError) {
             cursor = try RangeCursor(query, on: view, keyBytesKept: FoundKeys.keyBytesKept)
@@ -221,7 +221,7 @@ final class KVService: Service {
 
     private func stream(_ query: RangeQuery, _ call: Call) throws(RequestError) {
         try requireStreamable(query.range, call)
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         member.metrics.ranges &+= 1
         do throws(StoreError) {
             let streaming = try RangeStreaming(

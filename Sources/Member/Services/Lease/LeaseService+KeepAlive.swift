@@ -12,7 +12,6 @@ internal import Replica
 /// etcdserverpb.Lease/LeaseKeepAlive. Any member accepts a keepalive. It becomes a log entry, so the renewal survives a leader change.
 extension LeaseService {
     func openKeepAlives(_ call: Call) throws(RequestError) {
-        guard member.node != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
         keepAlives.open(LeaseStream(call, fences: try member.fences(of: call)))
         call.beginResponse()
@@ -31,7 +30,7 @@ extension LeaseService {
         let renewal = RenewalQueue.Renewal(requester: stream, wish: rejection.map { .rejection($0) } ?? .renewal(lease))
         guard
             keepAlives.renewals.append(
-                renewal, timeToLive: member.node?.state.leases[lease]?.timeToLive, now: member.loop.now)
+                renewal, timeToLive: member.node.state.leases[lease]?.timeToLive, now: member.loop.now)
         else {
             return endKeepAlive(stream, RequestError(EtcdError.tooManyRequests))
         }
@@ -42,7 +41,8 @@ extension LeaseService {
     private func renewalError(_ lease: LeaseID, on stream: LeaseStream) -> RequestError? {
         do throws(RequestError) {
             try member.check(stream.fences, of: stream.call)
-            guard member.isAuthEnabled, let attached = member.node?.state.leases.attached else { return nil }
+            guard member.isAuthEnabled else { return nil }
+            let attached = member.node.state.leases.attached
             try member.requirePermission(stream.call) { $0.renewalError(lease, attached, $1) }
             return nil
         } catch {

@@ -64,7 +64,7 @@ final class LeaseService: Service {
     func unusedID() -> LeaseID {
         while true {
             let lease = LeaseID(Int64(SystemRandom.seed() >> 1))
-            if lease != .none, member.node?.state.leases[lease] == nil { return lease }
+            if lease != .none, member.node.state.leases[lease] == nil { return lease }
         }
     }
 
@@ -73,7 +73,7 @@ final class LeaseService: Service {
     private func respondTimeToLive(
         _ lease: LeaseID, withKeys: Bool, _ call: Call
     ) throws(RequestError) {
-        guard let node = member.node else { return }
+        let node = member.node
         var response = LeaseTimeToLiveResponse(header: member.header(), id: lease.rawValue, ttl: -1)
         if let found = node.state.leases[lease] {
             let time = node.clusterTime(at: member.loop.now)
@@ -89,7 +89,7 @@ final class LeaseService: Service {
 
     /// Sorted by the time of expiry, the earliest first, as in etcd.
     private func respondLeases(_ call: Call) throws(RequestError) {
-        guard let table = member.node?.state.leases else { return }
+        let table = member.node.state.leases
         try member.requirePermission(call) { $0.leaseListError(table.attached, $1) }
         let leases = table.byDeadline.map { LeaseStatus(id: $0.id.rawValue) }
         call.respond(LeaseLeasesResponse(header: member.header(), leases: leases).encoded())

@@ -26,7 +26,7 @@ extension MaintenanceService {
     }
 
     private func respondAlarms(_ wanted: AlarmType, _ call: Call) {
-        let raised = member.node?.state.alarms.raised.map { AlarmMember($0.alarm) } ?? []
+        let raised = member.node.state.alarms.raised.map { AlarmMember($0.alarm) }
         let alarms = raised.filter { wanted == .none || $0.alarm == wanted }
         call.respond(AlarmResponse(header: member.header(), alarms: alarms).encoded())
     }

@@ -40,7 +40,7 @@ final class MaintenanceService: Service {
         response.header = member.header()
         response.version = EtcdCompatibility.version
         response.storageVersion = EtcdCompatibility.storageVersion
-        guard let node = member.node else { return response }
+        let node = member.node
         let view = node.state.view
         response.dbSize = Int64(member.quota.bytes(of: view))
         // As in etcd, retained old revisions count as in use.
@@ -67,7 +67,7 @@ final class MaintenanceService: Service {
     /// Only the leader accepts this call, as in etcd: the client must know which member loses leadership.
     @_optimize(none)
     private func moveLeader(_ request: MoveLeaderRequest, _ call: Call) throws(RequestError) {
-        guard member.node?.raft.isLeader == true else { throw RequestError(.notLeader) }
+        guard member.node.raft.isLeader else { throw RequestError(.notLeader) }
         let completion = { [unowned member] (reply: Reply) throws(RequestError) in
             switch reply {
             case .leader: call.respond(MoveLeaderResponse().encoded())
@@ -108,7 +108,7 @@ final class MaintenanceService: Service {
 /// Maintenance.Snapshot: sends the member's own state as a backup.
 extension MaintenanceService {
     func snapshot(_ call: Call) throws(RequestError) {
-        guard let state = member.node?.state else { return }
+        let state = member.node.state
         if member.condition.unmet.contains(.intactData), call.number(of: Self.ignoresAlarmField) != 1 {
             throw RequestError(
                 .dataLoss,
@@ -141,7 +141,7 @@ extension MaintenanceService {
 
     /// Hashes this member's own data, as in etcd.
     func hash(at revision: Revision?, _ call: Call) throws(RequestError) {
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         guard hashings.count < Self.hashingsMax else { throw RequestError(EtcdError.tooManyRequests) }
         do throws(StoreError) {
             let hash = try StoreHash(view, at: revision ?? .zero)

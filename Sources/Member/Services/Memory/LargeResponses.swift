@@ -88,7 +88,8 @@ final class LargeResponses {
     }
 
     private func share(_ parts: inout ResponseParts) -> SharedView? {
-        guard let view = member.node?.state.view, parts.detach(for: view) else { return nil }
+        let view = member.node.state.view
+        guard parts.detach(for: view) else { return nil }
         if let newest, view.hasHistory(of: newest.view) {
             newest.view = view
             return newest

@@ -11,8 +11,8 @@ internal import ServerConfiguration
 extension ServiceHost {
     /// Call this at each tick, and when the budget ``MemoryBudget/wantsMeasurement``.
     public func measureMemory(resident: Int) {
-        memory.measured(resident: resident, state: node?.state.memory ?? StateMemory())
-        guard node?.raft.leader != nil, !isMigrating else { return }
+        memory.measured(resident: resident, state: node.state.memory)
+        guard node.raft.leader != nil, !isMigrating else { return }
         evictClientIDs()
         guard memory.level > .comfortable || responsesWaitForMemory else { return }
         compactForMemory(writeWaits: false)
@@ -32,7 +32,8 @@ extension ServiceHost {
 
     /// Whether the history can become smaller. The changes of the last revision stay after any compaction.
     private var mayFreeHistory: Bool {
-        guard settings.compactsNearQuota, let view = node?.state.view else { return false }
+        guard settings.compactsNearQuota else { return false }
+        let view = node.state.view
         return view.compacted < view.revision || !view.isSwept
     }
 
@@ -56,7 +57,7 @@ extension ServiceHost {
     /// A put that keeps its value makes a version of that size. It shares the bytes only until the store is read from a snapshot.
     private func valueBytesRepeated(by command: Command) -> Int {
         func bytes(_ put: PutOperation) -> Int {
-            put.ignoresValue ? node?.state.view.get(put.key)?.value.count ?? 0 : 0
+            put.ignoresValue ? node.state.view.get(put.key)?.value.count ?? 0 : 0
         }
         func bytes(_ transaction: Transaction) -> Int { max(bytes(transaction.success), bytes(transaction.failure)) }
         func bytes(_ operations: [MVCC.Operation]) -> Int {
@@ -119,7 +120,8 @@ extension ServiceHost {
 
     /// Deletes the older half of the history, or all of it when little room is left. Any member may: their limits can differ.
     private func compactForMemory(writeWaits: Bool) {
-        guard !isCompacting, settings.compactsNearQuota, let view = node?.state.view, view.isSwept else { return }
+        let view = node.state.view
+        guard !isCompacting, settings.compactsNearQuota, view.isSwept else { return }
         func target(after floor: Revision) -> Revision {
             memory.level >= .critical ? view.revision : Revision((max(floor.number, 0) + view.revision.number + 1) / 2)
         }
@@ -143,5 +145,5 @@ extension ServiceHost {
     }
 
     /// Whether every member knows ``Coordination/Reclaim``.
-    var mayReclaim: Bool { node?.state.allows(.reclaim) == true }
+    var mayReclaim: Bool { node.state.allows(.reclaim) }
 }

@@ -26,7 +26,9 @@ extension ServiceHost {
 
     /// Rejects a new named request ID beyond its user's share. Such a record cannot give way to another: its request would be executed again.
     func checkShare(for id: ClientRequestID, _ call: Call) throws(RequestError) {
-        guard case .named = id, let table = node?.state.operations, let time = node?.state.time else { return }
+        guard case .named = id else { return }
+        let table = node.state.operations
+        let time = node.state.time
         let user = try user(of: call)
         let own = user.map(table.usage)
         if FairShare.admits(1, own: own?.names, total: table.total.names, limit: ClientRequestLimits.namesMax),
@@ -52,7 +54,7 @@ extension ServiceHost {
 
     /// Only entries about request IDs remove expired ones, and a full table admits none that would. Call this about once a second.
     func expireRequestIDs() {
-        guard let node, node.raft.isLeader, mayReclaim,
+        guard node.raft.isLeader, mayReclaim,
             node.state.operations.hasExpiredNames(at: node.clusterTime(at: loop.now), behind: 10_000_000_000)
         else { return }
         propose(.policy(.reclaim(.expiredRequestIDs)))
@@ -79,7 +81,7 @@ extension ServiceHost {
     }
 
     public var tables: [TableUsage] {
-        guard let state = node?.state else { return [] }
+        let state = node.state
         return [
             TableUsage(name: "client-ids", entries: state.operations.clientCount, limit: state.clientIDsMax),
             TableUsage(name: "request-ids", entries: state.operations.nameCount, limit: ClientRequestLimits.namesMax),

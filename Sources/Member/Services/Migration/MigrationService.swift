@@ -29,13 +29,13 @@ final class MigrationService: Service {
                 member.read(call) { [unowned self] in respondWithRules(unless: request.version, call) }
             },
             Route(.migrationStatus) { [self] _, call throws(RequestError) in
-                member.read(call) { [unowned self] in respond(member.node?.state.migration?.status ?? .none, call) }
+                member.read(call) { [unowned self] in respond(member.node.state.migration?.status ?? .none, call) }
             },
         ]
     }
 
     private var copy: StoreView? {
-        if case .copying(let copy) = member.node?.state.migration { copy.view } else { nil }
+        if case .copying(let copy) = member.node.state.migration { copy.view } else { nil }
     }
 
     private func apply(_ request: MigrationApplyRequest, _ call: Call) throws(RequestError) {
@@ -47,8 +47,7 @@ final class MigrationService: Service {
         guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, let step) = command, step.needsFullMirrors, member.node?.state.allows(.fullMirrors) != true
-        {
+        if case .step(_, _, let step) = command, step.needsFullMirrors, !member.node.state.allows(.fullMirrors) {
             throw RequestError(
                 .failedPrecondition,
                 "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
@@ -80,7 +79,7 @@ final class MigrationService: Service {
     private func addingDetails(of request: MigrationApplyRequest, to command: MigrationCommand) -> MigrationCommand {
         guard case .step(let attempt, let number, .report(var report)) = command else { return command }
         report.details = nil
-        if member.node?.state.allows(.fullMirrors) == true {
+        if member.node.state.allows(.fullMirrors) {
             // The request may have waited, and the sender's clock may be ahead. The earlier time is true in both cases.
             let now = Clocks.realtime() / 1_000_000
             let own = now - min(now, UInt64(report.lagMilliseconds))
@@ -95,7 +94,8 @@ final class MigrationService: Service {
 
     /// Reservations and quarantines of a mirrored cluster end at moments of its cluster time. A mirror has no leases that a jump could end.
     private func advanceClusterTime(toMilliseconds source: UInt64) {
-        guard let node = member.node, node.raft.isLeader, mirror != nil, source <= Self.millisecondsMax else { return }
+        let node = member.node
+        guard node.raft.isLeader, mirror != nil, source <= Self.millisecondsMax else { return }
         let own = node.clusterTime(at: member.loop.now) / 1_000_000
         // One jump in a turn: the clock does not show an earlier one yet.
         guard source > own + 1_000, member.inputs.notices.isEmpty else { return }
@@ -106,20 +106,21 @@ final class MigrationService: Service {
     private static let millisecondsMax: UInt64 = 3_155_760_000_000
 
     private var mirror: MirrorState? {
-        if case .copying(let copy) = member.node?.state.migration { copy.mirror } else { nil }
+        if case .copying(let copy) = member.node.state.migration { copy.mirror } else { nil }
     }
 
     private func respond(_ status: MigrationStatus, at revision: Revision? = nil, _ call: Call) {
         var response = MigrationResponse()
         response.header = member.header(revision)
-        response.authenticates = member.node?.state.willAuthenticate ?? false
-        response.featureLevel = UInt64(member.node?.state.featureLevel ?? 0)
+        response.authenticates = member.node.state.willAuthenticate
+        response.featureLevel = UInt64(member.node.state.featureLevel)
         switch status {
         case .none: break
         case .copying(let source, let attempt, let complete):
             (response.state, response.source, response.revision) = (.copying, source, complete.number)
             response.attempt = attempt
-            guard let mirror, let time = member.node?.clusterTime(at: member.loop.now) else { break }
+            guard let mirror else { break }
+            let time = member.node.clusterTime(at: member.loop.now)
             (response.mirror, response.prefix) = (true, mirror.report.prefix)
             response.sourceRevision = mirror.report.sourceRevision.number
             response.lagMilliseconds = mirror.lagMilliseconds(at: time, unixNanoseconds: Clocks.realtime())
@@ -131,7 +132,7 @@ final class MigrationService: Service {
     }
 
     private func respondWithRules(unless known: UInt64, _ call: Call) {
-        guard let rules = member.node?.state.accessRules else { return call.fail(.memberIsStarting) }
+        let rules = member.node.state.accessRules
         var response = MigrationRulesResponse()
         (response.header, response.version) = (member.header(), rules.version)
         if response.version != known { response.rules = rules.encode() }

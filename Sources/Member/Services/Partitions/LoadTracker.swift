@@ -45,7 +45,8 @@ final class LoadTracker {
 
     /// Takes the report of a client. The caller passes it on to the peers.
     func admit(_ request: ReportLoadsRequest, bytes: Int) throws(RequestError) {
-        guard let node = member.node, node.raft.leader != nil else { throw RequestError(EtcdError.noLeader) }
+        let node = member.node
+        guard node.raft.leader != nil else { throw RequestError(EtcdError.noLeader) }
         guard node.state.allows(.partitionLoad) else {
             throw RequestError(
                 .failedPrecondition,
@@ -77,7 +78,8 @@ final class LoadTracker {
     /// Returns false if the group does not exist.
     @discardableResult
     func take(_ request: ReportLoadsRequest) -> Bool {
-        guard let store = member.node?.state.view, !member.memory.isShort else { return false }
+        guard !member.memory.isShort else { return false }
+        let store = member.node.state.view
         let name = Array(request.group.utf8)
         var group = groups.removeValue(forKey: name) ?? Group()
         guard group.loads.refresh(name, in: store) else { return false }
@@ -93,7 +95,8 @@ final class LoadTracker {
 
     func everySecond() {
         second += 1
-        guard !groups.isEmpty, let node = member.node else { return }
+        guard !groups.isEmpty else { return }
+        let node = member.node
         let leads = node.raft.isLeader && node.raft.mayServeReads && !member.isMigrating
         for name in groups.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             guard var group = groups.removeValue(forKey: name), group.loads.refresh(name, in: node.state.view) else {
@@ -125,7 +128,7 @@ final class LoadTracker {
             guard let self else { return }
             groups[name]?.balancer = balancer
             groups[name]?.isPlanning = false
-            guard let plan, member.node?.raft.isLeader == true, let command = PartitionCommand(name, .propose(plan))
+            guard let plan, member.node.raft.isLeader, let command = PartitionCommand(name, .propose(plan))
             else { return }
             member.log.info(
                 "planned changes of partitions by their load",

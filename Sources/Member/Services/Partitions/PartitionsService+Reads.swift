@@ -25,7 +25,8 @@ struct PartitionRead {
 extension PartitionsService {
     func respond(_ read: PartitionRead, _ call: Call) throws(RequestError) {
         try member.requireReadable(PartitionGroup.range(of: read.group), call)
-        guard let store = member.node?.state.view, let group = PartitionGroup(read.group, in: store) else {
+        let store = member.node.state.view
+        guard let group = PartitionGroup(read.group, in: store) else {
             throw RequestError(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
         switch read.subject {

@@ -39,10 +39,9 @@ final class AuditService: Service {
 
     /// Logs the loss of records, at most once a minute.
     func everySecond() {
-        guard let audit = member.node?.state.audit, let time = member.node?.state.time,
-            audit.droppedCount != droppedLogged,
-            member.loop.now >= nextLog
-        else { return }
+        let audit = member.node.state.audit
+        guard audit.droppedCount != droppedLogged, member.loop.now >= nextLog else { return }
+        let time = member.node.state.time
         droppedLogged = audit.droppedCount
         for range in audit.ranges where range.lacksRecords(at: time) {
             nextLog = member.loop.now + .seconds(60)
@@ -54,9 +53,8 @@ final class AuditService: Service {
 
     /// The wall clock time of the newest record that these ranges should still have, and lack; 0 if they are complete.
     private func lostThrough(_ ranges: [AuditRange]) -> UInt64 {
-        guard let now = member.node?.clusterTime(at: member.loop.now),
-            let lost = ranges.filter({ $0.lacksRecords(at: now) }).map(\.lostThrough).max()
-        else { return 0 }
+        let now = member.node.clusterTime(at: member.loop.now)
+        guard let lost = ranges.filter({ $0.lacksRecords(at: now) }).map(\.lostThrough).max() else { return 0 }
         let unixNow = Clocks.realtime()
         return max((unixNow - min(now - min(lost, now), unixNow)) / 1_000_000, 1)
     }
@@ -72,7 +70,7 @@ final class AuditService: Service {
             throw RequestError(.invalidArgument, "holdfast: records can be kept for at most ten years, and up to 1 TiB")
         }
         // Deleting keys does not shrink the audit log, so it must not be able to fill the store.
-        let others = member.node?.state.audit.ranges.map(\.settings).filter { $0.prefix != settings.prefix } ?? []
+        let others = member.node.state.audit.ranges.map(\.settings).filter { $0.prefix != settings.prefix }
         if settings.isEnabled, let quota = member.quota.bytesMax,
             others.reduce(settings.bytes, { $0 + $1.bytes }) > quota / 2
         {
@@ -94,7 +92,7 @@ final class AuditService: Service {
     private func respondRanges(_ call: Call) {
         var response = AuditedRanges()
         response.header = member.header()
-        response.ranges = (member.node?.state.audit.ranges ?? []).map { range in
+        response.ranges = member.node.state.audit.ranges.map { range in
             let settings = range.settings
             var listed = AuditedRange()
             (listed.prefix, listed.milliseconds, listed.bytes) = (
@@ -109,9 +107,8 @@ final class AuditService: Service {
     }
 
     private func read(_ request: ReadAuditRequest, _ call: Call) throws(RequestError) {
-        guard let audit = member.node?.state.audit, let now = member.node?.clusterTime(at: member.loop.now) else {
-            return
-        }
+        let audit = member.node.state.audit
+        let now = member.node.clusterTime(at: member.loop.now)
         let (clusterNow, unixNow) = (now / 1_000_000, Clocks.realtime() / 1_000_000)
         let age = request.milliseconds == 0 ? .max : request.milliseconds
         let page = audit.records(

@@ -32,7 +32,7 @@ final class QuotasService: Service {
 
     init(_ member: ServiceHost) { self.member = member }
 
-    private var table: QuotaTable { member.node?.state.quotas ?? QuotaTable() }
+    private var table: QuotaTable { member.node.state.quotas }
 
     var routes: [Route] {
         [
@@ -61,7 +61,7 @@ final class QuotasService: Service {
 
     @_optimize(none)
     private func list(_ call: Call) throws(RequestError) {
-        guard let state = member.node?.state else { return }
+        let state = member.node.state
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
         var response = TenantQuotas()
         response.header = member.header()
@@ -104,7 +104,7 @@ final class QuotasService: Service {
         switch command {
         case .put, .deleteRange, .transaction:
             let user = try member.user(of: call)
-            if command.writesOnly(where: { key, _ in member.node?.state.quotas.limitsRate(of: key, user) != true }) {
+            if command.writesOnly(where: { key, _ in !member.node.state.quotas.limitsRate(of: key, user) }) {
                 return true
             }
         default: break
@@ -173,7 +173,7 @@ final class QuotasService: Service {
 
     /// The error if one more watcher would exceed the quota of its user, or of a prefix of its first key. Otherwise it is counted.
     func watcherError(_ range: KeyRange, of user: UserName?) -> RequestError? {
-        guard member.node?.state.quotas.isEmpty == false else { return nil }
+        guard !member.node.state.quotas.isEmpty else { return nil }
         let limited = quotas(of: [range.key], user, in: table).filter { $0.watchers > 0 }
         func firstExceeded() -> Quota? { limited.first { usage[$0.subject]?.watchersAtMost ?? .max >= $0.watchers } }
         // Watchers that have ended are found by counting all, which a tenant at its limit must not cause for every request.

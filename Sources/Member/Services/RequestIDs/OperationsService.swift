@@ -33,8 +33,8 @@ final class OperationsService: Service {
     private func time(_: TimeRequest, _ call: Call) -> TimeResponse {
         var response = TimeResponse()
         response.header = member.header()
-        response.milliseconds = (member.node?.clusterTime(at: member.loop.now) ?? 0) / 1_000_000
-        response.history = member.node?.state.history.id ?? 0
+        response.milliseconds = member.node.clusterTime(at: member.loop.now) / 1_000_000
+        response.history = member.node.state.history.id
         return response
     }
 }

@@ -14,7 +14,7 @@ extension TopicsService {
 
     /// Requires a linearizable read before: the subscriber then receives everything that was acknowledged before its request.
     func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         let user = try member.user(of: call)
         guard subscriptions.share.admits(starts.count, of: user) else {
             throw RequestError(
@@ -37,7 +37,7 @@ extension TopicsService {
 
     /// The next response for a subscriber; nil if it has received everything.
     func nextMessages(of subscription: Subscription) throws(RequestError) -> [UInt8]? {
-        guard let view = member.node?.state.view else { return nil }
+        let view = member.node.state.view
         do throws(RequestError) {
             try member.checkReliable()
             let piece = try subscription.reader.mayHaveMore ? piece(for: subscription.reader, view) : nil
@@ -77,7 +77,8 @@ extension TopicsService {
 
     /// Wakes the subscribers with new messages, after everything that the turn has applied.
     func endTurn() {
-        guard !subscriptions.isEmpty, let view = member.node?.state.view else { return }
+        guard !subscriptions.isEmpty else { return }
+        let view = member.node.state.view
         subscriptions.look(at: view)
         for subscription in subscriptions.takeWoken() { subscription.call.wake() }
         if subscriptions.hasWoken { member.loop.requestTurn() }

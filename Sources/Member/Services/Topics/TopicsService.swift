@@ -90,7 +90,7 @@ final class TopicsService: Service {
 
     private func describe(_ subject: Topic?, after name: [UInt8], _ call: Call) throws(RequestError) {
         try member.requireReadable(subject.map { KeyRange(key: $0.recordKey) } ?? Topic.all, call)
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         var response = DescribeTopicsResponse()
         response.header = member.header()
         if let subject {

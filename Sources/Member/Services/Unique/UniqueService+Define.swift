@@ -25,7 +25,7 @@ extension UniqueService {
             throw RequestError(.invalidArgument, "holdfast: namespace is required")
         }
         let (name, next) = (Array(requested.name.utf8), try requested.namespace())
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         let key = ClaimName.namespaceKey(name)
         if request.dryRun {
             try member.requireReadable(KeyRange(key: key), call)
@@ -37,7 +37,7 @@ extension UniqueService {
             try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
             let isUnicode = next.policy.steps.contains(.unicode)
             // Otherwise the namespace would be locked for a change that cannot be logged.
-            guard request.dryRun || !isUnicode || member.node?.state.allows(.unicodeNames) == true
+            guard request.dryRun || !isUnicode || member.node.state.allows(.unicodeNames)
             else {
                 throw RequestError(
                     .failedPrecondition,
@@ -68,7 +68,7 @@ extension UniqueService {
 
     /// Starts a scan of the present claims.
     private func scan(_ change: PolicyChange) throws(RequestError) {
-        guard let state = member.node?.state else { return }
+        let state = member.node.state
         // Clients wait for a namespace that is locked, so its change is never rejected here.
         guard policyChanges.count < Self.policyChangesMax || change.standstill > .zero else {
             throw RequestError(EtcdError.tooManyRequests)

@@ -54,28 +54,28 @@ final class UniqueService: Service {
     }
 
     /// The claims as they are now. Rejects the call if the caller may not read `range`.
-    private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader? {
-        guard let state = member.node?.state else { return nil }
+    private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader {
+        let state = member.node.state
         try member.requireReadable(range, call)
         return ClaimReader(view: state.view, time: state.time)
     }
 
     private func find(_ request: FindClaimsRequest, _ call: Call) throws(RequestError) {
-        guard let reader = try reader(of: ClaimReader.claims(in: request.namespace), call) else { return }
+        let reader = try self.reader(of: ClaimReader.claims(in: request.namespace), call)
         var response = try reader.find(request)
         response.header = member.header()
         call.respond(response.encoded())
     }
 
     private func list(_ request: ListClaimsRequest, _ call: Call) throws(RequestError) {
-        guard let reader = try reader(of: ClaimReader.claims(in: request.namespace), call) else { return }
+        let reader = try self.reader(of: ClaimReader.claims(in: request.namespace), call)
         var response = try reader.list(request)
         response.header = member.header()
         call.respond(response.encoded())
     }
 
     private func listNamespaces(_ request: NamespacesRequest, _ call: Call) throws(RequestError) {
-        guard let reader = try reader(of: ClaimReader.range(of: request), call) else { return }
+        let reader = try self.reader(of: ClaimReader.range(of: request), call)
         var response = reader.namespaces(request)
         response.header = member.header()
         call.respond(response.encoded())
@@ -87,7 +87,7 @@ final class UniqueService: Service {
         _ request: ChangeClaimsRequest, attempts: Int, _ call: Call
     ) throws(RequestError) {
         let transaction = try member.attachedTransaction(request.transaction)
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         switch try ClaimPlan(request.changes, in: view) {
         case .steps(let steps):
             let command = Command.registry(.unique(try command(steps, request)), transaction)

@@ -22,7 +22,7 @@ final class UpgradeService: Service {
 
     @_optimize(none)
     private func finish(_ call: Call) throws(RequestError) {
-        guard let level = member.node?.options.commandSet.level else { return }
+        let level = member.node.options.commandSet.level
         // The replica holds this write until it has checked all members and raised the level.
         try member.propose(
             .raiseFeatureLevel(level), call,
@@ -37,7 +37,7 @@ final class UpgradeService: Service {
 
     @_optimize(none)
     private func respond(_ call: Call) {
-        guard let node = member.node else { return }
+        let node = member.node
         var response = UpgradeResponse()
         response.header = member.header()
         response.featureLevel = UInt64(node.state.featureLevel)

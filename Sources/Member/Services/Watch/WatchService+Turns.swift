@@ -10,16 +10,16 @@ internal import Replica
 /// Sends events to watchers: once in each turn, after everything that the turn has applied.
 extension WatchService {
     func endTurn() {
-        guard watchers != nil, let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         writer.beginTurn(member.header())
-        let turn = watchers?.advance(on: view, to: writer)
-        for (id, revision) in turn?.overwhelmed ?? [] {
+        let turn = watchers.advance(on: view, to: writer)
+        for (id, revision) in turn.overwhelmed {
             // Several watchers of one stream may have too large events in the same turn.
             if let stream = writer.stream(id) { endOverwhelmed(stream, revision) }
         }
         for stream in writer.takeStreamsWithCancels() { finishIfDone(stream) }
         member.updateWatchedRevision()
-        writer.isInTheMiddle = turn?.wantsAnother == true
+        writer.isInTheMiddle = turn.wantsAnother
         if writer.isInTheMiddle { member.loop.requestTurn() }
         writer.endTurn()
     }
@@ -39,9 +39,8 @@ extension WatchService {
 
     /// Sends progress notifications to watchers that have requested them and have received nothing lately.
     func reportProgressOfIdle() {
-        guard watchers != nil else { return }
         writer.beginTurn(member.header())
-        watchers?.reportProgressOfIdle(to: writer)
+        watchers.reportProgressOfIdle(to: writer)
     }
 
     func endAll(_ error: RequestError) { for stream in writer.ordered { endWatch(stream, error) } }

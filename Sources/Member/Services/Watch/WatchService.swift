@@ -11,12 +11,11 @@ internal import ServerConfiguration
 /// etcdserverpb.Watch: requests on the clients' streams.
 final class WatchService: Service {
     unowned let member: ServiceHost
-    /// Nil until the member has read its log.
-    var watchers: WatchStreams?
+    var watchers: WatchStreams
     let writer: WatchResponseWriter
 
     init(_ member: ServiceHost) {
-        self.member = member
+        (self.member, watchers) = (member, WatchStreams(after: member.node.state.view))
         writer = WatchResponseWriter(
             member, fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
     }
@@ -24,9 +23,8 @@ final class WatchService: Service {
     var routes: [Route] { [.opening(.watch, openStream)] }
 
     private func openStream(_ call: Call) throws(RequestError) {
-        guard watchers != nil else { throw .memberIsStarting }
         try member.checkLeader(for: call)
-        guard let id = watchers?.open() else { return }
+        let id = watchers.open()
         writer.open(WatchStream(id, call, writer: writer))
         call.beginResponse()
     }
@@ -42,8 +40,8 @@ final class WatchService: Service {
         switch request.request {
         case .create(let create): createWatcher(create, on: stream)
         case .cancel(let cancel):
-            guard watchers?.remove(cancel.watchID, of: stream.id) == true else { return }
-            stream.count(watcherBytes: watchers?.watcherBytes(of: stream.id) ?? 0)
+            guard watchers.remove(cancel.watchID, of: stream.id) else { return }
+            stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))
             send(WatchResponse(header: member.header(), watchID: cancel.watchID, canceled: true), to: stream)
         case .progress: reportProgress(of: stream)
         case nil: break
@@ -64,7 +62,7 @@ final class WatchService: Service {
 
     /// Ends a half-closed stream that has no watchers left.
     func finishIfDone(_ stream: WatchStream) {
-        guard stream.isHalfClosed, !stream.hasEnded, watchers?.watcherCount(of: stream.id) == 0 else { return }
+        guard stream.isHalfClosed, !stream.hasEnded, watchers.watcherCount(of: stream.id) == 0 else { return }
         stream.handOver()
         // Responses for which there was no room are sent first.
         guard !stream.hasUnsent else { return }
@@ -74,7 +72,7 @@ final class WatchService: Service {
 
     /// Ends a stream with an error.
     func endWatch(_ stream: WatchStream, _ rejection: RequestError) {
-        writer.metrics.cancelled(.streamEnded, count: watchers?.watcherCount(of: stream.id) ?? 0)
+        writer.metrics.cancelled(.streamEnded, count: watchers.watcherCount(of: stream.id))
         stream.handOver()
         closeWatch(stream)
         stream.call.fail(rejection)
@@ -88,7 +86,7 @@ final class WatchService: Service {
     }
 
     private func closeWatch(_ stream: WatchStream) {
-        watchers?.close(stream.id)
+        watchers.close(stream.id)
         stream.count(watcherBytes: 0)
         writer.close(stream)
     }
@@ -96,20 +94,20 @@ final class WatchService: Service {
     func writable(_ call: Call) {
         guard let stream = writer.stream(call) else { return }
         stream.resume()
-        watchers?.resume(stream.id)
+        watchers.resume(stream.id)
         finishIfDone(stream)
         member.loop.requestTurn()
     }
 
     /// The client has read enough of all its responses: the stream may read old revisions again.
     func mayReadHistory(_ call: Call) {
-        if let stream = writer.stream(call) { watchers?.resume(stream.id) }
+        if let stream = writer.stream(call) { watchers.resume(stream.id) }
     }
 
     // MARK: Watchers
 
     private func createWatcher(_ request: WatchCreateRequest, on stream: WatchStream) {
-        guard let view = member.node?.state.view else { return }
+        let view = member.node.state.view
         let key = request.key.isEmpty ? [0] : request.key
         let range = KeyRange(key: key, end: request.rangeEnd)
         let rejection: WatchCancelReason?
@@ -129,7 +127,7 @@ final class WatchService: Service {
             rejection = nil
         }
         if let rejection { return rejectWatcher(rejection.rawValue, on: stream) }
-        guard let number = watchers?.number(for: request.watchID, of: stream.id) else {
+        guard let number = watchers.number(for: request.watchID, of: stream.id) else {
             return rejectWatcher(WatchCancelReason.duplicateID.rawValue, on: stream)
         }
         let interest = WatchFilter(
@@ -137,10 +135,10 @@ final class WatchService: Service {
             wantsPrevious: request.prevKV)
         let first = request.startRevision == 0 ? nil : Revision(request.startRevision)
         send(WatchResponse(header: member.header(), watchID: number, created: true), to: stream)
-        watchers?.add(
+        watchers.add(
             interest, from: first, as: number, to: stream.id, wantsProgress: request.progressNotify,
             wantsFragments: request.fragment, on: view)
-        stream.count(watcherBytes: watchers?.watcherBytes(of: stream.id) ?? 0)
+        stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))
     }
 
     /// As in etcd, the rejection is a response to the create request, without the ID of a watcher.
@@ -154,8 +152,7 @@ final class WatchService: Service {
     /// Reports the revision up to which every watcher has received everything.
     /// If that differs between watchers, each one that is up to date gets its own response.
     private func reportProgress(of stream: WatchStream) {
-        switch watchers?.progress(of: stream.id) {
-        case nil: break
+        switch watchers.progress(of: stream.id) {
         case .ofAll(let through): send(WatchResponse(header: member.header(through), watchID: -1), to: stream)
         case .ofEach(let watchers):
             // A client that does not read gets no response, and can ask again later.
@@ -176,7 +173,7 @@ extension WatchService {
         do throws(RequestError) {
             let principal = try member.principal(of: stream.call)
             stream.user = principal?.user
-            if let rejection = member.node?.state.auth.readError(range, principal) { return RequestError(rejection) }
+            if let rejection = member.node.state.auth.readError(range, principal) { return RequestError(rejection) }
         } catch {
             return error
         }
@@ -186,19 +183,19 @@ extension WatchService {
     /// Calls `body` with the keys and the user of each watcher.
     func forEachWatcher(_ body: (KeyRange, UserName?) -> Void) {
         for stream in writer.ordered {
-            for number in watchers?.numbers(of: stream.id) ?? [] {
-                if let range = watchers?.interest(of: number, of: stream.id)?.range { body(range, stream.user) }
+            for number in watchers.numbers(of: stream.id) {
+                if let range = watchers.interest(of: number, of: stream.id)?.range { body(range, stream.user) }
             }
         }
     }
 
     func endCallsWithoutPermission(in auth: AuthStore) {
         for stream in writer.ordered {
-            for number in watchers?.numbers(of: stream.id) ?? [] {
-                guard let range = watchers?.interest(of: number, of: stream.id)?.range,
+            for number in watchers.numbers(of: stream.id) {
+                guard let range = watchers.interest(of: number, of: stream.id)?.range,
                     let reason = auth.openCallError(range, of: stream.user)?.rpcText
                 else { continue }
-                watchers?.remove(number, of: stream.id)
+                watchers.remove(number, of: stream.id)
                 stream.respond(
                     WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
                         .encoded())

@@ -1,6 +1,6 @@
+internal import PeerTransport
 internal import Replica
 internal import Simulation
-internal import PeerTransport
 
 /// Cuts the bytes that a connection sends into messages, so that faults and diagrams can tell them apart.
 protocol StreamTap: AnyObject {

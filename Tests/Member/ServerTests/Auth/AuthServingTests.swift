@@ -1,12 +1,12 @@
 import Bytes
 import Coordination
+import Credentials
 import EtcdAPI
 import GRPC
 import LinuxSystem
 import Observability
 import Protobuf
 import Replica
-import Credentials
 import Testing
 import TimeTestKit
 

@@ -1,6 +1,6 @@
 import EtcdAPI
-import JSONAPI
 import HTTP1
+import JSONAPI
 import Testing
 
 @testable import GRPC

@@ -66,7 +66,7 @@ final class ServedMember {
         let member = running.member
         let box = Box<Response>()
         running.handle.post {
-            box.result.withLock { $0 = query(member.value) }
+            box.result.withLock { $0 = member.value.server.map(query) }
             box.responded.signal()
         }
         try #require(
@@ -131,7 +131,7 @@ final class ServedMember {
         }
     }
 
-    func watchStreamCount() throws -> Int { try ask { $0.host.services.watch.watchers?.streamCount ?? 0 } }
+    func watchStreamCount() throws -> Int { try ask { $0.host.services.watch.watchers.streamCount } }
 
     /// The number of calls that wait for locks and elections.
     func lockCallCount() throws -> Int { try ask { $0.host.services.etcdLocks.waiters.count } }
@@ -141,7 +141,7 @@ final class ServedMember {
     }
 
     /// Pending output for HTTP/1.1 clients.
-    func webPendingBytes() throws -> Int { try ask { $0.webSessions.values.reduce(0) { $0 + $1.pendingBytes } } }
+    func webPendingBytes() throws -> Int { try ask { $0.sessions.web.values.reduce(0) { $0 + $1.pendingBytes } } }
 
     func backlogBytes() throws -> Int { try ask { $0.backlog.bytes } }
 

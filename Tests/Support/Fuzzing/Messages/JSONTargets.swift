@@ -1,7 +1,7 @@
 internal import EtcdAPI
-internal import JSONAPI
 internal import HoldfastAPI
 internal import JSON
+internal import JSONAPI
 internal import Protobuf
 internal import YAML
 

@@ -1,7 +1,7 @@
 internal import EtcdAPI
-internal import JSONAPI
 internal import HoldfastAPI
 internal import JSON
+internal import JSONAPI
 internal import Protobuf
 
 /// Encoded messages of every method: a byte for the method, then the message.

@@ -1,7 +1,7 @@
 internal import Bytes
+internal import PeerTransport
 internal import Raft
 internal import Replica
-internal import PeerTransport
 
 /// The byte stream between two members.
 ///

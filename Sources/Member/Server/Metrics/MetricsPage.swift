@@ -4,17 +4,21 @@ internal import HTTP1
 internal import LinuxSystem
 internal import MVCC
 internal import Observability
+internal import PeerTransport
 internal import Raft
 internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
-internal import PeerTransport
 
 /// `/metrics`: counters, and values that are read on request. Names, types and labels that etcd has mean the same here.
 /// Metrics of etcd that do not apply to this server are left out.
-extension MemberServer {
-    func serveMetrics(_ request: HTTP1Request, of session: HTTPSession) {
+struct MetricsPage: MemberPart {
+    unowned let member: MemberServer
+
+    private var metrics: MemberMetrics { member.metrics }
+
+    func serve(_ request: HTTP1Request, of session: HTTPSession) {
         guard request.method == "GET" || request.method == "HEAD" else {
             return session.respond(.text(405, "Method Not Allowed\n", fields: [HTTP1Field("Allow", "GET, HEAD")]))
         }
@@ -23,14 +27,14 @@ extension MemberServer {
                 status: 200, fields: [HTTP1Field("Content-Type", MetricsText.contentType)], body: metricsText()))
     }
 
-    func metricsText() -> [UInt8] {
+    private func metricsText() -> [UInt8] {
         var text = MetricsText()
         writeVersions(&text)
-        if let node = host.node { write(node, &text) }
+        write(host.node, &text)
         metrics.health.write(&text)
         writePeers(&text)
         writeWatches(&text)
-        (disk?.logTimes ?? LogTimes()).write(&text)
+        member.disk.logTimes.write(&text)
         // Unused space is released continuously, so there is nothing to defragment.
         text.single("etcd_disk_defrag_inflight", .gauge, "Always 0: the store needs no defragmentation.", 0)
         metrics.timeliness.write(&text)
@@ -38,24 +42,24 @@ extension MemberServer {
         text.single(
             "holdfast_disk_verified_bytes_total", .counter,
             "Bytes of log and snapshot files that the disk scrub has read.",
-            host.node?.bytesReread ?? 0)
+            host.node.bytesReread)
         text.single(
             "holdfast_disk_damage_found_total", .counter, "Damaged files that the disk scrub has found.",
             metrics.damageFound)
         text.single(
             "holdfast_disk_damage_mended_total", .counter, "Damaged files that were repaired.", metrics.damageRepaired)
         metrics.directory.write(host.node, &text)
-        if let free = overviewState.diskFreeBytes {
+        if let free = member.reporter.diskFreeBytes {
             text.single(
                 "holdfast_disk_free_bytes", .gauge, "Free bytes on the file system of the data directory.", free)
         }
-        backups?.write(&text)
+        member.backups?.write(&text)
         text.single(
             "etcd_network_client_grpc_received_bytes_total", .counter, "Bytes received from gRPC clients.",
-            metrics.clientBytesReceived &+ (connectionThreads?.bytesReceived ?? 0))
+            metrics.clientBytesReceived &+ (member.connectionThreads?.bytesReceived ?? 0))
         text.single(
             "etcd_network_client_grpc_sent_bytes_total", .counter, "Bytes sent to gRPC clients.",
-            metrics.clientBytesSent &+ (connectionThreads?.bytesSent ?? 0))
+            metrics.clientBytesSent &+ (member.connectionThreads?.bytesSent ?? 0))
         metrics.calls.write(&text)
         writeMemory(&text)
         writeProcess(&text)
@@ -78,7 +82,7 @@ extension MemberServer {
     }
 
     private func write(_ node: ReplicaNode, _ text: inout MetricsText) {
-        let isLearner = node.raft.configuration.learners.contains(id)
+        let isLearner = host.condition.isLearner
         text.single(
             "etcd_server_has_leader", .gauge, "1 if this member knows a leader, otherwise 0.",
             node.raft.leader == nil ? 0 : 1)
@@ -177,8 +181,8 @@ extension MemberServer {
     }
 
     private func writePeers(_ text: inout MetricsText) {
-        let peers = links?.peers ?? []
-        let counters = peers.map { ($0, links?.counters(of: $0) ?? LinkCounters()) }
+        let peers = links.peers
+        let counters = peers.map { ($0, links.counters(of: $0)) }
         text.begin("etcd_network_peer_sent_bytes_total", .counter, "Bytes sent to each peer.")
         for (peer, counter) in counters { text.sample(counter.bytesSent, [.to(peer)]) }
         text.begin("etcd_network_peer_received_bytes_total", .counter, "Bytes received from each peer.")
@@ -195,11 +199,11 @@ extension MemberServer {
             [.init("Local", local), .init("Remote", String(peer.rawValue, radix: 16))]
         }
         text.begin("etcd_network_active_peers", .gauge, "1 if this member is connected to the peer, otherwise 0.")
-        for peer in peers { text.sample(links?.isLinked(to: peer) == true ? 1 : 0, ends(peer)) }
+        for peer in peers { text.sample(links.isLinked(to: peer) ? 1 : 0, ends(peer)) }
         text.begin(
             "etcd_network_disconnected_peers_total", .counter, "Connections to each peer that were closed or lost.")
         for (peer, counter) in counters {
-            text.sample(counter.links - min(counter.links, links?.isLinked(to: peer) == true ? 1 : 0), ends(peer))
+            text.sample(counter.links - min(counter.links, links.isLinked(to: peer) ? 1 : 0), ends(peer))
         }
         text.begin(
             "holdfast_peer_rejections_total", .counter,
@@ -213,11 +217,11 @@ extension MemberServer {
     }
 
     private func writeWatches(_ text: inout MetricsText) {
-        let watchers = host.watchers?.watcherCount ?? 0
-        let (behind, lag) = host.node.flatMap { host.watchers?.lag(on: $0.state.view) } ?? (0, 0)
+        let watchers = host.watchers.watcherCount
+        let (behind, lag) = host.watchers.lag(on: host.node.state.view)
         text.single(
             "etcd_debugging_mvcc_watch_stream_total", .gauge, "Open watch streams.",
-            host.watchers?.streamCount ?? 0)
+            host.watchers.streamCount)
         text.single("etcd_debugging_mvcc_watcher_total", .gauge, "Active watchers.", watchers)
         text.single(
             "etcd_debugging_mvcc_slow_watcher_total", .gauge, "Watchers that are still reading old revisions.", behind)
@@ -239,7 +243,7 @@ extension MemberServer {
             text.sample(nanoseconds: statistics.processorNanoseconds)
             text.begin(
                 "process_start_time_seconds", .gauge, "Start time of the process in seconds since the Unix epoch.")
-            text.sample(nanoseconds: metrics.processStart(statistics))
+            text.sample(nanoseconds: member.metrics.processStart(statistics))
         }
         if let items = try? Directory.open("/proc/self/fd").items() {
             text.single("os_fd_used", .gauge, "Open file descriptors.", items.count)

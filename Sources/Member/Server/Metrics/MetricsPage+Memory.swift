@@ -5,7 +5,7 @@ internal import Replica
 internal import ServerConfiguration
 internal import Services
 
-extension MemberServer {
+extension MetricsPage {
     func writeMemory(_ text: inout MetricsText) {
         let (memory, state) = (host.memory, host.memory.state)
         text.single(
@@ -23,7 +23,7 @@ extension MemberServer {
             ("keys", state.store.current), ("history", state.store.history + state.store.registryHistory),
             ("leases", state.leases), ("client_ids", state.clientIDs), ("request_ids", state.requestIDs),
             ("audit", state.audit), ("auth", state.auth), ("responses", memory.responseBytes),
-            ("calls", clientConnections.heldBytes),
+            ("calls", member.clientConnections.heldBytes),
         ]
         for (use, bytes) in uses { text.sample(bytes, [.init("use", use)]) }
         text.single(
@@ -41,6 +41,6 @@ extension MemberServer {
         }
         text.single(
             "holdfast_audit_records_dropped_total", .counter, "Audit records that were deleted before their age.",
-            host.node?.state.audit.droppedCount ?? 0)
+            host.node.state.audit.droppedCount)
     }
 }

@@ -1,13 +1,41 @@
+internal import GRPC
+internal import HTTP2
 internal import LinuxSystem
+internal import PeerTransport
 internal import Raft
 internal import Replica
 internal import ServerConfiguration
-internal import Services
 internal import Storage
-internal import PeerTransport
 
 /// Options for the parts of a member, derived from its settings.
-extension MemberServer {
+struct MemberOptions {
+    let settings: ServerSettings
+    /// The memory limit, in bytes.
+    let memory: Int
+    let limitChanges: MemberLimits
+
+    /// etcd allows a message to exceed the maximum request size by this much, for fields of the transport.
+    static let requestOverheadBytes = 512 << 10
+
+    /// Memory of a connection for unfinished messages, in addition to one of the maximum size.
+    private static let assembledBytesBesideLargest = 8 << 20
+
+    static func grpcLimits(_ settings: ServerSettings, waitsForClients: Bool) -> GRPC.Limits {
+        var limits = GRPC.Limits()
+        limits.messageBytesMax = settings.requestBytesMax + requestOverheadBytes
+        limits.assembledBytesMax = max(
+            limits.assembledBytesMax, limits.messageBytesMax + assembledBytesBesideLargest)
+        if settings.streamsMax > 0 { limits.transport.streamsMax = settings.streamsMax }
+        // `GRPCSession` handles stalled clients instead, depending on the memory that is available.
+        limits.transport.streamStallNanoseconds = 0
+        if waitsForClients {
+            (limits.transport.handshakeNanoseconds, limits.transport.headersNanoseconds) = (0, 0)
+            (limits.transport.dataFrameNanoseconds, limits.transport.writeStallNanoseconds) = (0, 0)
+            limits.messageNanoseconds = 1 << 60
+        }
+        return limits
+    }
+
     /// Ticks per heartbeat interval. Several of them give randomized election timeouts a fine resolution.
     private static let ticksPerHeartbeat = 10
 
@@ -20,7 +48,7 @@ extension MemberServer {
     private static let largestRequestsRetained = 4
 
     @_optimize(none)
-    var replicaOptions: Replica.Options {
+    var replica: Replica.Options {
         var options = Replica.Options()
         let heartbeat = UInt64(settings.heartbeatMilliseconds) * 1_000_000
         options.tickNanoseconds = max(1_000_000, heartbeat / UInt64(Self.ticksPerHeartbeat))
@@ -40,7 +68,6 @@ extension MemberServer {
         options.finishesUpgrades = settings.finishesUpgrades
         options.pledgesVote = settings.leaderLeaseReads
         // The log takes about an eighth of the memory at most, and as much when a start reads it.
-        let memory = host.memory.limit
         options.logBytesMax = UInt64(memory / 8)
         options.retainedBytesMax = min(options.retainedBytesMax, memory / 128)
         options.commandBytesPendingMax = min(options.commandBytesPendingMax, memory / 32)
@@ -57,10 +84,10 @@ extension MemberServer {
     }
 
     @_optimize(none)
-    var transportLimits: TransportLimits {
+    var transport: TransportLimits {
         var limits = TransportLimits()
         let least = Self.largestRequestsRetained * settings.requestBytesMax
-        limits.queueBytesMax = min(limits.queueBytesMax, max(host.memory.limit / 32, least, 4 << 20))
+        limits.queueBytesMax = min(limits.queueBytesMax, max(memory / 32, least, 4 << 20))
         return limits
     }
 
@@ -68,7 +95,7 @@ extension MemberServer {
     ///
     /// Segments are preallocated, so a small disk gets small ones: three of them should take at most half of the free space.
     @_optimize(none)
-    static func storageOptions(_ settings: ServerSettings, in folder: String, freeBytes: Int) -> StorageOptions {
+    static func storage(_ settings: ServerSettings, in folder: String, freeBytes: Int) -> StorageOptions {
         var options = StorageOptions()
         options.entryBytesMax =
             min(settings.requestBytesMax, Int(SettingsLimits.ordinaryRequestBytes)) + requestOverheadBytes
@@ -86,41 +113,4 @@ extension MemberServer {
     private static let segmentOverheadBytes = 128 << 10
     /// Segment sizes are a multiple of this, and thereby of any disk's sector size.
     private static let segmentGrain = 64 << 10
-
-    /// How often, and at what interval, to retry binding a port that a process killed just before still holds.
-    private static let bindTries = 20
-    private static let bindPause: Duration = .milliseconds(50)
-
-    @_optimize(none)
-    static func listening<Result>(
-        at address: SocketAddress, _ flag: String, _ listen: () throws(SystemError) -> Result
-    ) throws(StartError) -> Result {
-        var tries = 1
-        while true {
-            do throws(SystemError) {
-                return try listen()
-            } catch {
-                guard error.errno == .addressInUse else { throw StartError("\(flag): \(error)", code: 1) }
-                guard tries < bindTries else {
-                    throw StartError("\(flag): \(address) is in use by another process", code: 1)
-                }
-            }
-            tries += 1
-            Clocks.sleep(bindPause)
-        }
-    }
-}
-
-extension Endpoint {
-    @_optimize(none)
-    func socketAddress(_ flag: String) throws(StartError) -> SocketAddress {
-        switch SocketAddress.resolve(place) {
-        case .success(let addresses):
-            guard let first = addresses.first else {
-                throw StartError("\(flag): the host of \(self) has no IP address; check its DNS record", code: 1)
-            }
-            return first
-        case .failure(let failure): throw StartError("\(flag): \(failure)", code: 1)
-        }
-    }
 }

@@ -1,13 +1,18 @@
 internal import Coordination
-internal import JSONAPI
 internal import HTTP1
+internal import JSONAPI
 internal import Raft
 internal import Replica
 internal import Services
 internal import WebPage
 
 /// The web page on the client port.
-extension MemberServer {
+struct WebPageServer: MemberPart {
+    unowned let member: MemberServer
+    let feeds: PageFeeds
+
+    init(_ member: MemberServer) { (self.member, feeds) = (member, PageFeeds(member: member)) }
+
     @_optimize(none)
     func serve(_ route: PageRoute, _ request: HTTP1Request, of session: HTTPSession) {
         do throws(JSONAPIError) {
@@ -24,8 +29,8 @@ extension MemberServer {
             // Pages of other origins can send this type only after a CORS preflight, which fails here.
             case _ where request.values(of: "content-type") != ["application/json"]:
                 session.respond(.text(415, "holdfast: the Content-Type must be application/json\n"))
-            case .events: try pages.add(PageSubscription(request, json), of: session)
-            case .call(let method): session.link.start(try JSONRequest(method, request, json.transcoder))
+            case .events: try feeds.add(PageSubscription(request, member.json), of: session)
+            case .call(let method): session.link.start(try JSONRequest(method, request, member.json.transcoder))
             }
         } catch {
             session.respond(error)
@@ -33,8 +38,8 @@ extension MemberServer {
     }
 
     /// The fields of the page's responses. With authentication, only users may learn the addresses of the members.
-    var pageFields: [HTTP1Field] {
-        guard let node = host.node else { return PageRoute.fields() }
+    var fields: [HTTP1Field] {
+        let node = host.node
         let urls = node.raft.configuration.members.flatMap { node.state.members[$0.rawValue]?.clientURLs ?? [] }
         let sources = urls.compactMap { PageRoute.imageSource($0, hidesHost: node.state.auth.isEnabled) }
         return PageRoute.fields(images: Set(sources).sorted())

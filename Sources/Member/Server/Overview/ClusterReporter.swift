@@ -3,58 +3,61 @@ internal import Determinism
 internal import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
+internal import PeerTransport
 internal import Protobuf
 internal import Raft
 internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
-internal import PeerTransport
-
-/// The state of ``MemberServer/overview()``.
-struct OverviewState {
-    var observer = ClusterObserver()
-    /// The commit index of this member when the last report of each member arrived.
-    var committedAtReport: [MemberID: UInt64] = [:]
-    /// See ``InjectedLinkFaults/descriptions``.
-    var injectedFaults: [String] = []
-    var diskFreeBytes: Int?
-    /// Measures it. A file system that hangs must not stop the event loop.
-    var thread: WorkerThread?
-}
 
 /// Members report their state to each other, so that each can show the whole cluster.
-extension MemberServer {
+final class ClusterReporter: MemberPart {
+    unowned let member: MemberServer
+    private var observer = ClusterObserver()
+    /// The commit index of this member when the last report of each member arrived.
+    private var committedAtReport: [MemberID: UInt64] = [:]
+    /// See ``InjectedLinkFaults/descriptions``.
+    var injectedFaults: [String] = []
+    private(set) var diskFreeBytes: Int?
+    /// Measures it. A file system that hangs must not stop the event loop.
+    private var thread: WorkerThread?
+
+    init(_ member: MemberServer) { self.member = member }
+
+    func stop() { thread?.stop() }
+
     private static let reportFrame = FrameKind(rawValue: 19)
 
     /// Call this once a second.
     @_optimize(none)
     func sendReports() {
-        guard let node = host.node, let links else { return }
+        let node = host.node
         measureResources()
-        host.isPeerOutOfMemory = links.peers.contains { overviewState.observer.report(of: $0)?.outOfMemory == true }
+        host.isPeerOutOfMemory = links.peers.contains { observer.report(of: $0)?.outOfMemory == true }
         var report = ownReport(node)
-        let counts = metrics.calls.takeTraffic()
+        let counts = member.metrics.calls.takeTraffic()
         (report.durations, report.failures) = (counts.durations, counts.failures)
         let payload = report.encoded()
         for peer in links.peers where links.isLinked(to: peer) && sendsReports(peer, node) {
-            links.send(payload, kind: Self.reportFrame, group: Self.group, to: peer)
+            links.send(payload, kind: Self.reportFrame, group: MemberServer.group, to: peer)
         }
-        overviewState.observer.take(report, from: id, at: loop.now)
-        overviewState.observer.advance(to: loop.now, unixSeconds: Clocks.realtime() / 1_000_000_000)
+        observer.take(report, from: id, at: loop.now)
+        observer.advance(to: loop.now, unixSeconds: Clocks.realtime() / 1_000_000_000)
     }
 
     /// Returns true if the frame was a report.
     func takeReport(_ bytes: UnsafeRawBufferPointer, _ kind: FrameKind, from member: MemberID) -> Bool {
         guard kind == Self.reportFrame else { return false }
-        guard let report = try? MemberReport(decoding: bytes), let node = host.node else { return true }
-        overviewState.observer.take(report, from: member, at: loop.now)
-        overviewState.committedAtReport[member] = node.raft.commitIndex.position
+        guard let report = try? MemberReport(decoding: bytes) else { return true }
+        let node = host.node
+        observer.take(report, from: member, at: loop.now)
+        committedAtReport[member] = node.raft.commitIndex.position
         return true
     }
 
     func noteEvent(_ text: String) {
-        overviewState.observer.note(text, unixMilliseconds: Clocks.realtime() / 1_000_000)
+        observer.note(text, unixMilliseconds: Clocks.realtime() / 1_000_000)
     }
 
     func noteLeader(_ leader: MemberID?, in term: Term) {
@@ -64,20 +67,20 @@ extension MemberServer {
 
     func noteLink(to member: MemberID, isUp: Bool) {
         noteEvent("\(settings.name) \(isUp ? "connected to" : "lost the connection to") \(shownName(of: member))")
-        if !isUp { overviewState.observer.forget(member) }
+        if !isUp { observer.forget(member) }
     }
 
     @_optimize(none)
     func overview() -> ClusterOverview {
         var overview = ClusterOverview()
-        guard let node = host.node else { return overview }
-        (overview.traffic, overview.events) = (overviewState.observer.traffic, overviewState.observer.events)
+        let node = host.node
+        (overview.traffic, overview.events) = (observer.traffic, observer.events)
         overview.unixSeconds = Clocks.realtime() / 1_000_000_000
         let members = node.raft.configuration.members.map { describe($0, node) }
         ClusterHealth(
             observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
             leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm),
-            injectedFaults: overviewState.injectedFaults
+            injectedFaults: injectedFaults
         ).describe(in: &overview)
         return overview
     }
@@ -96,18 +99,18 @@ extension MemberServer {
         var overview = MemberOverview()
         (overview.id, overview.name) = (member.rawValue, shownName(of: member))
         (overview.clientURLs, overview.version) = (published?.clientURLs ?? [], published?.version ?? "")
-        overview.report = overviewState.observer.report(of: member)
+        overview.report = observer.report(of: member)
         if member == id {
             var own = ownReport(node)
             (own.durations, own.failures) = (overview.report?.durations ?? [], overview.report?.failures ?? 0)
             overview.report = own
         }
         if let applied = overview.report?.applied {
-            let committed = member == id ? node.raft.commitIndex.position : overviewState.committedAtReport[member] ?? 0
+            let committed = member == id ? node.raft.commitIndex.position : committedAtReport[member] ?? 0
             overview.entriesBehind = committed - min(applied, committed)
         }
         // The connection to a process that hangs stays open for a while, but its reports end.
-        let isReachable = overview.report != nil || (!sendsReports(member, node) && links?.isLinked(to: member) == true)
+        let isReachable = overview.report != nil || (!sendsReports(member, node) && links.isLinked(to: member))
         let isVoter = node.raft.configuration.isVoter(member)
         overview.role =
             if !isReachable {
@@ -130,25 +133,25 @@ extension MemberServer {
         report.applied = node.appliedIndex.position
         report.storeBytes = UInt64(host.quota.bytes(of: node.state.view))
         report.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
-        report.diskFreeBytes = UInt64(clamping: overviewState.diskFreeBytes ?? 0)
+        report.diskFreeBytes = UInt64(clamping: diskFreeBytes ?? 0)
         let memory = host.memory
         report.residentBytes = UInt64(clamping: memory.resident)
         report.memoryLimitBytes = settings.memoryLimit == .unlimited ? 0 : UInt64(memory.limit)
         report.storeMemoryPercent = UInt64(clamping: memory.storeBytes / (memory.storeBytesMax / 100))
         report.outOfMemory = host.isOutOfMemory
         if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
-        report.watchers = UInt64(host.watchers?.watcherCount ?? 0)
+        report.watchers = UInt64(host.watchers.watcherCount)
         if host.condition.isJoining {
             report.problems.append(Finding(.warning, "\(MemberCondition.joiningText). If this lasts, read its log."))
         }
-        let facts = healthFacts()
+        let facts = member.health.facts()
         if let reason = facts.diskFullReason {
             report.problems.append(Finding(.critical, "\(reason), so it rejects writes. Free disk space."))
         }
         if let reason = facts.lossReason {
             report.problems.append(Finding(.warning, "\(reason). Keep the other members running."))
         }
-        if metrics.damageFound > metrics.damageRepaired {
+        if member.metrics.damageFound > member.metrics.damageRepaired {
             report.problems.append(
                 Finding(.warning, "a damaged file is being replaced. Keep the member running, and check its disk."))
         }
@@ -162,19 +165,19 @@ extension MemberServer {
         } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
-        report.problems += backupProblems.map { Finding(.warning, $0) }
-        report.backupUnixSeconds = UInt64(clamping: backups?.schedule.lastGood ?? 0)
+        report.problems += member.backupProblems.map { Finding(.warning, $0) }
+        report.backupUnixSeconds = UInt64(clamping: member.backups?.schedule.lastGood ?? 0)
         return report
     }
 
     private func measureResources() {
-        if overviewState.thread == nil { overviewState.thread = try? WorkerThread(name: "resources", for: loop) }
-        guard let thread = overviewState.thread, thread.outstanding == 0 else { return }
-        let path = folder
+        if thread == nil { thread = try? WorkerThread(name: "resources", for: loop) }
+        guard let thread, thread.outstanding == 0 else { return }
+        let path = member.process.folder
         thread.submit {
             try? Directory.open(path).freeBytes()
         } then: { [unowned self] free in
-            overviewState.diskFreeBytes = free
+            diskFreeBytes = free
         }
     }
 }

@@ -10,7 +10,7 @@ internal import Services
 internal import Storage
 
 /// Determines this member's identity: from its directory, from its flags, or from the existing members.
-extension MemberServer {
+extension MemberStartup {
     /// The identity, before anything of the log is read; nil if the other members must be asked.
     ///
     /// The directory has precedence over the flags, which may be those of the first start or of any other time.
@@ -98,16 +98,17 @@ extension MemberServer {
     /// Compares what the log records about this member with its flags. The directory of another member is rejected.
     /// An address that the cluster does not know is reported with the command that changes it.
     @_optimize(none)
-    func checkFlags(against node: ReplicaNode) throws(StartError) {
+    func checkFlags(against node: ReplicaNode, as origin: MemberIdentity) throws(StartError) {
+        let id = origin.member
         // The opened log proves that a directory without this file is this member's.
-        if let origin, let directory = try? Directory.open(folder),
+        if let directory = try? Directory.open(process.folder),
             let items = try? directory.items(), !items.contains(where: { $0.name == MemberIdentity.fileName })
         {
             try Self.keep(origin, in: directory)
         }
         // Restored alone on each of three machines, such members would serve as three clusters.
         let isRestored = node.raft.lastTerm.number == 0 && node.raft.lastIndex.position > 0
-        if isRestored, origin?.way == .bootstrapping || origin?.way == .restored,
+        if isRestored, origin.way == .bootstrapping || origin.way == .restored,
             node.raft.configuration.addresses.count == 1,
             settings.initialCluster.members.count > 1
         {
@@ -139,41 +140,31 @@ extension MemberServer {
         log.info(
             "joining the cluster: requesting this member's ID from the other members",
             ["peer_urls": .text(settings.advertisePeerURLs.map(\.description).joined(separator: ","))])
-        let search = JoinProbe(settings, certificates, on: loop, timeLimit: host.requestTimeout) {
+        let search = JoinProbe(settings, process.certificates, on: process.loop, timeLimit: setup.requestTimeout) {
             [unowned self] outcome in
             self.search = nil
             switch outcome {
-            case .rejected(let reason): stop(.failed(code: 1, "cannot join: \(reason)"))
+            case .rejected(let reason): process.stop(.failed(code: 1, "cannot join: \(reason)"))
             case .joined(let origin): joined(origin)
             }
         }
         self.search = search
         // Begins within the loop, which can only be stopped while it runs.
-        loop.schedule(after: .zero) { search.begin() }
+        process.loop.schedule(after: .zero) { search.begin() }
     }
 
     @_optimize(none)
     private func joined(_ origin: MemberIdentity) {
         do throws(SystemError) {
-            try origin.write(in: try Directory.open(folder))
+            try origin.write(in: try Directory.open(process.folder))
         } catch {
-            return stop(.failed(code: 1, "--data-dir: \(error)"))
+            return process.stop(.failed(code: 1, "--data-dir: \(error)"))
         }
         log.info(
             "joining the cluster",
             ["id": .identifier(origin.member.rawValue), "cluster": .identifier(origin.clusterID)])
-        become(origin)
-        startRecovery()
-    }
-
-    /// The encoded ``ClusterInfo`` for information requests; nil while this member does not take part in the cluster.
-    func account() -> [UInt8]? {
-        guard let node = host.node, node.isAdmitted else { return nil }
-        let configuration = node.raft.committedConfiguration
-        let started = configuration.members.filter { node.state.members[$0.rawValue] != nil }
-        return ClusterInfo(
-            clusterID: clusterID, commitIndex: node.raft.commitIndex, configuration: configuration, started: started
-        ).encoded
+        self.origin = origin
+        startRecovery(as: origin)
     }
 }
 

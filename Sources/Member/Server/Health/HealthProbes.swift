@@ -10,27 +10,22 @@ internal import ServerConfiguration
 internal import Services
 
 /// `/health`, `/livez`, `/readyz` and `/version`.
-extension MemberServer {
+struct HealthProbes: MemberPart {
+    unowned let member: MemberServer
+
     /// Timeout of a probe's linearizable read.
     private static let probeTimeout: Duration = .seconds(5)
 
     @_optimize(none)
-    func serveHealth(_ request: HTTP1Request, of session: HTTPSession) {
-        var facts = healthFacts()
+    func serve(_ request: HTTP1Request, of session: HTTPSession) {
+        var facts = self.facts()
         let reads = HealthEndpoints.reads(for: request, given: facts)
-        if reads.contains(.serializable) {
-            facts.serializableRead = host.node == nil ? .failed(reason: "this member is starting") : .succeeded
-        }
+        if reads.contains(.serializable) { facts.serializableRead = .succeeded }
         guard reads.contains(.linearizable) else {
             session.respond(request, given: facts)
             return
         }
-        guard host.node != nil else {
-            facts.linearizableRead = .failed(reason: "this member is starting")
-            session.respond(request, given: facts)
-            return
-        }
-        host.submit(.read, deadline: loop.now + Self.probeTimeout) { [unowned self] reply in
+        host.submit(.read, deadline: loop.now + Self.probeTimeout) { [self] reply in
             switch reply {
             // For Kubernetes, whose services and drains need ready pods also while the cluster is a mirror.
             case .readable
@@ -47,10 +42,9 @@ extension MemberServer {
     }
 
     @_optimize(none)
-    func healthFacts() -> HealthFacts {
-        guard let node = host.node else { return HealthFacts(hasLeader: false) }
-        var facts = HealthFacts(
-            hasLeader: node.raft.leader != nil, isLearner: host.condition.isLearner)
+    func facts() -> HealthFacts {
+        let node = host.node
+        var facts = HealthFacts(hasLeader: node.raft.leader != nil, isLearner: host.condition.isLearner)
         facts.alarms = HealthFacts.alarms(node.state.alarms.raised.map(\.alarm), concerning: id.rawValue)
         if node.isSetBack {
             facts.lossReason =

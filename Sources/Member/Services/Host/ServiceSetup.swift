@@ -1,0 +1,31 @@
+internal import Coordination
+internal import LinuxSystem
+public import Observability
+public import Reactor
+public import ServerConfiguration
+
+/// What the services need beside the replica. A member makes it before it reads its log, so that a wrong setting stops it at once.
+public struct ServiceSetup {
+    let settings: ServerSettings
+    let loop: EventLoop
+    let log: Logger
+    let tokenIssuer: TokenIssuer
+    let responseBytesMax: Int
+    /// For the hash tables whose keys a client can choose.
+    let seeds = (requests: SystemRandom.seed(), revisionWaits: SystemRandom.seed())
+    public var memory: MemoryBudget
+
+    public init(
+        _ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int, memoryLimit: Int
+    ) throws(StartError) {
+        (self.settings, self.loop, self.log, self.responseBytesMax) = (settings, loop, log, responseBytesMax)
+        memory = MemoryBudget(limit: memoryLimit)
+        tokenIssuer = try TokenIssuer(settings.tokens)
+    }
+
+    /// How long a request waits for the cluster.
+    public var requestTimeout: Duration { .seconds(5) + .milliseconds(2 * settings.electionMilliseconds) }
+
+    /// Call this while the member reads its log.
+    public mutating func measureMemory(resident: Int) { memory.measured(resident: resident, state: StateMemory()) }
+}
