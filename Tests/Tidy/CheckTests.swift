@@ -30,6 +30,19 @@ import Testing
             ])
     }
 
+    @Test(
+        "an import from a layer that is not below is found, and so is a module without a layer",
+        arguments: [
+            ("Sources/Member/Server/A.swift", "Raft", 0), ("Sources/Client/Holdfast/A.swift", "Raft", 1),
+            ("Sources/Core/Replica/A.swift", "TimeTestKit", 1), ("Sources/Other/Thing/A.swift", "Glibc", 1),
+        ])
+    func layers(_ path: String, _ module: String, _ count: Int) {
+        let files = [
+            path: "import \(module)\n", "Sources/Core/Raft/B.swift": "", "Tests/Support/TimeTestKit/C.swift": "",
+        ]
+        #expect(LayerCheck.violations(in: Repository(sample: files)).count == count)
+    }
+
     @Test("a manifest with dependencies, or with a target that depends on too much, is found")
     func manifest() {
         let manifest = """

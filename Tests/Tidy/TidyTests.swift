@@ -18,6 +18,9 @@ import Testing
     @Test("cores import no system modules, and all imports follow the module layers")
     func imports() { #expect(ImportCheck.violations(in: repository) == []) }
 
+    @Test("each layer imports only the layers below it")
+    func layers() { #expect(LayerCheck.violations(in: repository) == []) }
+
     @Test("simulated code uses only the clocks and randomness that a seed decides")
     func ambient() { #expect(AmbientCheck.violations(in: repository) == []) }
 
