@@ -52,9 +52,10 @@ final class MemberInMemory {
     ///   - earlier: a member of another release, from whose disk this one starts.
     ///   - settles: if not, it has not applied its log yet.
     ///   - joins: whether it was added to a cluster that never sends it anything.
+    ///   - knowsRestrictions: if not, it does not look ahead in its log, like a member that receives it from the leader.
     init(
         flags: [String] = [], voters: UInt64 = 1, commandSet: CommandSet = .current,
-        after earlier: MemberInMemory? = nil, settles: Bool = true, joins: Bool = false
+        after earlier: MemberInMemory? = nil, settles: Bool = true, joins: Bool = false, knowsRestrictions: Bool = true
     ) throws {
         let now = Instant(nanoseconds: 1_000_000_000)
         var disk = earlier?.disk ?? SimulatedDisk()
@@ -77,7 +78,8 @@ final class MemberInMemory {
         guard case .ready(let node, let recovered, let operations) = progress else { throw NotStarted() }
         (self.flags, clock, self.disk, self.operations) = (flags, ManualClock(at: now), disk, operations)
         host = ServiceHost(
-            try Self.setUp(flags, clock), node: node, entries: recovered.entries, clusterID: 7, isInitialMember: !joins)
+            try Self.setUp(flags, clock), node: node, entries: knowsRestrictions ? recovered.entries : [], clusterID: 7,
+            isInitialMember: !joins)
         guard settles else { return }
         for _ in 0..<100 {
             host.enqueueTick()

@@ -11,7 +11,7 @@ import Testing
 
 @testable import Services
 
-/// Every method under every condition that can reject it.
+/// Every method under every condition that can reject it. `RejectionTableWaysTests` has the ways in which a call can arrive.
 @Suite struct RejectionTableTests {
     /// All conditions take a tenth of the time of all tests.
     private static let isLongRun = getenv("HOLDFAST_RUNS") != nil
@@ -20,6 +20,7 @@ import Testing
         case none, storeQuota, memoryLimit, tenantQuota, rate, noPermission, expiredToken, noSpace, corruptMember
         case corruptCluster, migrationTarget, mirrorTarget, learner, lowFeatureLevel, staleFencingToken
         case repeatedRequestID, reusedRequestID, forgottenRequestID, noLeader, fullQueue, stopping
+        case joining, catchingUp, cutOff
 
         // A new error of the store, a registry, the users or the replica does not compile until it has a condition here, or is named as one
         // that only its request can cause.
@@ -62,7 +63,7 @@ import Testing
         /// Services cannot tell the replica's reasons apart, except by whether the outcome is certain.
         static func of(_ reason: RequestFailureReason) -> [Condition] {
             switch reason {
-            case .noLeader, .timedOutBeforeHandOver: [.noLeader]
+            case .noLeader, .timedOutBeforeHandOver: [.noLeader, .cutOff, .joining]
             case .tooManyRequests, .diskFull: [.fullQueue]
             case .featureLevel: [.lowFeatureLevel]
             case .stopping, .timedOut, .leaderLost: [.stopping]
@@ -86,9 +87,35 @@ import Testing
             case .staleFencingToken: "STALE_TOKEN"
             case .reusedRequestID: "OPID_MISMATCH"
             case .forgottenRequestID: "OPID_FORGOTTEN"
-            case .noLeader: "timed out"
+            case .noLeader, .cutOff: "timed out"
+            case .joining: "is joining"
+            case .catchingUp: "user name is empty"
             case .fullQueue: "too many requests"
             case .stopping: "server stopped"
+            }
+        }
+
+        /// The only methods that may succeed, for the conditions in which a member is unfit. This does not use the rows, so that it checks them.
+        var served: Set<AnyMethod>? {
+            let probes: Set<AnyMethod> = [.status, .healthCheck, .healthWatch, .reflection, .reflectionAlpha]
+            let local: Set<AnyMethod> = [.inspectCluster, .operationsTime, .defragment, .hash, .hashKV]
+            return switch self {
+            case .joining: probes
+            case .catchingUp: probes.union([.authStatus, .migrationStatus, .authenticate])
+            case .corruptMember:
+                probes.union(local).union([
+                    .memberList, .memberAdd, .memberUpdate, .moveLeader, .alarm, .authStatus, .leaseKeepAlive,
+                    .upgradeStatus, .upgradeFinish, .migrationStatus,
+                ])
+            case .cutOff:
+                probes.union(local).union([
+                    .watch, .snapshot, .quotasList, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases,
+                    .inspectGroups, .inspectQueues, .inspectMessages,
+                ])
+            case .none, .storeQuota, .memoryLimit, .tenantQuota, .rate, .noPermission, .expiredToken, .noSpace,
+                .corruptCluster, .migrationTarget, .mirrorTarget, .learner, .lowFeatureLevel, .staleFencingToken,
+                .repeatedRequestID, .reusedRequestID, .forgottenRequestID, .noLeader, .fullQueue, .stopping:
+                nil
             }
         }
     }
@@ -118,8 +145,9 @@ import Testing
     private func member(in condition: Condition) throws -> (MemberInMemory, token: [UInt8]?) {
         let older = CommandSet.withoutLongCommands(shortCommandBytesMax: 1 << 20)
         var member = try MemberInMemory(
-            voters: condition == .noLeader ? 3 : 1, commandSet: condition == .lowFeatureLevel ? older : .current)
-        if ![.noLeader, .migrationTarget, .mirrorTarget].contains(condition) {
+            voters: condition == .noLeader ? 3 : 1, commandSet: condition == .lowFeatureLevel ? older : .current,
+            joins: condition == .joining)
+        if ![.noLeader, .joining, .migrationTarget, .mirrorTarget].contains(condition) {
             try SampleRequests.prepare(member)
         }
         var (quota, token) = (Quota(.prefix([])), [UInt8]?.none)
@@ -146,9 +174,16 @@ import Testing
             else { break }
             let step = MigrationStep.report(MirrorReport(prefix: [], sourceRevision: Revision(5), lagMilliseconds: 0))
             _ = try member.apply(.migration(.step(attempt: attempt, number: 1, step))).success()
+        case .catchingUp:
+            // Its calls arrive at the empty state, in which authentication is off.
+            try member.apply(.auth(.enable))
+            member = try MemberInMemory(after: member, settles: false, knowsRestrictions: false)
+        case .cutOff:
+            member.host.enqueue(notice: .stepDown(for: .seconds(3_600)))
+            member.settle()
         case .lowFeatureLevel: member = try MemberInMemory(after: member)
         case .none, .learner, .staleFencingToken, .repeatedRequestID, .reusedRequestID,
-            .forgottenRequestID, .noLeader, .fullQueue, .stopping:
+            .forgottenRequestID, .noLeader, .joining, .fullQueue, .stopping:
             break
         }
         return (member, token)
@@ -179,7 +214,12 @@ import Testing
 
     @Test(
         "each call gets a response, or an error that is true about whether it was applied",
-        arguments: isLongRun ? Condition.allCases : [.none, .storeQuota, .noSpace, .tenantQuota, .noPermission])
+        arguments: isLongRun
+            ? Condition.allCases
+            : [
+                .none, .storeQuota, .noSpace, .tenantQuota, .noPermission, .joining, .catchingUp, .corruptMember,
+                .cutOff,
+            ])
     func table(_ condition: Condition) throws {
         let (base, token) = try member(in: condition)
         var (responded, rejected, byCondition) = (0, 0, 0)
@@ -196,13 +236,16 @@ import Testing
             let before = try Contents(member)
             let call = try send()
             // A rate rejects after a pause, and a request without a leader after its timeout.
-            for _ in 0..<20 where call.status == nil && method.streaming == .unary { try member.pass(.seconds(2)) }
-            let isUnchanged = try Contents(member) == before
+            let waits = method.streaming == .unary || condition.served != nil
+            for _ in 0..<20 where call.status == nil && call.responses.isEmpty && waits { try member.pass(.seconds(2)) }
+            // A member that catches up changes by itself.
+            let isUnchanged = try condition == .catchingUp || Contents(member) == before
             let what: Comment = "\(method) under \(condition): \(call.error?.message ?? "no error")"
             #expect(member.host.metrics.internalErrors == 0, what)
             #expect(call.status != nil || method.streaming != .unary || !member.connection.lists.isEmpty, what)
             guard let error = call.error else {
                 responded += 1
+                if let served = condition.served, method != .batchesSend { #expect(served.contains(method), what) }
                 // A write that accepts a request ID and is sent twice has the effect of one.
                 if first?.status == .ok, method.streaming == .unary { #expect(isUnchanged, what) }
                 continue
@@ -232,6 +275,6 @@ import Testing
             + AuthError.allCases.flatMap(Condition.of)
             + [RequestFailureReason.noLeader, .tooManyRequests, .featureLevel(needed: 9, heldBackBy: []), .timedOut]
             .flatMap(Condition.of)
-        #expect(Set(Condition.allCases).subtracting(named) == [.none, .learner, .repeatedRequestID])
+        #expect(Set(Condition.allCases).subtracting(named) == [.none, .learner, .repeatedRequestID, .catchingUp])
     }
 }

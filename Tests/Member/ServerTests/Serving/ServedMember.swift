@@ -107,6 +107,9 @@ final class ServedMember {
         return sleep
     }
 
+    /// Leaves the cluster without a leader for the rest of the test, starting soon.
+    func simulateLeaderLoss() { member.simulateLeaderLoss(for: .seconds(3_600)) }
+
     /// Advances cluster time, and waits until the leases that expire in this time have expired.
     func advance(by duration: Duration) throws {
         let done = DispatchSemaphore(value: 0)
