@@ -45,14 +45,14 @@ import TimeTestKit
 
     @Test("large messages pass in both directions")
     func large() throws {
-        let value = [UInt8](repeating: 7, count: 1_500_000)
+        let key = [UInt8](repeating: 7, count: 1_500_000)
         let response = RangeResponse(kvs: [KeyValue(key: [1], value: [UInt8](repeating: 9, count: 3_000_000))])
         let encoded = response.encoded()
         try withServer { _, message in
-            (try? PutRequest(decoding: message))?.value.count == 1_500_000 ? .respond(encoded) : .silence
+            (try? RangeRequest(decoding: message))?.key.count == 1_500_000 ? .respond(encoded) : .silence
         } _: { _, client in
             let received: RangeResponse = try client.call(
-                .kvRange, PutRequest(key: [1], value: value), timeout: .testTimeout)
+                .kvRange, RangeRequest(key: key), timeout: .testTimeout)
             #expect(received == response)
         }
     }

@@ -1,3 +1,4 @@
+import Bytes
 import Coordination
 import EtcdAPI
 import GRPC
@@ -12,7 +13,8 @@ import Testing
 /// Every method keeps a fencing token, a request ID and a minimum revision, or rejects the call.
 @Suite struct ConditionsTests {
     private let base: MemberInMemory
-    private let (valid, stale) = ([Array("held/held=4".utf8)], [Array("held/held=3".utf8)])
+    private let valid = [Array("held/held=4".utf8)]
+    private let stale = [Array("held/held=3".utf8)]
 
     init() throws {
         base = try MemberInMemory()
@@ -77,7 +79,8 @@ import Testing
     @Test func `a lock that is lost while a password is hashed stops the new user`() throws {
         let call = try SampleRequests.begin(.userAdd, at: base) { $0.fences = valid }
         base.settle()
-        try #require(SampleRequests.send(.locksRelease, to: base).status == .ok && call.status == nil)
+        let release = try SampleRequests.send(.locksRelease, to: base)
+        try #require(release.status == .ok && call.status == nil)
         try base.finishPassword(of: call)
         #expect(call.error?.message.contains("STALE_TOKEN") == true)
         #expect(base.host.node.state.auth[UserName("bob")] == nil)
@@ -100,7 +103,8 @@ import Testing
 
     @Test func `a keepalive stream ends when its lock is lost`() throws {
         let call = try SampleRequests.send(.leaseKeepAlive, to: base) { $0.fences = valid }
-        try #require(call.responses.count == 1 && SampleRequests.send(.locksRelease, to: base).status == .ok)
+        let release = try SampleRequests.send(.locksRelease, to: base)
+        try #require(call.responses.count == 1 && release.status == .ok)
         LeaseKeepAliveRequest(id: 1).encoded().withUnsafeBytes { base.host.message(call.method, $0, call.call) }
         try base.pass(.seconds(1))
         #expect(call.responses.count == 1 && call.status == .failedPrecondition)

@@ -1,6 +1,7 @@
 import Coordination
 import EtcdAPI
 import GRPC
+import HoldfastAPI
 import JSONAPI
 import Raft
 import Reactor

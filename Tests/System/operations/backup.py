@@ -6,7 +6,7 @@ import re
 import time
 from pathlib import Path
 
-from harness import Cluster, Lab, Member, attempt, expect, run
+from harness import Cluster, Lab, Member, attempt, expect, free_port, run
 from harness.writer import Writer
 
 
@@ -109,3 +109,41 @@ def test_restore_and_force_new_cluster(lab: Lab) -> None:
     expect("restored members stop cleanly", [member.stop() for member in new], [0, 0, 0])
     expect("they start again with what was written", new.start()[2].get("after"), "restore")
     check_survivor(new)
+
+
+def test_backup_of_unfit_members(lab: Lab) -> None:
+    def save(*members: Member) -> tuple[int, str, int]:
+        """Returns the exit code, the messages, and the number of keys in the file."""
+        endpoints = ",".join(member.endpoint for member in members)
+        done = attempt(lab.holdfast, "snapshot", "save", "backup", "--endpoints", endpoints)
+        status = json.loads(run(lab.holdfast, "snapshot", "status", "backup", "--write-out", "json"))
+        return done.returncode, done.stderr, status["totalKey"]
+
+    cluster = lab.cluster().start()
+    behind, second, third = cluster
+    second.put("early")
+    expect("the first member has the early key", behind.get("early"), "value")
+    joining = cluster.add()
+    run(*etcdctl(second), "member", "add", joining.name, "--learner", "--peer-urls", joining.peer_url)
+    # The leader dials a port at which the new member does not listen.
+    joining.peer_port = free_port()
+    joining.launch("--initial-cluster-state", "existing").process.wait_for_output("ready to serve clients")
+    behind.stop()
+    second.put("late")
+    # A member stores its commit index with its next entry.
+    second.call("lease/grant", TTL=3600)
+    third.call("lease/grant", TTL=3600)
+    expect("a member that joins is passed over", save(joining, third), (0, "", 2))
+    code, message, keys = save(joining)
+    expect("alone it gives no backup, and the file stays", (code, "has not received" in message, keys), (1, True, 2))
+
+    second.kill()
+    third.kill()
+    # Neither reaches the other, so there is no quorum.
+    for member in [behind, third]:
+        member.peer_port = free_port()
+        member.launch().process.wait_for_output("ready to serve clients")
+    Path("backup").unlink()
+    code, message, keys = save(joining, behind, third)
+    expect("without a quorum the newest state is saved, with a warning",
+           (code, "warning" in message, third.endpoint in message, keys), (0, True, True, 2))

@@ -93,6 +93,30 @@ def test_from_abf8708(lab: Lab) -> None:
     check_upgrade(lab, "abf8708", level=4, too_old="this release is too old for the cluster")
 
 
+def test_fenced_commands_at_released_members(lab: Lab) -> None:
+    """These members reject a fencing token with a change of users, even a valid one."""
+    for commit in ["0b02eb4", "abf8708", "dcc07189"]:
+        member = lab.member(server=Server(programs.released(commit))).start()
+        variables = {"HOLDFAST_ENDPOINTS": member.endpoint, "HOLDFAST_TIMEOUT": "60s"}
+        under_lock = [lab.holdfast, "lock", "deploy", "--"]
+        stale = run(*under_lock, "printenv", "HOLDFAST_FENCE", environment=variables).strip()
+        late = attempt(lab.holdfast, "role", "add", "app", environment={**variables, "HOLDFAST_FENCE": stale})
+        expect(f"{commit}: a stale token is rejected", (late.returncode, "STALE_TOKEN" in late.stderr), (1, True))
+        run(*under_lock, lab.holdfast, "role", "add", "app", environment=variables)
+
+
+def test_from_dcc07189(lab: Lab) -> None:
+    older, newer = Server(programs.released("dcc07189")), programs.holdfast()
+    cluster = lab.cluster(server=older).start()
+    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
+    wait_until("there is a topic", lambda: attempt(older.path, "topic", "configure", "events", *at).returncode == 0)
+    run(older.path, "unique", "configure", "users", *at)
+    with Writer(older.path, cluster.endpoints) as writer:
+        writer.wait_for_writes()
+        for step, server in [("upgrade", newer), ("back", older), ("second upgrade", newer)]:
+            restart_each(step, cluster, writer, server)
+
+
 def second_site_of_abf8708(lab: Lab) -> Member:
     second = lab.member(server=Server(programs.released("abf8708"))).start()
     wait_until("it has its feature level", lambda: "feature level 4" in holdfast(second, "upgrade status"))

@@ -11,21 +11,21 @@ struct DirectoryMetrics {
         if case .diskSetBack = event { wasSetBack = true }
     }
 
-    func write(_ node: ReplicaNode, _ text: inout MetricsText) {
+    func write(missingEntries: UInt64, _ text: inout MetricsText) {
         text.single(
             "holdfast_disk_set_back_total", .counter,
             "1 if this process started from a data directory that was set back to an earlier copy.", wasSetBack ? 1 : 0)
         text.single(
             "holdfast_log_entries_missing", .gauge,
             "Acknowledged log entries that this member has lost and is recovering from its peers.",
-            node.missingEntries)
+            missingEntries)
     }
 }
 
 extension ReplicaNode {
     /// Entries from the end of the log to the last acknowledged one.
     /// It is at least 1, because that entry may be missing although others are at its index and beyond.
-    fileprivate var missingEntries: UInt64 {
+    var missingEntries: UInt64 {
         guard let lost = lostEntries else { return 0 }
         let (promised, last) = (lost.promised.index.position, raft.lastIndex.position)
         return promised > last ? promised - last : 1

@@ -48,7 +48,7 @@ struct MetricsPage: MemberPart {
             metrics.damageFound)
         text.single(
             "holdfast_disk_damage_mended_total", .counter, "Damaged files that were repaired.", metrics.damageRepaired)
-        metrics.directory.write(host.node, &text)
+        metrics.directory.write(missingEntries: host.node.missingEntries, &text)
         if let free = member.reporter.diskFreeBytes {
             text.single(
                 "holdfast_disk_free_bytes", .gauge, "Free bytes on the file system of the data directory.", free)

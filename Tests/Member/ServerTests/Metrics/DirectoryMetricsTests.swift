@@ -10,7 +10,7 @@ import TimeTestKit
 @Suite(.ownThread, .ownTime(.seconds(600))) struct DirectoryMetricsTests {
     private func reported(_ metrics: MemberMetrics) throws -> ScrapedMetrics {
         var text = MetricsText()
-        metrics.directory.write(nil, &text)
+        metrics.directory.write(missingEntries: 0, &text)
         return try ScrapedMetrics(text: String(decoding: text.bytes, as: UTF8.self))
     }
 

@@ -22,7 +22,8 @@ enum ProtobufTargets {
         guard let first = input.first else { return }
         let methods = AnyMethod.all
         let method = methods[Int(first) % methods.count]
-        let written = try check(place == 0 ? method.requestType : method.responseType, Array(input.dropFirst()), limits)
+        let type: any ProtobufMessage.Type = place == 0 ? method.requestType : method.responseType
+        let written = try check(type, Array(input.dropFirst()), limits)
         if place == 1, let written { try checkJSON(of: written, method) }
         if place == 0, method == .reflection { serveReflection(input.dropFirst()) }
     }
