@@ -55,7 +55,9 @@ import Testing
 
     @Test func `a member that starts responds only after it has replayed its log`() throws {
         let earlier = try MemberInMemory()
-        try SampleRequests.prepare(earlier)
+        _ = try SampleRequests.send(.kvPut, #"{"key":"dC9h"}"#, to: earlier)
+        // The commit index is stored with the next entry.
+        try earlier.apply(.stamp)
         let member = try MemberInMemory(after: earlier, settles: false)
         let read = try member.request(.kvRange, RangeRequest(key: key, serializable: true))
         for _ in 0..<100 where read.status == nil { try member.pass(.milliseconds(100)) }

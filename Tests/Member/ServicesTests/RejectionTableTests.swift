@@ -177,6 +177,8 @@ import Testing
         case .catchingUp:
             // Its calls arrive at the empty state, in which authentication is off.
             try member.apply(.auth(.enable))
+            // The commit index is stored with the next entry.
+            try member.apply(.stamp)
             member = try MemberInMemory(after: member, settles: false, knowsRestrictions: false)
         case .cutOff:
             member.host.enqueue(notice: .stepDown(for: .seconds(3_600)))
@@ -238,6 +240,7 @@ import Testing
             // A rate rejects after a pause, and a request without a leader after its timeout.
             let waits = method.streaming == .unary || condition.served != nil
             for _ in 0..<20 where call.status == nil && call.responses.isEmpty && waits { try member.pass(.seconds(2)) }
+            if method == .authenticate, condition == .catchingUp { try member.finishPassword(of: call) }
             // A member that catches up changes by itself.
             let isUnchanged = try condition == .catchingUp || Contents(member) == before
             let what: Comment = "\(method) under \(condition): \(call.error?.message ?? "no error")"
