@@ -4,6 +4,7 @@ import GRPC
 import Glibc
 import HoldfastAPI
 import MVCC
+import Protobuf
 import Raft
 import Reactor
 import Replica
@@ -101,7 +102,7 @@ import Testing
             let local: Set<AnyMethod> = [.inspectCluster, .operationsTime, .defragment, .hash, .hashKV]
             return switch self {
             case .joining: probes
-            case .catchingUp: probes.union([.authStatus, .migrationStatus, .authenticate])
+            case .catchingUp: probes.union([.authStatus, .migrationStatus, .authenticate, .inspectCluster])
             case .corruptMember:
                 probes.union(local).union([
                     .memberList, .memberAdd, .memberUpdate, .moveLeader, .alarm, .authStatus, .leaseKeepAlive,
@@ -248,7 +249,12 @@ import Testing
             #expect(call.status != nil || method.streaming != .unary || !member.connection.lists.isEmpty, what)
             guard let error = call.error else {
                 responded += 1
-                if let served = condition.served, method != .batchesSend { #expect(served.contains(method), what) }
+                // A batch and a watch stream report errors in their responses.
+                let isCancelled =
+                    try method == .watch && call.responses.contains { try WatchResponse(decoding: $0).canceled }
+                if let served = condition.served, method != .batchesSend, !isCancelled {
+                    #expect(served.contains(method), what)
+                }
                 // A write that accepts a request ID and is sent twice has the effect of one.
                 if first?.status == .ok, method.streaming == .unary { #expect(isUnchanged, what) }
                 continue

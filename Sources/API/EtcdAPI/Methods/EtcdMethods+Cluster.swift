@@ -35,7 +35,7 @@ extension AnyMethod {
         access: .anyUser, effect: .read, needs: [])
     public static let defragment = Method<DefragmentRequest, DefragmentResponse>(
         "/etcdserverpb.Maintenance/Defragment", .unary, json: .etcd(["/v3/maintenance/defragment"]), page: .none,
-        access: .root, effect: .plainWrite, needs: .write.subtracting(.noCorruptAlarm))
+        access: .root, effect: .plainWrite, needs: .read.subtracting(.noCorruptAlarm))
     public static let hash = Method<HashRequest, HashResponse>(
         "/etcdserverpb.Maintenance/Hash", .unary, json: .etcd(["/v3/maintenance/hash"]), page: .none,
         access: .root, effect: .read, needs: .read.subtracting(.noCorruptAlarm))
@@ -52,5 +52,5 @@ extension AnyMethod {
         access: .root, effect: .plainWrite, needs: .administration.union(.currentState))
     public static let downgrade = Method<DowngradeRequest, DowngradeResponse>(
         "/etcdserverpb.Maintenance/Downgrade", .unary, json: .etcd(["/v3/maintenance/downgrade"]), page: .none,
-        access: .root, effect: .plainWrite, needs: .write.subtracting(.noCorruptAlarm))
+        access: .root, effect: .plainWrite, needs: .read.subtracting(.noCorruptAlarm))
 }

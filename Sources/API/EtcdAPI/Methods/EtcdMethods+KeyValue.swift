@@ -49,7 +49,7 @@ extension AnyMethod {
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let leaseKeepAlive = Method<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
         "/etcdserverpb.Lease/LeaseKeepAlive", .bidirectional, json: .etcd(["/v3/lease/keepalive"]), page: .none,
-        access: .anyUser, effect: .plainWrite, needs: .write.subtracting(.noCorruptAlarm))
+        access: .anyUser, effect: .plainWrite, needs: .read.subtracting(.noCorruptAlarm))
     public static let leaseTimeToLive = Method<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
         "/etcdserverpb.Lease/LeaseTimeToLive", .unary,
         json: .etcd(["/v3/lease/timetolive", "/v3/kv/lease/timetolive"]), page: .none,
