@@ -64,31 +64,31 @@ extension UniqueNamespace {
 extension ClaimChange {
     /// Rejects values beyond the limits that apply with every policy.
     fileprivate func check() throws(RequestError) {
-        func requirePermission(_ condition: Bool, _ rule: String) throws(RequestError) {
+        func require(_ condition: Bool, _ rule: String) throws(RequestError) {
             if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
         }
         func isOwner(_ text: String) -> Bool {
             (1...UniqueLimits.ownerBytesMax).contains(text.utf8.count) && !text.utf8.contains(0)
         }
         let drawn = Int(drawnCharacters)
-        try requirePermission(
+        try require(
             drawn == 0 || action == .claim && drawn <= RandomCode.charactersMax,
             "drawn_characters is for claims only, and at most \(RandomCode.charactersMax)")
         let lengths = action == .rename ? [value.utf8.count, newValue.utf8.count] : [value.utf8.count + drawn]
-        try requirePermission(
+        try require(
             lengths.allSatisfy((1...UniqueLimits.valueBytesMax).contains),
             "a value must have 1 to \(UniqueLimits.valueBytesMax) bytes")
         let needsOwner = action != .block && action != .unblock
-        try requirePermission(
+        try require(
             !needsOwner || isOwner(owner) && (action != .transfer || isOwner(newOwner)),
             "an owner must have 1 to \(UniqueLimits.ownerBytesMax) bytes, none of them zero")
-        try requirePermission(
+        try require(
             metadata.count <= UniqueLimits.metadataBytesMax,
             "the metadata of a claim can have \(UniqueLimits.metadataBytesMax) bytes")
-        try requirePermission(
+        try require(
             milliseconds <= UniqueLimits.millisecondsMax,
             "milliseconds must be at most \(UniqueLimits.millisecondsMax), or 0 for no limit")
-        try requirePermission(Action.definedNumbers.contains(action.rawValue), "unknown action")
+        try require(Action.definedNumbers.contains(action.rawValue), "unknown action")
     }
 
     /// The key whose permissions apply to the request, also if a policy rejects the value.

@@ -25,31 +25,31 @@ extension NamespaceMessage {
 
     /// The stored form of the namespace. Rejects invalid settings.
     func namespace() throws(RequestError) -> UniqueNamespace {
-        func requirePermission(_ condition: Bool, _ rule: String) throws(RequestError) {
+        func require(_ condition: Bool, _ rule: String) throws(RequestError) {
             if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
         }
-        try requirePermission(
+        try require(
             ClaimName.isNamespace(Array(name.utf8)),
             "a namespace name must have 1 to \(UniqueLimits.namespaceBytesMax) letters, digits, '.', '_' and '-'")
         let most = bytesMax == 0 ? UniqueLimits.valueBytesMax : Int(bytesMax)
-        try requirePermission(
+        try require(
             max(Int(bytesMin), 1) <= most && most <= UniqueLimits.valueBytesMax,
             "bytes_min and bytes_max must be at most \(UniqueLimits.valueBytesMax), and bytes_min not above bytes_max")
-        try requirePermission(
+        try require(
             allowed.utf8.allSatisfy { (0x20...0x7E).contains($0) },
             "allowed can list only printable ASCII characters; with the step unicode also scripts, as in Latin,0-9")
-        try requirePermission(
+        try require(
             allowed.utf8.count <= UniqueLimits.allowedBytesMax,
             "allowed can have \(UniqueLimits.allowedBytesMax) characters; use ranges such as a-z")
-        try requirePermission(
+        try require(
             claimsPerOwnerMax <= UniqueLimits.claimsPerOwnerMax,
             "claims_per_owner_max must be at most \(UniqueLimits.claimsPerOwnerMax)")
-        try requirePermission(claimsPerOwnerMax == 0 || indexesOwners, "claims_per_owner_max requires indexes_owners")
-        try requirePermission(
+        try require(claimsPerOwnerMax == 0 || indexesOwners, "claims_per_owner_max requires indexes_owners")
+        try require(
             quarantineMilliseconds <= UniqueLimits.millisecondsMax,
             "quarantine_milliseconds must be at most \(UniqueLimits.millisecondsMax)")
         let words = reserved.joined(separator: "\n")
-        try requirePermission(
+        try require(
             words.utf8.count <= UniqueLimits.reservedBytesMax && !reserved.contains { $0.isEmpty || $0.contains("\n") },
             "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
         )
