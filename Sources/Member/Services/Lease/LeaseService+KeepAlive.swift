@@ -81,10 +81,30 @@ extension LeaseService {
         guard let batch = keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else {
             return
         }
-        guard batch.isEmpty else { return submit(batch) }
-        // A batch that has only errors needs no log entry. The next one may be due already.
-        respondToRenewals([], member.header())
-        member.loop.requestTurn()
+        if !batch.isEmpty, needsRead { readBeforeRenewals() } else { submit(batch) }
+    }
+
+    /// The entry has no user and no tokens, so only this member checks them. It may be behind, and not even know of the first user.
+    private var needsRead: Bool {
+        let results = keepAlives.renewals.underway?.results ?? []
+        return member.node.state.auth.revision != .initial
+            || results.contains { !$0.requester.hasRead || !$0.requester.fences.isEmpty }
+    }
+
+    private func readBeforeRenewals() {
+        member.submit(.read, deadline: keepAlives.renewals.underway?.deadline, usesReserve: true) {
+            [unowned self] reply in
+            if case .rejected(let reason) = reply {
+                var error = RequestError(reason)
+                error.outcome = .notApplied
+                return failRenewals(error)
+            }
+            let leases = keepAlives.renewals.reject { stream, lease in
+                stream.hasRead = true
+                return renewalError(lease, on: stream)
+            }
+            submit(leases)
+        }
     }
 
     private func wake(at due: Instant) {
@@ -98,6 +118,11 @@ extension LeaseService {
 
     private func submit(_ batch: [LeaseID]) {
         guard let deadline = keepAlives.renewals.underway?.deadline else { return }
+        guard !batch.isEmpty else {
+            // A batch that has only errors needs no log entry. The next one may be due already.
+            respondToRenewals([], member.header())
+            return member.loop.requestTurn()
+        }
         member.submit(.write(command: Command.renewLeases(batch).encode()), deadline: deadline, usesReserve: true) {
             [unowned self] reply in completed(reply)
         }

@@ -34,6 +34,19 @@ struct RenewalQueue<Requester> {
         fileprivate(set) var results: [(requester: Requester, result: Response)] = []
         /// When the clients get a timeout error.
         var deadline: Instant
+
+        fileprivate mutating func add(_ renewal: Renewal, _ positions: inout [LeaseID: Int]) {
+            switch renewal.wish {
+            case .rejection(let rejection): results.append((renewal.requester, .rejected(rejection)))
+            case .renewal(let lease):
+                let position = positions[lease] ?? leases.count
+                if position == leases.count {
+                    positions[lease] = position
+                    leases.append(lease)
+                }
+                results.append((renewal.requester, .renewed(position: position)))
+            }
+        }
     }
 
     private var waiting: [Renewal] = []
@@ -70,18 +83,8 @@ struct RenewalQueue<Requester> {
         var batch = Batch(deadline: now + timeLimit)
         var positions: [LeaseID: Int] = [:]
         while taken < waiting.count, batch.leases.count < LeaseLimits.renewalsMax {
-            let renewal = waiting[taken]
+            batch.add(waiting[taken], &positions)
             taken += 1
-            switch renewal.wish {
-            case .rejection(let rejection): batch.results.append((renewal.requester, .rejected(rejection)))
-            case .renewal(let lease):
-                let position = positions[lease] ?? batch.leases.count
-                if position == batch.leases.count {
-                    positions[lease] = position
-                    batch.leases.append(lease)
-                }
-                batch.results.append((renewal.requester, .renewed(position: position)))
-            }
         }
         if taken == waiting.count {
             waiting.removeAll(keepingCapacity: taken <= Self.capacityKept)
@@ -91,6 +94,24 @@ struct RenewalQueue<Requester> {
             due = now
         }
         sent = now
+        underway = batch
+        return batch.leases
+    }
+
+    /// Rejects the renewals of the batch in progress for which there is an error, and returns the leases that remain.
+    mutating func reject(where error: (Requester, LeaseID) -> RequestError?) -> [LeaseID] {
+        guard let old = underway else { return [] }
+        var batch = Batch(deadline: old.deadline)
+        var positions: [LeaseID: Int] = [:]
+        for (requester, result) in old.results {
+            let wish: Wish =
+                switch result {
+                case .rejected(let rejection): .rejection(rejection)
+                case .renewed(let position):
+                    error(requester, old.leases[position]).map { .rejection($0) } ?? .renewal(old.leases[position])
+                }
+            batch.add(Renewal(requester: requester, wish: wish), &positions)
+        }
         underway = batch
         return batch.leases
     }
