@@ -14,6 +14,10 @@ struct BackupSource {
     /// Enough for an election.
     private static let proofTimeout = Duration.seconds(5)
 
+    private static let corrupt = HoldfastError(
+        .failed, .notApplied,
+        "this member has a CORRUPT alarm, so its data may be wrong; use another member, or --ignore-alarm")
+
     let address: String
     /// Those of the command, with only this address.
     let options: ClientOptions
@@ -66,13 +70,13 @@ struct BackupSource {
                     throw HoldfastError(
                         .unavailable, .notApplied, "this member has not received the cluster's data yet")
                 }
+                let alarm = "memberID:\(status.id.number) alarm:CORRUPT"
+                guard ignoresAlarm || !status.errors.contains(where: { $0.hasPrefix(alarm) }) else {
+                    throw Self.corrupt
+                }
                 return .unproved(status)
             }
-            guard ignoresAlarm || !alarms.contains(Alarm(.corrupt, of: status.id)) else {
-                throw HoldfastError(
-                    .failed, .notApplied,
-                    "this member has a CORRUPT alarm, so its data may be wrong; use another member, or --ignore-alarm")
-            }
+            guard ignoresAlarm || !alarms.contains(Alarm(.corrupt, of: status.id)) else { throw Self.corrupt }
             return .current
         }
     }
