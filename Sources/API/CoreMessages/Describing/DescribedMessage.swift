@@ -27,12 +27,12 @@ extension DescribedMessage {
         for place in 0..<writers.count { writers[place](self, &bytes) }
     }
 
-    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptors) }
+    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptions.map(\.descriptor)) }
 
     /// Appends the descriptors of this message and of all that it contains, unless they are listed already.
     package static func collectDescriptors(in descriptors: inout [MessageDescriptor]) {
         guard !descriptors.contains(where: { $0.name == name }) else { return }
         descriptors.append(descriptor)
-        for part in fields.parts { part.collectDescriptors(in: &descriptors) }
+        for (_, part) in fields.descriptions { part?.collectDescriptors(in: &descriptors) }
     }
 }

@@ -6,15 +6,14 @@ public import Protobuf
 /// have hundreds of thousands of fields.
 public struct MessageFields<Message: ProtobufMessage>: ExpressibleByArrayLiteral, Sendable {
     let numbers: [Int]
-    let descriptors: [FieldDescriptor]
-    let parts: [any DescribedMessage.Type]
+    /// One column for both: with a fifth, Swift passes the table by address, and looks up its type at each use.
+    let descriptions: [(descriptor: FieldDescriptor, part: (any DescribedMessage.Type)?)]
     let readers: [MessageField<Message>.Read]
     let writers: [MessageField<Message>.Write]
 
     public init(arrayLiteral fields: MessageField<Message>...) {
         numbers = fields.map(\.descriptor.number)
-        descriptors = fields.map(\.descriptor)
-        parts = fields.compactMap(\.part)
+        descriptions = fields.map { ($0.descriptor, $0.part) }
         readers = fields.map(\.read)
         writers = fields.map(\.write)
     }

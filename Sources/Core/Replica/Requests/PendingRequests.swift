@@ -36,9 +36,10 @@ struct PendingRequests: Sendable {
     }
 
     @inline(__always)
-    mutating func wait(for write: PendingWrite, sequence: UInt64) {
+    mutating func wait(for write: consuming PendingWrite, sequence: UInt64) {
         invariant(sequence < nextSequence, "a write waits under a sequence number that was taken")
-        invariant(write.entry <= sequence, "an entry has the sequence number of its first write")
+        let entry = write.entry
+        invariant(entry <= sequence, "an entry has the sequence number of its first write")
         writes.insert(write, sequence: sequence)
     }
 

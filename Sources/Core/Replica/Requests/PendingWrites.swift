@@ -14,7 +14,8 @@ struct PendingWrites: Sendable {
 
     subscript(sequence: UInt64) -> PendingWrite? { waiters[sequence] }
 
-    mutating func insert(_ waiter: PendingWrite, sequence: UInt64) {
+    @inline(__always)
+    mutating func insert(_ waiter: consuming PendingWrite, sequence: UInt64) {
         commandBytes += waiter.retry?.commandBytes ?? 0
         let count = waiters.count
         waiters.set(waiter, for: sequence)

@@ -20,16 +20,17 @@ final class BatchConnection: CallConnection {
     struct Part {
         let method: Int
         let requestID: RequestIDField
-        let fences: [[UInt8]]
+        private(set) var fences: [[UInt8]]
         let minRevision: UInt64
         var hasEnded = false
 
-        /// - Parameter shared: the tokens in the metadata of the batch.
-        init(method: Int, _ call: BatchCall.Borrowed, shared: [[UInt8]]) {
-            (self.method, minRevision) = (method, call.minRevision)
-            fences = shared.isEmpty ? call.fences : shared + call.fences.filter { !shared.contains($0) }
+        init(method: Int, _ call: BatchCall.Borrowed) {
+            (self.method, minRevision, fences) = (method, call.minRevision, call.fences)
             requestID = call.requestID.isEmpty ? .absent : RequestIDField(call.requestID)
         }
+
+        /// Adds the tokens in the metadata of the batch.
+        mutating func add(shared: [[UInt8]]) { fences = shared + fences.filter { !shared.contains($0) } }
 
         /// What the call takes while its batch is open, beside its request. It counts for the memory of the client's connection.
         var memoryBytes: Int {

@@ -30,10 +30,11 @@ final class BatchService: Service {
         let calls = try Self.calls(in: message)
         guard !calls.isEmpty else { return call.finish() }
         if nextCallNumber >= .max - UInt32(calls.count) { nextCallNumber = Self.firstCallNumber }
+        var parts = calls.map { BatchConnection.Part(method: Self.methodIndexes[Int($0.method.rawValue) - 1], $0) }
         // This also bounds the tokens, of which each call gets a copy.
-        let shared = try member.fences(of: call).isEmpty ? [] : call.fences
-        let parts = calls.map {
-            BatchConnection.Part(method: Self.methodIndexes[Int($0.method.rawValue) - 1], $0, shared: shared)
+        if try !member.fences(of: call).isEmpty {
+            let shared = call.fences
+            for place in parts.indices { parts[place].add(shared: shared) }
         }
         let (batch, member) = (BatchConnection(call, parts, from: nextCallNumber, of: self), member)
         nextCallNumber += UInt32(calls.count)
