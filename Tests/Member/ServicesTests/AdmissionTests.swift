@@ -29,6 +29,28 @@ import Testing
         #expect(member.host.node.raft.configuration == before)
     }
 
+    @Test func `a keepalive without a login renews nothing if authentication is enabled before it acts`() throws {
+        let member = try MemberInMemory()
+        try SampleRequests.prepare(member)
+        let call = try SampleRequests.begin(.leaseKeepAlive, at: member)
+        member.host.endTurn()
+        let waiting = member.host.inputs.takeRequests()
+        try #require(!waiting.isEmpty)
+        try member.apply(.auth(.enable))
+        let before = member.host.node.appliedIndex
+        for request in waiting { member.host.inputs.append(request) }
+        member.finish(call)
+        #expect(call.error?.message == EtcdError.userEmpty.message && call.responses.isEmpty)
+        #expect(member.host.node.appliedIndex == before)
+    }
+
+    @Test func `a login at a joining member fails soon, and says why`() throws {
+        let member = try MemberInMemory(joins: true)
+        let call = try SampleRequests.send(.authenticate, to: member)
+        try member.pass(.milliseconds(1_100))
+        #expect(call.error == .memberIsJoining)
+    }
+
     @Test func `a joining member serves only its status and probes`() throws {
         let member = try MemberInMemory(joins: true)
         let calls = try AnyMethod.all.map { try SampleRequests.send($0, to: member) }

@@ -147,3 +147,17 @@ def test_backup_of_unfit_members(lab: Lab) -> None:
     code, message, keys = save(joining, behind, third)
     expect("without a quorum the newest state is saved, with a warning",
            (code, "warning" in message, third.endpoint in message, keys), (0, True, True, 2))
+
+
+def test_backup_of_a_restored_member_without_quorum(lab: Lab) -> None:
+    old = lab.cluster().start()
+    old[0].put("key")
+    backup = old.save_backup()
+    old.kill()
+    alone = lab.cluster(name="restored")[0]
+    alone.restore(backup)
+    alone.launch().process.wait_for_output("ready to serve clients")
+    done = attempt(lab.holdfast, "snapshot", "save", "again", "--endpoints", alone.endpoint, "--timeout", "60s")
+    expect("it gives a backup, with a warning", (done.returncode, "warning" in done.stderr), (0, True))
+    status = json.loads(run(lab.holdfast, "snapshot", "status", "again", "--write-out", "json"))
+    expect("the backup has the key", status["totalKey"], 1)

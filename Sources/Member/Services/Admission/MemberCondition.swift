@@ -15,8 +15,8 @@ public struct MemberCondition {
 
     /// Whether the member began with the cluster. Its state is then never empty by mistake, only behind.
     private let isInitialMember: Bool
-    /// Whether the state is known to contain everything that was committed before this data directory was created.
-    private var isConfirmed = false
+    /// Whether the committed log is known to contain everything that was committed before this member was added.
+    private var isConfirmed: Bool
     /// The commit index at the start; nil once it is applied.
     private var replayEnd: LogIndex?
     /// The last entry in the log at the start that may restrict access; nil once it is applied or replaced.
@@ -30,6 +30,8 @@ public struct MemberCondition {
             $0.kind == .command && Command.mayRestrictAccess($0.payload.dropFirst(ProposalHeader.byteCount))
         }.map { ($0.index, $0.term) }
         (self.isInitialMember, replayEnd) = (isInitialMember, node.raft.commitIndex)
+        // A member that restarts or was restored may find no quorum, and must still give its data.
+        isConfirmed = node.raft.commitIndex > .zero && node.raft.committedConfiguration.contains(node.id)
         isLearner = node.raft.configuration.learners.contains(node.id)
     }
 
@@ -41,21 +43,23 @@ public struct MemberCondition {
     /// Call this when a linearizable read has succeeded.
     mutating func confirm() { isConfirmed = true }
 
-    /// Call this after each change of the replica.
+    /// Whether ``followStart(_:)`` has anything left to do.
+    var isStarting: Bool { !unmet.isDisjoint(with: [.localData, .permissions]) }
+
+    /// Call this after each change of the replica. It takes no node, because that would be copied.
     @inline(__always)
-    mutating func update(_ node: borrowing ReplicaNode) {
-        unmet = unmet.isDisjoint(with: [.localData, .permissions]) ? [] : unmetAfterStart(node)
+    mutating func update(isMigrating: Bool, alarms: AlarmTable, of id: MemberID) {
+        unmet.formIntersection([.joined, .localData, .permissions])
         if isLearner { unmet.insert(.voter) }
-        if node.state.isMigrating { unmet.insert(.noMigration) }
-        if node.state.alarms.isCorrupt(node.id.rawValue) {
+        if isMigrating { unmet.insert(.noMigration) }
+        if alarms.isCorrupt(id.rawValue) {
             unmet.insert(.noCorruptAlarm)
-            if node.state.alarms.doubtsData(of: node.id.rawValue) { unmet.insert(.intactData) }
+            if alarms.doubtsData(of: id.rawValue) { unmet.insert(.intactData) }
         }
     }
 
-    /// The requirements that stay met for the rest of the process, once they are met.
-    @inline(never)
-    private mutating func unmetAfterStart(_ node: borrowing ReplicaNode) -> MemberRequirements {
+    /// Updates the requirements that stay met for the rest of the process, once they are met. Call ``update(isMigrating:alarms:of:)`` next.
+    mutating func followStart(_ node: ReplicaNode) {
         // The entry that records this directory was committed after the directory was created.
         if node.state.members[node.id.rawValue]?.incarnation.storeID == node.storeID { isConfirmed = true }
         #if Mutations
@@ -68,10 +72,9 @@ public struct MemberCondition {
         {
             awaitedRestriction = nil
         }
-        var unmet: MemberRequirements = awaitedRestriction == nil ? [] : .permissions
+        unmet = awaitedRestriction == nil ? [] : .permissions
         if !isConfirmed, !isInitialMember { unmet.insert(.joined) }
         if !isConfirmed || replayEnd != nil { unmet.insert(.localData) }
-        return unmet
     }
 }
 

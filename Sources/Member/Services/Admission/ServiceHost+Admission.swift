@@ -100,7 +100,12 @@ extension ServiceHost {
     @inline(never)
     func deferUntilRead(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
         try keep(index, message, call)
-        let read = submit(.read, deadline: deadline(of: call), requiresLeader: call.requiresLeader) {
+        var deadline = deadline(of: call)
+        // Clients repeat a login anywhere, and would otherwise report a member that does not respond.
+        if condition.isJoining, services.rules[index].effect == .login {
+            deadline = min(deadline, loop.now + .seconds(1))
+        }
+        let read = submit(.read, deadline: deadline, requiresLeader: call.requiresLeader) {
             [unowned self] reply in
             guard case .rejected(let reason) = reply else { return proceed(call, hasRead: true) }
             metrics.rejected(isProposal: false, reason)

@@ -17,13 +17,17 @@ struct ReplicaFlags {
 extension ServiceHost {
     /// Call this after each change of the replica.
     func readFlags() {
-        condition.update(node)
+        if condition.isStarting { followStart() }
+        condition.update(isMigrating: node.state.isMigrating, alarms: node.state.alarms, of: id)
         flags = ReplicaFlags(
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
             appliedIndex: node.state.appliedIndex, term: node.raft.term.number)
     }
+
+    @inline(never)
+    private func followStart() { condition.followStart(node) }
 
     var isMigrating: Bool { condition.unmet.contains(.noMigration) }
     var isLearner: Bool { condition.isLearner }
