@@ -6,7 +6,7 @@
 import PackageDescription
 
 /// Set by `.ci/run`. A user's newer compiler may have further warnings, and must still build the package.
-let isChecked = Context.environment["HOLDFAST_STRICT_BUILD"] == "1"
+let isChecked = Context.environment["STRICT_BUILD"] == "1"
 
 let checks: [SwiftSetting] =
     isChecked ? [.treatAllWarnings(as: .error)] : [.unsafeFlags(["-Xfrontend", "-disable-llvm-verify"])]
