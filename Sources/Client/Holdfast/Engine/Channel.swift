@@ -291,6 +291,7 @@ final class Channel: ConnectionHandler {
     private func end(_ call: PendingCall, _ status: Status, _ trailers: Metadata, _ reach: ClientEvent.Reach) {
         call.place = nil
         call.end = (status.recognized, trailers)
+        if status.code != .deadlineExceeded { call.cause = status.recognized.message }
         if !hasReportedTerm, call.request.isWrite, let term = call.result.flatMap(Self.term) {
             hasReportedTerm = true
             engine.feed(.received(term: term))

@@ -148,7 +148,7 @@ extension Engine {
     func expire(_ ticket: RoutedCallID, mayBeApplied: Bool) {
         guard let call = calls[ticket] else { return }
         var reasons = router.problems.map { "\(configuration.endpoints[$0.endpoint.index]): \($0.reason)" }
-        if let last = call.end { reasons.append("last response: \(last.status.message)") }
+        if let last = call.end { reasons.append("last response: \(call.cause ?? last.status.message)") }
         let isReached = call.end != nil
         let text = isReached ? "no member completed the request in time" : "no member can be reached"
         var error = HoldfastError(

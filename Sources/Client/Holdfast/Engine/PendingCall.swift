@@ -22,6 +22,8 @@ final class PendingCall {
     var result: [UInt8]?
     /// How the last attempt ended.
     var end: (status: Status, trailers: Metadata)?
+    /// The message of the last attempt that did not end only because its time was up.
+    var cause: String?
     /// Receives the messages of a stream; nil for other calls.
     let inbox: StreamInbox?
     /// The user's authentication token in the last attempt.
