@@ -81,16 +81,10 @@ extension LeaseService {
         guard let batch = keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else {
             return
         }
-        if !batch.isEmpty, needsRead { readBeforeRenewals() } else { submit(batch) }
+        if batch.isEmpty { submit(batch) } else { readBeforeRenewals() }
     }
 
     /// The entry has no user and no tokens, so only this member checks them. It may be behind, and not even know of the first user.
-    private var needsRead: Bool {
-        let results = keepAlives.renewals.underway?.results ?? []
-        return member.node.state.auth.revision != .initial
-            || results.contains { !$0.requester.hasRead || !$0.requester.fences.isEmpty }
-    }
-
     private func readBeforeRenewals() {
         member.submit(.read, deadline: keepAlives.renewals.underway?.deadline, usesReserve: true) {
             [unowned self] reply in
@@ -99,11 +93,7 @@ extension LeaseService {
                 error.outcome = .notApplied
                 return failRenewals(error)
             }
-            let leases = keepAlives.renewals.reject { stream, lease in
-                stream.hasRead = true
-                return renewalError(lease, on: stream)
-            }
-            submit(leases)
+            submit(keepAlives.renewals.reject { stream, lease in renewalError(lease, on: stream) })
         }
     }
 

@@ -10,8 +10,6 @@ final class LeaseStream {
     let id: RequestID
     /// The fencing tokens of the call, on which each renewal depends.
     let fences: [Fence]
-    /// Whether a linearizable read has succeeded since the stream was opened.
-    var hasRead = false
     /// How many keepalives have no response yet.
     private var waiting = 0
     /// The client sends no more requests. The stream ends with the last response.
