@@ -41,7 +41,8 @@ struct UpgradeCommand: ClientCommand {
             let isCertain = [.failedPrecondition, .permissionDenied, .staleToken].contains(error.code)
             let effect =
                 isCertain ? "Nothing was changed." : "The level may have been raised: see `holdfast upgrade status`."
-            throw CommandError("\(error.code): \(error.message)\n\(effect)")
+            let code = error.message.contains("\(error.code):") ? "" : "\(error.code): "
+            throw CommandError("\(code)\(error.message)\n\(effect)")
         }
         let members = response.members.map { [String($0.id, radix: 16), $0.memberName, "\($0.featureLevel)"] }
         try context.show(
