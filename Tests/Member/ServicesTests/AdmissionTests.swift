@@ -44,6 +44,30 @@ import Testing
         #expect(member.host.node.appliedIndex == before)
     }
 
+    @Test func `an added member that restarts has joined only if its log has an entry of its own`() throws {
+        // It has not applied its log yet, which has the record of its directory.
+        let earlier = try MemberInMemory()
+        try earlier.apply(.stamp)
+        let node = try MemberInMemory(after: earlier, settles: false).host.node
+        try #require(node.raft.commitIndex > .zero && node.state.members[node.id.rawValue] == nil)
+        for origin in [node.id, MemberID(2)] {
+            let payload = ProposalHeader(origin: origin, incarnationID: 1, sequence: 1).payload(
+                with: Command.stamp.encode())
+            let entry = Entry(index: LogIndex(1), term: Term(1), stamp: .zero, kind: .command, payload: payload)
+            var condition = MemberCondition(node, entries: [entry], isInitialMember: false)
+            condition.followStart(node)
+            #expect(condition.isJoining == (origin != node.id))
+        }
+    }
+
+    @Test func `a learner gives a backup, as in etcd`() throws {
+        let member = try MemberInMemory()
+        member.host.condition.isLearner = true
+        member.host.readFlags()
+        let call = try SampleRequests.send(.snapshot, to: member)
+        #expect(call.error == nil && member.host.condition.unmet == .voter)
+    }
+
     @Test func `a login at a joining member fails soon, and says why`() throws {
         let member = try MemberInMemory(joins: true)
         let call = try SampleRequests.send(.authenticate, to: member)

@@ -15,7 +15,7 @@ public struct MemberCondition {
 
     /// Whether the member began with the cluster. Its state is then never empty by mistake, only behind.
     private let isInitialMember: Bool
-    /// Whether the committed log is known to contain everything that was committed before this member was added.
+    /// Whether the log is known to contain everything that was committed before this member first started.
     private var isConfirmed: Bool
     /// The commit index at the start; nil once it is applied.
     private var replayEnd: LogIndex?
@@ -31,7 +31,11 @@ public struct MemberCondition {
         }.map { ($0.index, $0.term) }
         (self.isInitialMember, replayEnd) = (isInitialMember, node.raft.commitIndex)
         // A member that restarts or was restored may find no quorum, and must still give its data.
-        isConfirmed = node.raft.commitIndex > .zero && node.raft.committedConfiguration.contains(node.id)
+        // An added one has caught up if its log has an entry that it has proposed itself.
+        isConfirmed =
+            node.raft.commitIndex > .zero && node.raft.committedConfiguration.contains(node.id)
+            && (isInitialMember
+                || entries.contains { $0.kind == .command && ProposalHeader(frontOf: $0.payload)?.origin == node.id })
         isLearner = node.raft.configuration.learners.contains(node.id)
     }
 
