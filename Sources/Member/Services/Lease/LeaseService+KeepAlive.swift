@@ -81,16 +81,17 @@ extension LeaseService {
         guard let batch = keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else {
             return
         }
-        if batch.isEmpty { submit(batch) } else { readBeforeRenewals() }
+        if batch.isEmpty { submit(batch) } else { readBeforeRenewals(outcome: .notApplied) }
     }
 
     /// The entry has no user and no tokens, so only this member checks them. It may be behind, and not even know of the first user.
-    private func readBeforeRenewals() {
+    /// - Parameter outcome: of the batch, if the read fails.
+    private func readBeforeRenewals(outcome: RequestError.Outcome) {
         member.submit(.read, deadline: keepAlives.renewals.underway?.deadline, usesReserve: true) {
             [unowned self] reply in
             if case .rejected(let reason) = reply {
                 var error = RequestError(reason)
-                error.outcome = .notApplied
+                error.outcome = outcome
                 return failRenewals(error)
             }
             submit(keepAlives.renewals.reject { stream, lease in renewalError(lease, on: stream) })
@@ -155,7 +156,7 @@ extension LeaseService {
     /// Leases may be renewed twice, so a batch with an unknown outcome is retried. The clients do not notice the change of leader.
     private func retryRenewals(after rejection: RequestFailureReason) {
         guard let batch = keepAlives.renewals.underway else { return }
-        if mayBeRetried(rejection), batch.deadline > member.loop.now { return submit(batch.leases) }
+        if mayBeRetried(rejection), batch.deadline > member.loop.now { return readBeforeRenewals(outcome: .unknown) }
         failRenewals(RequestError(rejection))
     }
 
