@@ -185,7 +185,7 @@ public enum FastCatches {
         (ChosenMutation("Z373"), 9),
         (ChosenMutation("Z374"), 9),
         (ChosenMutation("Z375"), 9),
-        (ChosenMutation("Z376"), 0),
+        (ChosenMutation("Z376"), 2),
         (ChosenMutation("Z377"), 13),
     ]
 }
