@@ -60,6 +60,17 @@ import Testing
         }
     }
 
+    @Test func `a member that has joined proposes an entry, with which its commit index is stored`() throws {
+        let member = try MemberInMemory(joins: true)
+        member.host.condition.confirm()
+        member.host.readFlags()
+        member.host.endTurn()
+        let commands = member.host.inputs.takeRequests().compactMap { request -> [UInt8]? in
+            if case .write(let command) = request.operation { Array(command) } else { nil }
+        }
+        #expect(commands == [Command.stamp.encode()])
+    }
+
     @Test func `a learner gives a backup, as in etcd`() throws {
         let member = try MemberInMemory()
         member.host.condition.isLearner = true

@@ -152,6 +152,8 @@ extension ServiceHost {
         // A member without a leader completes no read, but it may have replayed its log.
         let gained = before.subtracting(now).intersection([.joined, .localData])
         guard !gained.isEmpty else { return }
+        // The commit index is stored with the next entry. Without one, the member would be joining again after a restart.
+        if gained.contains(.joined) { submit(.write(command: Command.stamp.encode())) }
         for entry in deferred.ordered where entry.read != nil {
             let needs = services.rules[entry.method].needs
             if !needs.isDisjoint(with: gained), needs.isDisjoint(with: now) { proceed(entry.call, hasRead: false) }

@@ -31,7 +31,7 @@ public final class ServiceHost {
     /// The origin of the last audited write, with the number of its connection.
     var lastOrigin: (connection: UInt32, origin: WriteOrigin)?
     public internal(set) var condition: MemberCondition
-    var unmetAtLastTurn: MemberRequirements = [.joined, .localData]
+    var unmetAtLastTurn: MemberRequirements = []
     var deferred: DeferredCalls
 
     private(set) lazy var services = ServiceTable(of: self)
@@ -78,6 +78,7 @@ public final class ServiceHost {
         quota = StoreQuota(bytesMax: setup.settings.quotaBytes)
         autoCompaction = AutoCompaction(setup.settings.autoCompaction)
         readFlags()
+        unmetAtLastTurn = condition.unmet
         // Watchers begin at the revision of the start.
         _ = services
     }
