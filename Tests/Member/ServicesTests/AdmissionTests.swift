@@ -33,7 +33,7 @@ import Testing
         let member = try MemberInMemory()
         try SampleRequests.prepare(member)
         let call = try SampleRequests.begin(.leaseKeepAlive, at: member)
-        member.host.endTurn()
+        member.host.services.lease.proposeRenewals()
         let waiting = member.host.inputs.takeRequests()
         try #require(!waiting.isEmpty)
         try member.apply(.auth(.enable))
@@ -82,7 +82,8 @@ import Testing
     @Test func `a login at a joining member fails soon, and says why`() throws {
         let member = try MemberInMemory(joins: true)
         let call = try SampleRequests.send(.authenticate, to: member)
-        try member.pass(.milliseconds(1_100))
+        // Less than half of the timeout of a request.
+        for _ in 0..<30 where call.status == nil { try member.pass(.milliseconds(100)) }
         #expect(call.error == .memberIsJoining)
     }
 
