@@ -137,7 +137,8 @@ def test_backup_of_unfit_members(lab: Lab) -> None:
     code, message, keys = save(joining)
     expect("alone it gives no backup, and the file stays", (code, "has not received" in message, keys), (1, True, 2))
 
-    status = attempt(lab.holdfast, "endpoint", "status", "--endpoints", joining.endpoint, "--user", "root:x", "--timeout", "10s")
+    login = ["--endpoints", joining.endpoint, "--user", "root:x", "--timeout", "10s"]
+    status = attempt(lab.holdfast, "endpoint", "status", *login)
     expect("a command with a login says that the member joins", "is joining" in status.stdout + status.stderr)
 
     second.kill()
