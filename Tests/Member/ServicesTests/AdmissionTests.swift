@@ -44,6 +44,37 @@ import Testing
         #expect(member.host.node.appliedIndex == before)
     }
 
+    @Test func `a keepalive that arrives before its permission at a member that lags is served`() throws {
+        let member = try MemberInMemory()
+        try SampleRequests.prepare(member)
+        try member.apply(.auth(.enable))
+        let token = try member.logIn("ann")
+        let root = try member.logIn("root")
+        let call = try SampleRequests.begin(.leaseKeepAlive, at: member) { $0.token = token }
+        member.host.services.lease.proposeRenewals()
+        let waiting = member.host.inputs.takeRequests()
+        let permission = #"{"name":"app","perm":{"permType":"READWRITE","key":"AA==","range_end":"AA=="}}"#
+        try #require(
+            SampleRequests.send(.roleGrantPermission, permission, to: member) { $0.token = root }.status == .ok)
+        for request in waiting { member.host.inputs.append(request) }
+        member.settle()
+        #expect(call.error == nil && call.responses.count == 1)
+    }
+
+    @Test func `a keepalive is checked again before it is retried with a new leader`() throws {
+        let member = try MemberInMemory()
+        try SampleRequests.prepare(member)
+        let call = try SampleRequests.begin(.leaseKeepAlive, at: member)
+        member.host.services.lease.proposeRenewals()
+        let read = try #require(member.host.inputs.takeRequests().last)
+        member.host.complete(RequestResult(id: read.id, result: .readable))
+        let renewal = try #require(member.host.inputs.takeRequests().last)
+        try member.apply(.auth(.enable))
+        member.host.complete(RequestResult(id: renewal.id, result: .rejected(.leaderLost)))
+        member.finish(call)
+        #expect(call.error?.message == EtcdError.userEmpty.message && call.responses.isEmpty)
+    }
+
     @Test func `an added member that restarts has joined only if its log has an entry of its own`() throws {
         // It has not applied its log yet, which has the record of its directory.
         let earlier = try MemberInMemory()

@@ -26,8 +26,7 @@ extension LeaseService {
             return endKeepAlive(stream, error)
         }
         let lease = LeaseID(request.id)
-        let rejection = renewalError(lease, on: stream)
-        let renewal = RenewalQueue.Renewal(requester: stream, wish: rejection.map { .rejection($0) } ?? .renewal(lease))
+        let renewal = RenewalQueue.Renewal(requester: stream, lease: lease)
         guard
             keepAlives.renewals.append(
                 renewal, timeToLive: member.node.state.leases[lease]?.timeToLive, now: member.loop.now)
@@ -78,10 +77,8 @@ extension LeaseService {
     func proposeRenewals() {
         guard let due = keepAlives.renewals.nextDue else { return }
         guard due <= member.loop.now else { return wake(at: due) }
-        guard let batch = keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else {
-            return
-        }
-        if batch.isEmpty { submit(batch) } else { readBeforeRenewals(outcome: .notApplied) }
+        guard keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else { return }
+        readBeforeRenewals(outcome: .notApplied)
     }
 
     /// The entry has no user and no tokens, so only this member checks them. It may be behind, and not even know of the first user.

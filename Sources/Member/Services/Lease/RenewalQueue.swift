@@ -12,18 +12,13 @@ internal import MVCC
 struct RenewalQueue<Requester> {
     struct Renewal {
         var requester: Requester
-        var wish: Wish
-    }
-
-    enum Wish {
-        case renewal(LeaseID)
-        /// The client may not renew this lease. The error waits for its turn, so that earlier responses are sent first.
-        case rejection(RequestError)
+        var lease: LeaseID
     }
 
     enum Response {
         /// The position of the lease among those of the batch.
         case renewed(position: Int)
+        /// The client may not renew this lease. The error waits for its turn, so that earlier responses are sent first.
         case rejected(RequestError)
     }
 
@@ -36,16 +31,12 @@ struct RenewalQueue<Requester> {
         var deadline: Instant
 
         fileprivate mutating func add(_ renewal: Renewal, _ positions: inout [LeaseID: Int]) {
-            switch renewal.wish {
-            case .rejection(let rejection): results.append((renewal.requester, .rejected(rejection)))
-            case .renewal(let lease):
-                let position = positions[lease] ?? leases.count
-                if position == leases.count {
-                    positions[lease] = position
-                    leases.append(lease)
-                }
-                results.append((renewal.requester, .renewed(position: position)))
+            let position = positions[renewal.lease] ?? leases.count
+            if position == leases.count {
+                positions[renewal.lease] = position
+                leases.append(renewal.lease)
             }
+            results.append((renewal.requester, .renewed(position: position)))
         }
     }
 
@@ -77,9 +68,9 @@ struct RenewalQueue<Requester> {
     /// When the next batch has waited long enough; nil if there is none, or if one is in progress.
     var nextDue: Instant? { underway == nil && count > 0 ? (count >= Self.fullBatchCount ? sent : due) : nil }
 
-    /// Starts the next batch if it is due, and returns its leases: none if it has only errors. The batch is in progress until ``finish()`` is called.
-    mutating func begin(now: Instant, timeLimit: Duration) -> [LeaseID]? {
-        guard let nextDue, nextDue <= now else { return nil }
+    /// Starts the next batch if it is due, and returns whether it has. The batch is in progress until ``finish()`` is called.
+    mutating func begin(now: Instant, timeLimit: Duration) -> Bool {
+        guard let nextDue, nextDue <= now else { return false }
         var batch = Batch(deadline: now + timeLimit)
         var positions: [LeaseID: Int] = [:]
         while taken < waiting.count, batch.leases.count < LeaseLimits.renewalsMax {
@@ -95,7 +86,7 @@ struct RenewalQueue<Requester> {
         }
         sent = now
         underway = batch
-        return batch.leases
+        return true
     }
 
     /// Rejects the renewals of the batch in progress for which there is an error, and returns the leases that remain.
@@ -104,13 +95,15 @@ struct RenewalQueue<Requester> {
         var batch = Batch(deadline: old.deadline)
         var positions: [LeaseID: Int] = [:]
         for (requester, result) in old.results {
-            let wish: Wish =
-                switch result {
-                case .rejected(let rejection): .rejection(rejection)
-                case .renewed(let position):
-                    error(requester, old.leases[position]).map { .rejection($0) } ?? .renewal(old.leases[position])
-                }
-            batch.add(Renewal(requester: requester, wish: wish), &positions)
+            guard case .renewed(let position) = result else {
+                batch.results.append((requester, result))
+                continue
+            }
+            if let rejection = error(requester, old.leases[position]) {
+                batch.results.append((requester, .rejected(rejection)))
+            } else {
+                batch.add(Renewal(requester: requester, lease: old.leases[position]), &positions)
+            }
         }
         underway = batch
         return batch.leases
