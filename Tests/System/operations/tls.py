@@ -150,7 +150,11 @@ def test_client_certificates(lab: Lab) -> None:
                       lambda: not any(fails(*CURL, *credentials("guest"), f"{one.url}/health") for one in cluster))
     expect("rejected: a revoked certificate", is_rejected(cluster, "ann"))
     expect("other certificates stay valid", read(cluster.endpoints, "root"), "by root")
-    expect("all stop cleanly", {member.stop() for member in cluster}, {0})
+    expect("two stop cleanly", {member.stop() for member in cluster.members[1:]}, {0})
+    save = attempt(lab.holdfast, "snapshot", "save", "alone", "--endpoints", cluster[0].url, "--timeout", "60s",
+                   *credentials("root"))
+    expect("a certificate needs no quorum for a backup", (save.returncode, "warning" in save.stderr), (0, True))
+    expect("the last stops cleanly", cluster[0].stop(), 0)
 
 
 def test_auto_tls(lab: Lab) -> None:

@@ -105,6 +105,22 @@ def test_fenced_commands_at_released_members(lab: Lab) -> None:
         run(*under_lock, lab.holdfast, "role", "add", "app", environment=variables)
 
 
+def test_no_backup_of_a_corrupt_released_member(lab: Lab) -> None:
+    """Such a member sends any state that it has, so the command has to see the alarm, also without a quorum."""
+    cluster = lab.cluster(server=Server(programs.released("dcc07189"))).start()
+    corrupt, *others = cluster
+    identifier = corrupt.call("maintenance/status")["header"]["member_id"]
+    others[0].call("maintenance/alarm", action="ACTIVATE", memberID=identifier, alarm="CORRUPT")
+    wait_until("it knows its alarm", lambda: "CORRUPT" in str(corrupt.call("maintenance/status")))
+    save = [lab.holdfast, "snapshot", "save", "backup", "--endpoints", corrupt.endpoint, "--timeout", "60s"]
+    for state in ["with a quorum", "without a quorum"]:
+        done = attempt(*save)
+        expect(f"{state} it is rejected", (done.returncode, "CORRUPT" in done.stderr), (1, True))
+        for member in others:
+            member.kill()
+    expect("--ignore-alarm saves it", attempt(*save, "--ignore-alarm").returncode, 0)
+
+
 def test_from_dcc07189(lab: Lab) -> None:
     older, newer = Server(programs.released("dcc07189")), programs.holdfast()
     cluster = lab.cluster(server=older).start()
