@@ -235,6 +235,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case plainWriteIgnoresFences = 377
 
     public var needsWholeRuns: Bool { rawValue > 300 }
+    /// Whether it only costs availability during a fault.
+    public var needsMinorityRuns: Bool { rawValue > 400 }
 
     /// The row's name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -20,12 +20,13 @@ enum MutationSwitch {
         #endif
     }
 
-    /// Whether only runs of the profile `whole` execute the mutated line.
-    static func needsWholeRuns(_ chosen: ChosenMutation) -> Bool {
+    /// The only profile whose runs can detect the mutation; nil if runs of the cores do.
+    static func profile(for chosen: ChosenMutation) -> Profile? {
         #if Mutations
-            Mutation(id: chosen.id)?.needsWholeRuns == true
+            guard let mutation = Mutation(id: chosen.id), mutation.needsWholeRuns else { return nil }
+            return mutation.needsMinorityRuns ? .minority : .whole
         #else
-            false
+            nil
         #endif
     }
 

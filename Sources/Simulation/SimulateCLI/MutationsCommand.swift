@@ -26,7 +26,7 @@ enum MutationsCommand {
     private static func search(
         _ rows: [MutationRow], _ options: MutationOptions, _ progress: ProgressLine
     ) throws(CommandError) -> (MutationTable, WorkerPool.Ending) {
-        var table = MutationTable(rows) { MutationSwitch.needsWholeRuns($0) ? .whole : options.profile }
+        var table = MutationTable(rows) { MutationSwitch.profile(for: $0) ?? options.profile }
         var printed = 0
         do throws(SystemError) {
             let pool = try WorkerPool(

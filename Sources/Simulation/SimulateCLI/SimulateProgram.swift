@@ -153,7 +153,7 @@ extension RunOptions {
     fileprivate func execute(
         listener: ((String) -> Void)? = nil, recorder: ((TraceEvent) -> Void)? = nil
     ) -> RunReport {
-        profile == .whole
+        profile.isWhole
             ? WholeRun.execute(self, listener: listener, recorder: recorder)
             : Run.execute(self, listener: listener, recorder: recorder)
     }

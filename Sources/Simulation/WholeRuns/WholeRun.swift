@@ -20,8 +20,8 @@ package final class WholeRun: WorkloadHost {
     ) -> RunReport {
         var features = MemberFeatures(options, seed: options.seed)
         var random = SplitMix64.stream(.clients, of: options.seed)
-        let plan = OperatorPlan.draw(&random)
-        plan.adjust(&features, &random)
+        let plan = options.profile == .minority ? .nothing : OperatorPlan.draw(&random)
+        if options.profile != .minority { plan.adjust(&features, &random) }
         let requestBytesMax = plan == .nothing && options.seed % 3 == 1 ? 32_768 : nil
         if let requestBytesMax { features.flags.append("--max-request-bytes=\(requestBytesMax)") }
         return WholeWorld(options, features: features, listener: listener, recorder: recorder) { [random] in
@@ -34,9 +34,17 @@ package final class WholeRun: WorkloadHost {
     }
 
     /// Whether every second member rejects requests that the others accept.
-    private var hasUnequalLimits: Bool { plan == .nothing && requestBytesMax == nil && world.options.seed % 37 == 25 }
+    private var hasUnequalLimits: Bool {
+        plan == .nothing && !isMinorityRun && requestBytesMax == nil && world.options.seed % 37 == 25
+    }
+
+    private var isMinorityRun: Bool { world.options.profile == .minority }
 
     private func drawKinds(for plan: OperatorPlan) -> [any Workload.Type] {
+        if isMinorityRun {
+            return [AvailabilityWorkload.self]
+                + random.change { $0.shuffled(WorkloadMix.kinds).prefix($0.within(0...2)) }
+        }
         if hasUnequalLimits { return [UnequalLimitsWorkload.self, LeaseWorkload.self] }
         // Tokens and names begin again in a cluster that was rebuilt, and etcd has no registries.
         guard plan != .mirrorOfRebuiltSite, plan != .migration else { return [JournalWorkload.self] }
@@ -114,6 +122,14 @@ package final class WholeRun: WorkloadHost {
     package var hasTinyStore: Bool { plan == .fullStore }
 
     package let requestBytesMax: Int?
+
+    package func healthyPhase(at time: Duration) -> ClosedRange<Duration>? {
+        let phases = world.phases
+        guard isMinorityRun, let place = phases.lastIndex(where: { $0.began <= time }),
+            phases[place].fault?.slowsAllDisks != true
+        else { return nil }
+        return phases[place].began...(place + 1 < phases.count ? phases[place + 1].began : now)
+    }
 
     package func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 

@@ -85,6 +85,8 @@ package protocol WorkloadHost: Sendable {
     /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
     var requestBytesMax: Int? { get }
 
+    /// The phase so far, between beginnings and ends of faults, that contains this time. Nil unless a quorum is known to be healthy in it.
+    func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
     /// Draws a setting of a workload.
     func choose(below bound: Int) -> Int
     func violate(_ promise: Promise, _ finding: String)
@@ -134,6 +136,7 @@ package enum Promise: String, CaseIterable, Sendable {
     case ownAttempts = "Q3"
     case withinLimits = "V6"
     case goesOn = "V10"
+    case available = "V11"
 }
 
 extension HoldfastError {

@@ -55,6 +55,7 @@ final class FeatureClients: WorkloadHost {
     // A real machine may stall at any time, so checks that need these are left out.
     var calmSince: Duration? { nil }
     var timeWithoutQuorum: Duration { .zero }
+    func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { nil }
 
     /// The members' histories are compared at the end.
     var allowsCompaction: Bool { false }

@@ -33,7 +33,7 @@ package enum FaultPlan {
         var all: [FaultKind.Class] =
             switch profile {
             case .light: [.network, .process, .disk]
-            case .full, .long, .whole: FaultKind.Class.allCases
+            case .full, .long, .whole, .minority: FaultKind.Class.allCases
             }
         let count = profile == .light ? random.within(1...2) : random.within(3...all.count)
         var chosen: [FaultKind.Class] = []

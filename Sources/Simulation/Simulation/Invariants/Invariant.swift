@@ -1,6 +1,6 @@
 /// The invariants of a run, by their identifiers in reports.
 ///
-/// S: consensus, checked on the memory, disks and messages of all members. K: what clients see. V: liveness, checked only after the faults have ended.
+/// S: consensus, checked on the memory, disks and messages of all members. K: what clients see. V: liveness.
 /// W: watches. L: leases and locks. B, U, A: topics, unique names, partitions. Q: queues. F: feeds.
 /// R: permissions, audit log and quotas. D: restores and takeovers. E: upgrades. H: the simulator itself.
 public enum Invariant: String, CaseIterable, Hashable, Sendable {
@@ -38,6 +38,8 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
     case v8 = "V8"
     case v9 = "V9"
     case v10 = "V10"
+    case v11 = "V11"
+    case v12 = "V12"
     case w1 = "W1"
     case w2 = "W2"
     case w3 = "W3"
@@ -131,6 +133,8 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .v8: "leadership transfers and membership changes complete or fail"
         case .v9: "a member that lost some of its links does not depose a leader that a majority reaches"
         case .v10: "long-running calls of the client library go on through every error that passes"
+        case .v11: "while a minority has a fault, calls, waits, streams and sessions go on, soon at their usual speed"
+        case .v12: "the leader changes only for a reason, and the member with the highest priority leads in the end"
         case .w1: "a watch delivers events in the order of revisions"
         case .w2: "a watch delivers no event twice"
         case .w3: "a watch misses no event between its start and the last delivered one"

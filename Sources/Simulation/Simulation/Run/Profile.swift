@@ -8,4 +8,9 @@ public enum Profile: String, CaseIterable, Hashable, Sendable {
     case long
     /// Whole members and clients, which the module `WholeRuns` executes.
     case whole
+    /// Like ``whole``, but only a minority of the members has a fault at a time, so clients must not notice it.
+    case minority
+
+    /// Whether the module `WholeRuns` executes the run.
+    public var isWhole: Bool { self == .whole || self == .minority }
 }

@@ -77,8 +77,8 @@ public struct RunOptions: Sendable {
         var leaderLeases = SplitMix64.stream(.leaderLeases, of: seed)
         replica.pledgesVote = leaderLeases.draw(below: profile == .light ? 16 : 4) == 0
         plan = []
-        guard profile != .whole else {
-            makeWhole()
+        guard !profile.isWhole else {
+            if profile == .minority { makeMinorityRun() } else { makeWhole() }
             return
         }
         if profile == .light { lighten() }

@@ -25,6 +25,7 @@ final class WholeFaults {
     private var triggers: [(fault: Active, point: TriggerPoint, effect: TriggeredFault)] = []
     /// The member that has sent entries or heartbeats in the highest term.
     private var leader: (node: NetworkNode, term: Term)?
+    private(set) var phases = [FaultPhase(began: .zero, fault: nil)]
     /// Rises with each end of all faults.
     private var period = 0
 
@@ -67,6 +68,7 @@ final class WholeFaults {
         kernel.counters[kind.class.counter] += 1
         kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultBegan, other: number, "\(kind.class): \(kind)"))
         active.append(fault)
+        phases.append(FaultPhase(began: world.elapsed, fault: kind))
         switch kind.class {
         case .network: beginNetworkFault(fault)
         case .process, .clock: beginProcessFault(fault)
@@ -81,6 +83,7 @@ final class WholeFaults {
         guard !fault.isOver else { return }
         fault.isOver = true
         active.removeAll { $0 === fault }
+        phases.append(FaultPhase(began: world.elapsed, fault: active.last?.planned.kind))
         triggers.removeAll { $0.fault === fault }
         kernel.log("fault \(fault.planned.number) ends")
         kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultEnded, other: fault.planned.number))
@@ -308,6 +311,7 @@ final class WholeFaults {
         let kind = MessageKind(message.body)
         if kind == .append || kind == .heartbeat, leader.map({ message.term > $0.term }) ?? true {
             leader = (sender.node, message.term)
+            phases[phases.count - 1].leaders.append(sender.name)
             kernel.counters[.elections] += 1
             world.note(.leads, sender, "\(message.term.number)")
         }

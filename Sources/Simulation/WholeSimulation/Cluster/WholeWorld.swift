@@ -196,6 +196,9 @@ package final class WholeWorld: @unchecked Sendable {
         return max(calm, elapsed - (kernel.now - kernel.stalledUntil))
     }
 
+    /// The phases so far, oldest first.
+    package var phases: [FaultPhase] { faults?.phases ?? [] }
+
     package var timeWithoutQuorum: Duration { outages.total }
 
     package func violate(_ invariant: Invariant, _ finding: String) {

@@ -1,0 +1,127 @@
+package import Holdfast
+
+/// Notices whatever a fault of a minority does to clients: errors, delays and lost sessions.
+package final class AvailabilityWorkload: Workload {
+    private enum Activity: String, CaseIterable {
+        case calls = "a put and a get"
+        case newClient = "the first put of a new client"
+        case watch = "the delivery of an event"
+        case lock = "the handover of a lock"
+    }
+
+    /// After this part of a phase, latency must be as usual.
+    private static let adaptationTime = Duration.seconds(5)
+    /// For a single call: much less than one flush of a slow disk, and more than a retry at a change of leader.
+    private static let latencyMax = Duration.milliseconds(150)
+    /// A median needs this many.
+    private static let samplesMin = 20
+    /// The default of the commands.
+    private static let timeout = Duration.seconds(5)
+
+    private let host: any WorkloadHost
+    /// By activity, and by the beginning of the phase. The first phase has no fault.
+    private let latencies = Guarded([Activity: [Duration: [Duration]]]())
+    private let lastRelease = Guarded(Duration.zero)
+
+    package init(_ host: any WorkloadHost) { self.host = host }
+
+    package func work(_ worker: Worker) async throws {
+        try await together([
+            { try await self.call(worker) }, { try await self.startClients(worker) }, { try await self.watch(worker) },
+            { try await self.lock(worker) },
+        ])
+    }
+
+    private func call(_ worker: Worker) async throws {
+        let key = Key("available/\(worker.name)")
+        try await repeatedly(.calls, upTo: .milliseconds(500), worker) { began in
+            try await worker.client.put(key, Value("\(Int(began / .microseconds(1)))"))
+            _ = try await worker.client.get(key)
+            record(.calls, since: began)
+        }
+    }
+
+    private func startClients(_ worker: Worker) async throws {
+        var configuration = worker.client.configuration
+        configuration.requestTimeout = Self.timeout
+        try await repeatedly(.newClient, upTo: .seconds(1), worker) { began in
+            try await HoldfastClient.connected(with: configuration) { client in
+                try await client.put("newcomer", "")
+                record(.newClient, since: began)
+            }
+        }
+    }
+
+    private func watch(_ worker: Worker) async throws {
+        try await worker.keep("a watch") {
+            try await worker.client.withWatch(of: .prefix("available/")) { changes in
+                for try await batch in changes {
+                    for case .put(let written, _) in batch.events {
+                        record(.watch, since: .microseconds(Int("\(written.value)") ?? 0))
+                    }
+                }
+            }
+        }
+    }
+
+    private func lock(_ worker: Worker) async throws {
+        try await failing(.lock) {
+            try await worker.client.withSession { [self] session in
+                try await repeatedly(.lock, upTo: .milliseconds(100), worker) { began in
+                    try await session.withLock("available") { _ in
+                        record(.lock, since: max(began, lastRelease.value))
+                        try await worker.pause(upTo: .milliseconds(400))
+                        lastRelease.change { $0 = host.now }
+                    }
+                }
+            }
+        }
+    }
+
+    private func repeatedly(
+        _ activity: Activity, upTo pause: Duration, _ worker: Worker, _ step: (_ began: Duration) async throws -> Void
+    ) async throws {
+        while !host.isStopping {
+            try await worker.pause(upTo: pause)
+            try await failing(activity) { try await step(host.now) }
+        }
+    }
+
+    private func failing(_ activity: Activity, _ body: () async throws -> Void) async throws {
+        do {
+            try await body()
+        } catch let error as HoldfastError {
+            try Task.checkCancellation()
+            guard host.healthyPhase(at: host.now) != nil else { return host.logFailure(error) }
+            host.violate(.available, "\(activity.rawValue) failed: \(error)")
+        }
+    }
+
+    /// Counts only the time within the phase in which it began, and after the time for adaptation.
+    private func record(_ activity: Activity, since began: Duration) {
+        host.log("\(activity.rawValue) took \(host.now - began)")
+        guard let phase = host.healthyPhase(at: began) else { return }
+        let adapted = phase.lowerBound + Self.adaptationTime
+        let latency = phase.upperBound - max(began, adapted)
+        if latency > Self.latencyMax {
+            host.violate(
+                .available,
+                "\(activity.rawValue) took \(host.now - began), \(began - phase.lowerBound) after the last change")
+        }
+        guard began >= adapted || phase.lowerBound == .zero else { return }
+        latencies.change { $0[activity, default: [:]][phase.lowerBound, default: []].append(host.now - began) }
+    }
+
+    package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        for activity in Activity.allCases {
+            let medians = (latencies.value[activity] ?? [:]).filter { $0.value.count >= Self.samplesMin }
+                .mapValues { $0.sorted()[$0.count / 2] }
+            guard let usual = medians[.zero] else { continue }
+            for (phase, median) in medians.sorted(by: { $0.key < $1.key }) where median > usual * 2 {
+                host.violate(
+                    .available, "\(activity.rawValue) takes \(median) in the phase from \(phase), usually \(usual)")
+            }
+        }
+        return nil
+    }
+}
