@@ -131,6 +131,8 @@ extension RaftNode {
             state.leadership.progress[slot].closeWindow()
         case .probe:
             guard rejection.previousIndex.next == state.leadership.progress[slot].next else { return }
+            // The member lacks an entry that it has acknowledged: its disk was set back. Commits that counted it stay valid.
+            if rejection.previousIndex == match { state.leadership.progress[slot].match = .zero }
         }
         #if Mutations
             if rejection.hintIndex > match, rejection.hintIndex <= log.lastIndex,

@@ -85,6 +85,19 @@ import Testing
         #expect(cluster.safetyHistory.violations == [])
     }
 
+    @Test("a leader probes below an acknowledgement that an uncommitted entry of a higher term hides")
+    func staleMatch() {
+        var cluster = Cluster(logs: [[1, 1, 1], [1, 1, 1], [1, 2]])
+        cluster.partition([3])
+        cluster.elect(1)
+        // The last message of the member before its disk was set back.
+        let acknowledgement = Message(term: Term(cluster.term(1)), body: .appendAccepted(match: LogIndex(3)))
+        cluster.step(MemberID(1), .received(acknowledgement, from: MemberID(3)))
+        cluster.heal()
+        cluster.run(ticks: 40)
+        #expect(cluster.last(3) == 4 && cluster.machine(MemberID(3)).executed == LogIndex(4))
+    }
+
     @Test("entries that the leader no longer has come with its snapshot")
     func compacted() {
         var cluster = stopped([3])
