@@ -75,8 +75,11 @@ extension LivenessPhase {
         world.log("m\(ahead.index + 1) is a term ahead, and is the first to campaign")
         let began = now
         world.run(until: now + UInt64(timer + 2) * ahead.options.tickNanoseconds)
-        // A replayed message of an earlier incarnation makes its receiver close the connection, and the request can be lost with it.
-        let wasCutOff = followers.dropFirst().contains { world.hasDisconnected(ahead.index, $0.index, since: began) }
+        // A replayed message of an earlier incarnation makes its receiver close the connection, and the request or its response can be lost with it.
+        let wasCutOff = followers.dropFirst().contains {
+            world.hasDisconnected(ahead.index, $0.index, since: began)
+                || world.hasDisconnected($0.index, ahead.index, since: began)
+        }
         if world.violations.isEmpty, !wasCutOff, !ahead.facts.isLeader {
             violate(
                 .v1,
