@@ -26,6 +26,8 @@ package final class LoadWorkload: Workload {
     private let zipf: [Double]
     private let hotSpot = Guarded(0)
     private let ending = Guarded(Ending())
+    /// When the faults had ended.
+    private let endingBegan = Guarded(Duration?.none)
 
     package init(_ host: any WorkloadHost) {
         (self.host, holders, hasOperator) = (host, Holders(host), host.choose(below: 3) == 0)
@@ -125,6 +127,10 @@ package final class LoadWorkload: Workload {
     /// The load must be balanced within ten rounds after the last member has joined, and then stay for five rounds.
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
         let (group, now) = (client.partitions(of: "shop"), host.now)
+        let began = endingBegan.change { began in
+            began = began ?? now
+            return began ?? now
+        }
         let table = try await group.table()
         guard try table.settings == usual else {
             try await group.configure(usual)
@@ -154,6 +160,8 @@ package final class LoadWorkload: Workload {
             host.violate(.balance, "after 10 rounds \(finding)")
         }
         guard isBalanced else { return (.balance, finding) }
+        // On a network that loses packets, sessions also end without a fault. Each change of members begins new moves.
+        guard state.membersSince - began < Self.round * 15 else { return nil }
         return now - state.epochsSince < Self.round * 5 ? (.fewMoves, "partitions still change under steady load") : nil
     }
 }
