@@ -27,7 +27,12 @@ package struct EtcdSource: MigrationSource {
     /// A `CORRUPT` alarm does not stop a Holdfast cluster in the same way, and no watch would copy its registries.
     package func checkIsEtcd() async throws {
         _ = try await position()
-        guard (try? await client.ask(.operationsTime, TimeRequest()) as TimeResponse) != nil else { return }
+        do throws(HoldfastError) {
+            _ = try await client.ask(.operationsTime, TimeRequest())
+        } catch {
+            guard error.kind == .unavailable || error.kind == .cancelled else { return }
+            throw error
+        }
         throw ClusterFailure.unusable(
             "--from is a Holdfast cluster. To move one, replace its members one by one, or restore a backup.")
     }

@@ -67,7 +67,7 @@ struct ElectionCandidate {
             race.addTask { try await win(since: entered) }
             race.addTask {
                 try await HoldfastClock().sleep(for: time)
-                throw HoldfastError(.timedOut, .notApplied, "other clients hold \(election), or wait ahead of this one")
+                throw HoldfastError(.timedOut, .notApplied, "did not get \(election) in time")
             }
             defer { race.cancelAll() }
             _ = try await race.next()

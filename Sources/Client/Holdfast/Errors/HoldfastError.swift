@@ -23,6 +23,8 @@ public struct HoldfastError: Error, Sendable {
 
     /// Set for ``Code/lockTimeout``: the clients that held the lock.
     public var holders: [LockRequest] = []
+    /// Set when a wait for a lock ends with ``Code/timedOut``, and the cluster has confirmed that others are ahead.
+    package var isLockBusy = false
 
     public init(_ code: Code, _ outcome: Outcome, _ message: String) {
         self.code = code

@@ -63,15 +63,14 @@ extension Session {
                 return try await body(lock)
             }
         } catch let error as HoldfastError {
-            guard !wasHeld, error.kind == .unavailable, let status = try? await client.lockStatus(name) else {
-                throw error
-            }
-            let names = status.holders.map(\.description).joined(separator: ", ")
+            guard !wasHeld, error.isLockBusy else { throw error }
+            let holders = (try? await client.lockStatus(name).holders) ?? []
+            let names = holders.map(\.description).joined(separator: ", ")
             var timedOut = HoldfastError(
                 .lockTimeout, .notApplied,
                 "did not get lock \(name) in time: "
-                    + (names.isEmpty ? "its holder has just released it" : "it is held by \(names)"))
-            timedOut.holders = status.holders
+                    + (names.isEmpty ? "other clients held it" : "it is held by \(names)"))
+            timedOut.holders = holders
             throw timedOut
         }
     }

@@ -84,13 +84,33 @@ extension Session {
 
     static var processLabel: String { "\(ThisProcess.hostName) pid \(ThisProcess.id)" }
 
+    /// A timeout is no answer. So at the limit the cluster is asked whether other clients are ahead, and without a response that is the error.
+    private func wait(for place: any LockEntry, atMost time: Duration?) async throws {
+        guard let time else { return try await place.wait(within: nil) }
+        let deadline = HoldfastClock().now + time
+        repeat {
+            do {
+                return try await place.wait(within: max(deadline - .now, .milliseconds(1)))
+            } catch let error as HoldfastError where error.kind == .unavailable {
+                try await client.pause(for: min(max(deadline - .now, .zero), .milliseconds(100)))
+            }
+        } while .now < deadline
+        guard try await place.isBlocked() else {
+            return try await place.wait(within: client.configuration.requestTimeout)
+        }
+        var busy = HoldfastError(
+            .timedOut, .notApplied, "other clients hold lock \(place.lock.name), or wait ahead of this one")
+        busy.isLockBusy = true
+        throw busy
+    }
+
     private func hold<Result>(
         _ place: any LockEntry, _ mode: LockMode, waitAtMost time: Duration? = nil,
         isolation: isolated (any Actor)? = #isolation,
         _ body: (HeldLock) async throws -> Result
     ) async throws -> Result {
         do {
-            try await place.wait(within: time)
+            try await wait(for: place, atMost: time)
             let grants = FencingContext.current.adding(
                 place.lock.token, while: place.condition, isExclusive: mode == .exclusive)
             let result = try await client.run(
@@ -134,6 +154,8 @@ struct EtcdLockEntry: LockEntry {
     }
 
     func wait(within time: Duration?) async throws { try await candidate.win(since: since, within: time) }
+
+    func isBlocked() async throws -> Bool { try await candidate.last(before: since) != nil }
 
     func loss() async -> HoldfastError? { await candidate.loss(since: since, of: "lock \(lock.name)") }
 
@@ -182,6 +204,17 @@ struct FencedLockEntry: LockEntry {
             .locksWait, message, attemptFor: .seconds(5), within: time ?? .seconds(1 << 30))
     }
 
+    func isBlocked() async throws -> Bool {
+        var request = DescribeLockRequest()
+        request.name = message.name
+        let places = try await session.client.read(.locksDescribe, request).places
+        guard let own = places.first(where: { $0.token == lock.token.number }) else {
+            // The list has only the beginning of a long queue.
+            return places.count >= 1_000
+        }
+        return !own.held
+    }
+
     /// The key of an entry of this lock, without the client's prefix before it.
     func key(of token: Int64) -> Key {
         Key(Array("\0holdfast/lock/\(message.name)\0".utf8) + withUnsafeBytes(of: token.bigEndian, Array.init))
@@ -211,6 +244,9 @@ protocol LockEntry: Sendable {
     ///
     /// - Parameter time: the timeout, after which this throws ``HoldfastError/Code/timedOut``; nil for no limit.
     func wait(within time: Duration?) async throws
+
+    /// Whether other entries keep this one from holding the lock, by a linearizable read.
+    func isBlocked() async throws -> Bool
 
     /// Returns an error once the entry is gone; nil if the task is cancelled.
     func loss() async -> HoldfastError?

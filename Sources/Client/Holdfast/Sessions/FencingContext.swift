@@ -51,8 +51,10 @@ struct FencingContext: Sendable {
     ) throws(HoldfastError) {
         let isHeld = tokens.contains { $0.resource == token.resource }
         guard exclusive.contains(token.resource) || isExclusive && isHeld else { return }
-        throw HoldfastError(
+        var error = HoldfastError(
             isBounded ? .timedOut : .failedPrecondition, .notApplied,
             "this task already holds \(name), and would wait for itself. Acquire it once, around both uses.")
+        error.isLockBusy = isBounded
+        throw error
     }
 }

@@ -29,7 +29,7 @@ extension SupervisedProgram {
         }
     }
 
-    /// Runs `body` in a session. A wait that an outage has ended begins again, at the end of the queue. The first session must be granted in time.
+    /// Runs `body` in a session. A wait that an outage has ended begins again, at the end of the queue. Without a deadline the first session must be granted in time.
     ///
     /// - Parameters:
     ///   - resource: for messages, such as `lock jobs`.
@@ -58,14 +58,13 @@ extension SupervisedProgram {
                         return try await body(attempt)
                     }
                 } catch let error as HoldfastError {
-                    guard let last else { throw error }
-                    if last.isHeld.load(ordering: .acquiring) { throw loss(of: resource, error) }
-                    let isOverdue = error.code == .timedOut && deadline != nil
+                    guard last != nil || deadline != nil else { throw error }
+                    if last?.isHeld.load(ordering: .acquiring) == true { throw loss(of: resource, error) }
                     // What a parent process has lost does not come back.
                     let isOwnLoss = error.code == .sessionExpired || (error.kind == .lost && context.fences.isEmpty)
                     let isOutage = isOwnLoss || error.kind == .unavailable
                     guard isOutage || (hasWaitedBefore && error.isPassing), context.dialect == .holdfast,
-                        !isOverdue,
+                        !error.isLockBusy,
                         deadline.map({ .now < $0 }) ?? true
                     else { throw error }
                     if !hasWaitedBefore {

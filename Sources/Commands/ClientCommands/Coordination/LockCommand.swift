@@ -29,7 +29,7 @@ struct LockCommand: ClientCommand {
                                     metadata holdfast-fence
               HOLDFAST_ENDPOINTS    the endpoints of the cluster
             Without a program, prints the token and holds the lock until Ctrl-C. Put -- before a program that has flags.
-            The exit code is the program's, or 75 if --wait ended without the lock. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
+            The exit code is the program's, or 75 if other processes held the lock until the end of --wait. If the cluster did not respond by then, it is 1. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
             It is killed before another process can get the lock, and the exit code is then 1.
             The lock is released when the program's whole process group has ended. Processes that outlive the program get SIGTERM after a second.
             `etcdctl lock NAME` takes a different lock, without fencing tokens. --etcd uses that one, and sets ETCD_LOCK_KEY and ETCD_LOCK_REV.
@@ -97,7 +97,7 @@ struct LockCommand: ClientCommand {
             return try await program.hold("lock \(name)", until: deadline, in: context) { attempt in
                 try await acquire(attempt, within: deadline.map { max($0 - .now, .milliseconds(100)) }, context)
             }
-        } catch let error as HoldfastError where error.code == .timedOut && timeLimit != nil {
+        } catch let error as HoldfastError where error.isLockBusy {
             throw busy
         }
     }
