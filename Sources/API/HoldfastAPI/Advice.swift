@@ -34,5 +34,32 @@ package enum Advice {
             "\(report.residentBytes >> 20) MiB of \(limit) are in use, so large responses wait. Find the clients that do not read, or give the member more memory."
     }
 
+    package static let writeOutage =
+        "no write succeeds: the leader has no quorum that can store entries. Start the missing members, and free or repair the disks of the others."
+
+    package static func slowness(of member: String, _ cause: String) -> String {
+        "\(member) is slow: \(cause). Check its machine."
+    }
+
+    /// One text for each pair of running members with a link that does not work.
+    ///
+    /// - Parameter members: only those that are known to run, with their reports if these are known.
+    package static func blockedLinks(among members: [MemberOverview]) -> [String] {
+        func misses(_ one: MemberOverview, _ other: MemberOverview) -> Bool {
+            one.report?.unheard.contains(other.id) == true
+        }
+        return members.flatMap { receiver in
+            members.filter { misses(receiver, $0) }.compactMap { sender -> String? in
+                guard misses(sender, receiver) else {
+                    return
+                        "messages from \(sender.name) do not reach \(receiver.name), although both run. Check the network and the firewall from \(sender.name) to the peer URL of \(receiver.name)."
+                }
+                guard receiver.name < sender.name else { return nil }
+                return
+                    "\(receiver.name) and \(sender.name) do not reach each other, although both run. Check the network and the firewall between their peer URLs."
+            }
+        }
+    }
+
     package static let nearlyFull = "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
 }

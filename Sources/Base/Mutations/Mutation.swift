@@ -233,6 +233,13 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case takenItemsCountAsWaiting = 375
     case joiningMemberServes = 376
     case plainWriteIgnoresFences = 377
+    case stalledCommitsCountForLeases = 378
+    case staysAtSilentMember = 401
+    case sickMemberDeclinesNothing = 402
+    case unhealthyLeaderStays = 403
+    case slowLeaderLeavesForEqual = 404
+    case lastResortNeverCampaigns = 405
+    case choosesSuccessorThatCannotLead = 406
 
     public var needsWholeRuns: Bool { rawValue > 300 }
     /// Whether it only costs availability during a fault.

@@ -84,6 +84,8 @@ extension ServerSettings {
             &notes)
         streamsMax = try values.integer(
             .maxConcurrentStreams, in: SettingsLimits.streams, unit: " streams", else: streamsMax)
+        leaderPriority = try values.integer(
+            .leaderPriority, in: SettingsLimits.leaderPriority, unit: "", else: leaderPriority)
         if let count = values.text(.learnersMax).flatMap(SettingsText.readInteger) {
             learnersMax = Int(min(max(count, 0), Int64(SettingsLimits.membersMax)))
         }

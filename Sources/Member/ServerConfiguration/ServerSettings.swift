@@ -31,6 +31,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var forcesNewCluster: Bool
     /// How many learners this member allows while it is the leader.
     public var learnersMax = 1
+    /// Among healthy voters, the one with the highest priority leads.
+    public var leaderPriority = 1
     /// The time between two heartbeats of a leader, in milliseconds.
     public var heartbeatMilliseconds: Int
     /// The time without a leader after which a member may start an election, in milliseconds.

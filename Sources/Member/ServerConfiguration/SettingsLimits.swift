@@ -18,6 +18,8 @@ public enum SettingsLimits {
     static let transactionOperations: ClosedRange<Int64> = 1...1_000_000
     /// The range of HTTP/2's setting.
     public static let streams: ClosedRange<Int64> = 0...4_294_967_295
+    /// `--leader-priority`.
+    public static let leaderPriority: ClosedRange<Int64> = 0...1_000
     public static let connectionThreads: ClosedRange<Int64> = 0...64
     /// More threads than this produce requests faster than the member's loop can execute them.
     public static let automaticConnectionThreadsMax = 4

@@ -90,6 +90,7 @@ package final class WholeRun: WorkloadHost {
         stopping.change { $0 = true }
         try await world.withRecoveredCluster { try await workloads.finish(within: Self.finishingTimeMax, $0) }
         try await world.checkMemoryReturns()
+        if isMinorityRun { try await checkLeaders() }
     }
 
     private func enableAuthentication(_ client: HoldfastClient) async throws {

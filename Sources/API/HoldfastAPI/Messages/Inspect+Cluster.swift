@@ -54,6 +54,10 @@ public struct ClusterOverview: DescribedMessage {
     public var user = ""
     /// The wall clock of this member.
     public var unixSeconds: UInt64 = 0
+    /// There is a leader, but no quorum that acknowledges writes.
+    public var writeOutage = false
+    /// Why leadership was transferred to the present leader; empty if it was elected without a transfer.
+    public var leaderReason = ""
 
     public init() {}
 
@@ -62,7 +66,8 @@ public struct ClusterOverview: DescribedMessage {
         .header(\.header), .enumeration(2, "severity", "holdfast.v1.Severity", \.severity),
         .string(3, "summary", \.summary), .messages(4, "findings", \.findings), .messages(5, "members", \.members),
         .messages(6, "traffic", \.traffic), .messages(7, "events", \.events), .string(8, "user", \.user),
-        .uint64(9, "unix_seconds", \.unixSeconds),
+        .uint64(9, "unix_seconds", \.unixSeconds), .bool(10, "write_outage", \.writeOutage),
+        .string(11, "leader_reason", \.leaderReason),
     ]
 }
 
@@ -129,6 +134,11 @@ public struct MemberReport: DescribedMessage {
     public var storeMemoryPercent: UInt64 = 0
     /// Whether the member's NOSPACE alarm must stay for lack of memory.
     public var outOfMemory = false
+    /// The members from which it receives nothing. Older releases set neither this nor `lists_unheard`.
+    public var unheard: [UInt64] = []
+    public var listsUnheard = false
+    /// What is slow at this member; empty if nothing is.
+    public var slowness = ""
 
     public init() {}
 
@@ -142,7 +152,8 @@ public struct MemberReport: DescribedMessage {
         .messages(12, "problems", \.problems), .uint64(13, "backup_unix_seconds", \.backupUnixSeconds),
         .uint64(14, "memory_limit_bytes", \.memoryLimitBytes),
         .uint64(15, "store_memory_percent", \.storeMemoryPercent),
-        .bool(16, "out_of_memory", \.outOfMemory),
+        .bool(16, "out_of_memory", \.outOfMemory), .uint64s(17, "unheard", \.unheard),
+        .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness),
     ]
 }
 

@@ -72,7 +72,7 @@ extension RaftNode {
             return
         }
         resetElectionTimer()
-        guard mayCampaign else {
+        guard mayCampaign, !skipsCampaign() else {
             if leader != nil { becomeFollower(in: term, leader: nil, &effects) }
             return
         }
@@ -80,6 +80,15 @@ extension RaftNode {
             if hasMutationWithoutMask(.candidateIgnoresLeader) { return startElection(isTransfer: false, &effects) }
         #endif
         campaign(&effects)
+    }
+
+    private mutating func skipsCampaign() -> Bool {
+        #if Mutations
+            if options.campaignsSkipped > 0, hasMutation(.lastResortNeverCampaigns) { return true }
+        #endif
+        guard skippedCampaigns < options.campaignsSkipped, !configuration.isSoleVoter(id) else { return false }
+        skippedCampaigns += 1
+        return true
     }
 
     /// Sends pre-vote requests. A sole voter starts the election directly.
@@ -115,6 +124,11 @@ extension RaftNode {
         _ candidate: LogEnd, in senderTerm: Term, from sender: MemberID, _ effects: inout Effects
     ) {
         let granted = senderTerm >= term && isUpToDate(candidate) && !keepsLeader && !holdsVote
+        if skippedCampaigns < options.campaignsSkipped, candidate < logEnd {
+            // This member may have the only log that can win.
+            skippedCampaigns = options.campaignsSkipped
+            if !hasLeaderContact { ticksUntilElection = 1 }
+        }
         let reply = Message.Body.preVoteReply(granted: granted, campaign: campaign(after: senderTerm))
         effects.send.append(Envelope(to: sender, message: Message(term: term, body: reply)))
     }

@@ -149,7 +149,7 @@ extension RaftNode {
     /// so that the cluster does not have to wait for an election timeout.
     mutating func stepDownIfRemoved(_ effects: inout Effects) {
         guard configurations.latestIndex <= commitIndex, !configuration.isVoter(id) else { return }
-        if let heir = mostUpToDateVoter { requestCampaign(heir, &effects) }
+        if let heir = successor { requestCampaign(heir, &effects) }
         becomeFollower(in: term, leader: nil, &effects)
     }
 }

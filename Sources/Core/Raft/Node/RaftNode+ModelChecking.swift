@@ -43,6 +43,7 @@ extension LeaderState {
     fileprivate mutating func forgetTime(electionTicks: Int) {
         heartbeatTicks = 0
         quorumTicks = 0
+        stalledTicks = 0
         transfer?.ticks = 0
         for slot in progress.indices {
             progress[slot].isActive = true

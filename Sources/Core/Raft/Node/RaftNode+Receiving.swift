@@ -113,7 +113,7 @@ extension RaftNode {
         } else {
             becomeFollower(in: term, leader: sender, &effects)
         }
-        ticksSinceLeader = 0
+        (ticksSinceLeader, skippedCampaigns) = (0, 0)
         resetElectionTimer()
         return true
     }

@@ -69,12 +69,15 @@ extension RaftNode {
 
     /// A leader with a stalled disk blocks the cluster. It transfers leadership, and steps down if that fails.
     private mutating func checkDisk(_ effects: inout Effects) {
-        guard outstanding.oldestAgeTicks >= options.electionTicks else { return }
-        if outstanding.oldestAgeTicks == options.electionTicks {
+        guard outstanding.oldestAgeTicks >= options.electionTicks, !succession.toleratesStalledDisk else {
+            return state.leadership.stalledTicks = 0
+        }
+        state.leadership.stalledTicks += 1
+        if state.leadership.stalledTicks == 1 {
             effects.diskIsStuck = true
             transferLeadership(to: nil)
         }
-        if state.leadership.transfer == nil || outstanding.oldestAgeTicks >= 2 * options.electionTicks {
+        if state.leadership.transfer == nil || state.leadership.stalledTicks > options.electionTicks {
             becomeFollower(in: term, leader: nil, &effects)
         }
     }

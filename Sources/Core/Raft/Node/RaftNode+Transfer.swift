@@ -4,14 +4,19 @@ internal import Bytes
 extension RaftNode {
     /// Starts a transfer. Ignored unless this member is the leader and the target is another voter.
     mutating func transferLeadership(to requested: MemberID?) {
-        guard state.isLeader, let target = requested ?? mostUpToDateVoter, target != id,
+        guard state.isLeader, let target = requested ?? successor, target != id,
             configuration.voters.contains(target), state.leadership.transfer?.target != target
         else { return }
         state.leadership.transfer = LeaderState.Transfer(target: target)
     }
 
-    /// The best target for a transfer: a voter of the incoming half, recently active ones first, then the one with the longest log.
-    var mostUpToDateVoter: MemberID? {
+    /// The best target for a transfer.
+    var successor: MemberID? {
+        succession.successor.flatMap { $0 != id && configuration.voters.contains($0) ? $0 : nil } ?? mostUpToDateVoter
+    }
+
+    /// A voter of the incoming half: recently active ones first, then the one with the longest log.
+    private var mostUpToDateVoter: MemberID? {
         guard case .leader(let leadership) = state else { return nil }
         var best: Int?
         for slot in leadership.value.progress.indices {

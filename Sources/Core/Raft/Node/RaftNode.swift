@@ -19,6 +19,8 @@ public struct RaftNode: Hashable, Sendable {
     public private(set) var requiredLogEnd: LogEnd?
     /// The state of leader leases. The caller sets it before each step, because leases expire with time.
     public var lease = LeaseRules()
+    /// The caller may set it before any step.
+    public var succession = Succession()
     /// See ``HardState/promisedEnd``.
     public internal(set) var promisedEnd: LogEnd?
     var log: RaftLog
@@ -36,6 +38,8 @@ public struct RaftNode: Hashable, Sendable {
     var state = RoleState.follower(leader: nil)
     public internal(set) var ticksUntilElection = 0
     var ticksSinceLeader = 0
+    /// The election timeouts without a campaign since the last message from a leader: ``Options/campaignsSkipped``.
+    var skippedCampaigns = 0
     var forwardedReads = ForwardedReads()
     var incomingSnapshot: IncomingSnapshot?
     /// Whether the caller is storing a snapshot chunk. It gets one at a time, whichever snapshot the chunk belongs to.

@@ -10,6 +10,8 @@ struct LeaderState: Hashable, Sendable {
     let firstIndexOfTerm: LogIndex
     var heartbeatTicks = 0
     var quorumTicks = 0
+    /// For how long the leader has tried to hand over because of its disk.
+    var stalledTicks = 0
     var transfer: Transfer?
     /// Whether another member was asked to take over in this term. That request can arrive late, even after the transfer was aborted,
     /// and other members then vote regardless of leases. So this leader's lease is no longer valid (§6.4.1).

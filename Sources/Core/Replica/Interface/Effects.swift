@@ -64,6 +64,11 @@ public enum ReplicaEvent: Sendable {
     case diskRecovered
     /// The leader's flush takes longer than an election timeout, so the leader transfers its leadership.
     case diskSlow(nanoseconds: UInt64)
+    /// A transfer of leadership has succeeded. Every member reports it.
+    case leaderMoved(LeaderMove)
+    /// This leader has committed nothing for two election timeouts. It holds writes, and no lease expires until ``commitsResumed``.
+    case commitsStalled
+    case commitsResumed
     /// A member with an empty directory does not take part until it is certain that its ID was not used from another directory before.
     /// The listed initial members have not yet reported that they are new as well. The list is empty for a member that joins an existing cluster.
     case waitingForAdmission(from: [MemberID])

@@ -11,7 +11,12 @@ public struct MembershipRules: Hashable, Sendable {
     /// ``MembershipError/changeInProgress``.
     public var takesTurns: Bool
 
-    public init(learnersMax: Int? = nil, isStrict: Bool = false, takesTurns: Bool = false) {
+    /// Whether a change first appends an entry, and counts only the members that acknowledge it.
+    public var probesMembers: Bool
+
+    public init(learnersMax: Int? = nil, isStrict: Bool = false, takesTurns: Bool = false, probesMembers: Bool = false)
+    {
+        self.probesMembers = probesMembers
         self.learnersMax = learnersMax
         self.isStrict = isStrict
         self.takesTurns = takesTurns

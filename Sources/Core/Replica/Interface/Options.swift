@@ -50,6 +50,10 @@ public struct Options: Sendable {
     /// Whether this member keeps its vote for an election timeout after the last message from a leader, and after its start. If all voters do, a
     /// leader to which a majority has recently responded serves linearizable reads without a round trip. See the documentation page of this module.
     public var pledgesVote = false
+    /// Whether this member exchanges ``HealthReport``s, and hands leadership to a better voter.
+    public var reportsHealth = false
+    /// Among healthy voters, the one with the highest priority leads. With 0 this member leads only while no other can.
+    public var leaderPriority: UInt16 = 1
     /// The leader's restrictions on membership changes.
     public var membershipRules = MembershipRules.lenient
     /// The commands that this member supports. Tests set older or newer ones to simulate upgrades.
@@ -80,6 +84,8 @@ public struct Options: Sendable {
         raft.heartbeatTicks = heartbeatTicks
         raft.electionTicks = electionTicks
         raft.firstElectionTicks = max(1, electionTicks / 20)...max(2, electionTicks * 3 / 20)
+        // About three election timeouts.
+        if leaderPriority == 0 { raft.campaignsSkipped = 2 }
         raft.snapshotChunkBytesMax = snapshotChunkBytes
         return raft
     }

@@ -27,6 +27,8 @@ struct ClusterClock: Sendable {
     private var value: ClusterTime = .zero
     private var received: Instant
     private var leads = false
+    /// Whether this member leads, and has stopped cluster time.
+    private(set) var isPaused = false
     /// The clock's resolution in nanoseconds.
     private let step: UInt64
     private let silenceMax: UInt64
@@ -47,7 +49,7 @@ struct ClusterClock: Sendable {
     func reading(at now: Instant) -> ClusterTime {
         let read = now.nanosecondsSince(received)
         let elapsed = read - min(read, step)
-        let counted = leads ? elapsed : isOutage(elapsed) ? 0 : elapsed - elapsed / Self.driftDivisor
+        let counted = isPaused ? 0 : leads ? elapsed : isOutage(elapsed) ? 0 : elapsed - elapsed / Self.driftDivisor
         let (sum, overflow) = value.nanoseconds.addingReportingOverflow(counted)
         return ClusterTime(nanoseconds: overflow ? .max : sum)
     }
@@ -72,7 +74,13 @@ struct ClusterClock: Sendable {
         self.term = term
         value = stamp
         received = now
-        leads = false
+        (leads, isPaused) = (false, false)
+    }
+
+    /// Only on a leader. Its followers stop too, because they get no later stamp.
+    mutating func setPaused(_ isPaused: Bool, at now: Instant) {
+        invariant(leads, "only the leader stops cluster time")
+        (value, received, self.isPaused) = (reading(at: now), now, isPaused)
     }
 
     /// Advances the estimate by the given duration.
@@ -88,7 +96,7 @@ struct ClusterClock: Sendable {
         invariant(term >= self.term, "a new leader has no stamp of a later term")
         value = max(lastStamp, reading(at: now))
         received = now
-        leads = true
+        (leads, isPaused) = (true, false)
         self.term = term
     }
 
@@ -97,6 +105,6 @@ struct ClusterClock: Sendable {
         guard leads else { return }
         value = reading(at: now)
         received = now
-        leads = false
+        (leads, isPaused) = (false, false)
     }
 }

@@ -23,11 +23,44 @@ struct Leadership: Sendable {
     /// The last registration of each member that was proposed.
     private var registrations: [UInt64: MemberAttributes] = [:]
 
+    /// The commit index, and the tick since which it should have advanced.
+    private var lastCommit: (index: LogIndex, tick: UInt64)?
+    /// For each requested change of members, the entry that the members must acknowledge first.
+    private var probes: [MembershipChange: Probe] = [:]
+
+    struct Probe: Sendable {
+        let index: LogIndex
+        let began: UInt64
+        /// When the change was last requested. Its origin repeats it until it is decided.
+        fileprivate var asked: UInt64
+    }
+
     init(of term: Term, since tick: UInt64) {
         invariant(term > .zero, "only a recognised member leads")
         self.term = term
         since = tick
     }
+
+    /// For how long the commit index has not advanced although `isWaiting` was true.
+    mutating func ticksWithoutCommit(_ index: LogIndex, isWaiting: Bool, at tick: UInt64) -> UInt64 {
+        if !isWaiting || lastCommit?.index != index { lastCommit = (index, tick) }
+        return tick - (lastCommit?.tick ?? tick)
+    }
+
+    // MARK: Probes of members
+
+    /// Nil if the change has none yet. Probes are dropped that were not asked for within `timeLimit` ticks, which also bounds their number.
+    mutating func probe(for change: MembershipChange, at tick: UInt64, timeLimit: UInt64) -> Probe? {
+        probes = probes.filter { tick - $0.value.asked <= timeLimit }
+        probes[change]?.asked = tick
+        return probes[change]
+    }
+
+    mutating func beginProbe(for change: MembershipChange, index: LogIndex, at tick: UInt64) {
+        probes[change] = Probe(index: index, began: tick, asked: tick)
+    }
+
+    mutating func endProbe(for change: MembershipChange) { probes[change] = nil }
 
     // MARK: Forwarded requests
 

@@ -102,6 +102,6 @@ extension ReplicaNode {
     mutating func applyAlarms(_ effects: inout Effects) {
         let isCorrupt = state.alarms.raised.contains { $0.alarm == Alarm(member: id.rawValue, kind: .corrupt) }
         allowLeading(!isCorrupt && !isSetBack && !lifecycle.isSteppingDown(at: ticks), &effects)
-        if isCorrupt { giveUpLeadership(&effects) }
+        if isCorrupt { giveUpLeadership(because: .corrupt, &effects) }
     }
 }

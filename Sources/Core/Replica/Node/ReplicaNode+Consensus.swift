@@ -64,6 +64,7 @@ extension ReplicaNode {
         for chunk in wanted.storeSnapshotChunks { storeChunk(chunk, &effects) }
         if wanted.diskIsStuck, let requested = gate.oldestRequested {
             effects.events.append(.diskSlow(nanoseconds: now.nanosecondsSince(requested)))
+            announceTransfer(because: .slowDisk, &effects)
         }
         if let change = wanted.leadership { leadershipChanged(change, &effects) }
     }
@@ -89,8 +90,10 @@ extension ReplicaNode {
         clearRequiredLogEnd(&effects)
         requestKnownStates(&effects)
         endFailedTransfers(&effects)
+        keepHealth(&effects)
         if ticks % Self.housekeepingTicks == 0 {
             expireRequests(&effects)
+            followCommits(&effects)
             // Retry requests that the leader or the consensus core rejected.
             handOverHeld(&effects)
             checkLeadership()
@@ -98,7 +101,9 @@ extension ReplicaNode {
             // Retry the preallocation of a segment that failed earlier for lack of space.
             // Otherwise the member could lose its leadership when it needs the segment.
             if isDiskFull || storage.lacksSpare { record(storage.step(.retry), &effects) }
-            if mode == .leaving || isDiskFull { giveUpLeadership(&effects) }
+            if mode == .leaving || isDiskFull {
+                giveUpLeadership(because: isDiskFull ? .diskFull : .stopping, &effects)
+            }
             checkOwnRecord(&effects)
             keepRecorded(&effects)
             keepFeatureLevel(&effects)
@@ -159,6 +164,7 @@ extension ReplicaNode {
             case .registrationReply(let reply): take(reply, from: sender, &effects)
             case .checkpointReport(let report): take(report, from: sender)
             case .knownState(let report): take(report, from: origin, &effects)
+            case .health(let report): take(report, from: sender)
             case .repairRequest(let request): respond(request, from: sender, &effects)
             case .repairReply(let reply): take(reply, from: sender, &effects)
             }
@@ -188,6 +194,9 @@ extension ReplicaNode {
             clock.follow(at: now)
             snapshots.isWanted = false
         }
+        // They were found under another leader.
+        health.isWriteOutage = false
+        if health.impairment == .unheardByLeader { health.impairment = nil }
         failLostWaiters(&effects)
         settleTransfers(after: change, &effects)
         effects.events.append(.leadershipChanged(change))
@@ -199,9 +208,9 @@ extension ReplicaNode {
     }
 
     /// Starts a leadership transfer to another voter, unless one is in progress. Called again after a failed attempt.
-    mutating func giveUpLeadership(_ effects: inout Effects) {
+    mutating func giveUpLeadership(because reason: LeaderMove.Reason, _ effects: inout Effects) {
         guard raft.facts.isLeader, raft.transferTarget == nil else { return }
-        consensus(.transferLeadership(to: nil), &effects)
+        transferLeadership(to: nil, because: reason, &effects)
     }
 
     /// Becomes a follower at once, even if there is no other voter.
@@ -214,7 +223,7 @@ extension ReplicaNode {
     mutating func handOver(_ effects: inout Effects) {
         lifecycle.leave()
         pending.rejectHeld(&effects)
-        giveUpLeadership(&effects)
+        giveUpLeadership(because: .stopping, &effects)
     }
 
     /// Closes the log. Requests that were handed over can still get a result until it is closed.

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Determinism
 internal import Raft
 internal import Storage
 
@@ -11,6 +12,9 @@ extension ReplicaNode {
     /// Collects the log's disk operations and handles its events.
     mutating func record(_ news: StorageEffects, _ effects: inout Effects) {
         effects.disk += news.operations
+        if !news.persisted.isEmpty, let requested = gate.oldestRequested {
+            health.monitor.flushed(nanoseconds: now.nanosecondsSince(requested))
+        }
         for id in news.persisted {
             let released = gate.persisted(id)
             for envelope in released {
@@ -66,6 +70,6 @@ extension ReplicaNode {
         isDiskFull = true
         effects.events.append(.diskFull(failure))
         for request in pending.held.removeAll(where: \.isWrite) { effects.reject(request.id, .diskFull) }
-        giveUpLeadership(&effects)
+        giveUpLeadership(because: .diskFull, &effects)
     }
 }

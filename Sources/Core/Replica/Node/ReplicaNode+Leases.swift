@@ -23,7 +23,9 @@ extension ReplicaNode {
         #if Mutations
             if !due.isEmpty, MutationChoice.mutation == .expiresLeasesOfEarlierLeader { endLeftOver(due, &effects) }
         #endif
-        guard raft.facts.isLeader, raft.mayServeReads, raft.transferTarget == nil, mode != .closing, !isDiskFull else {
+        guard raft.facts.isLeader, raft.mayServeReads, raft.transferTarget == nil, mode != .closing, !isDiskFull,
+            !isCommitStalled
+        else {
             return
         }
         if !due.isEmpty, !leaseWatch.isUnderway {

@@ -53,15 +53,11 @@ extension ReplicaNode {
         guard mode == .serving, !isDiskFull, hasBegunTerm, raft.transferTarget == nil else { return .notNow }
         guard !isChanging else { return options.membershipRules.takesTurns ? .notNow : .rejected(.changeInProgress) }
         guard knowsWhoWasRemoved else { return .notNow }
-        let recorded = state.members
-        let checker = MembershipChangeValidator(
-            configuration: raft.configuration, leader: id, statuses: raft.memberStatuses,
-            isRemoved: { recorded.isRemoved($0.rawValue) }, rules: options.membershipRules,
-            isStarted: { recorded[$0.rawValue] != nil })
         let steps: ConfigurationChange
         do throws(MembershipError) {
-            steps = try checker.steps(for: change)
+            steps = try validate(change, acknowledging: .zero)
             guard fitsEntry(steps) else { throw .addressTooLong }
+            guard try isProbed(change, &effects) else { return .notNow }
         } catch {
             return mayNotKnowYet(error) ? .notNow : .rejected(error)
         }
@@ -74,6 +70,45 @@ extension ReplicaNode {
         if let waiter { pending.beganChange(waiter, at: raft.configurationIndex) }
         carryOut(wanted, &effects)
         return .begun
+    }
+
+    /// Members count as active only if they have acknowledged the entry at this index.
+    private func validate(_ change: MembershipChange, acknowledging index: LogIndex) throws(MembershipError)
+        -> ConfigurationChange
+    {
+        let recorded = state.members
+        var statuses = raft.memberStatuses
+        for (place, status) in statuses.enumerated() where options.membershipRules.probesMembers {
+            if status.match < index || !peers.isConnected(to: status.member) || !mayAcknowledgeWrites(status.member) {
+                statuses[place].isRecentlyActive = false
+            }
+        }
+        return try MembershipChangeValidator(
+            configuration: raft.configuration, leader: id, statuses: statuses,
+            isRemoved: { recorded.isRemoved($0.rawValue) }, rules: options.membershipRules,
+            isStarted: { recorded[$0.rawValue] != nil }
+        ).steps(for: change)
+    }
+
+    /// Whether the members on which the change relies have acknowledged an entry since it was requested. The first call appends that entry.
+    ///
+    /// A heartbeat proves less: it may be older than a crash, and members with a full disk respond to it.
+    private mutating func isProbed(_ change: MembershipChange, _ effects: inout Effects) throws(MembershipError) -> Bool
+    {
+        guard options.membershipRules.probesMembers else { return true }
+        guard !isCommitStalled else { throw .unhealthy }
+        let election = UInt64(options.electionTicks)
+        guard let probe = leadership?.probe(for: change, at: ticks, timeLimit: election) else {
+            _ = proposeOwn(.stamp, &effects)
+            leadership?.beginProbe(for: change, index: raft.lastIndex, at: ticks)
+            return false
+        }
+        let isStored = min(raft.commitIndex, raft.durableIndex) >= probe.index
+        let isConfirmed = isStored && (try? validate(change, acknowledging: probe.index)) != nil
+        guard isConfirmed || ticks - probe.began >= 2 * election else { return false }
+        leadership?.endProbe(for: change)
+        guard isConfirmed else { throw .unhealthy }
+        return true
     }
 
     private var hasBegunTerm: Bool {
@@ -133,6 +168,7 @@ extension ReplicaNode {
     private mutating func handOver(_ request: Request, transferTo target: MemberID?, _ effects: inout Effects) {
         guard let leader = reachableLeader else { return hold([request], &effects) }
         if let target, target == leader {
+            health.placement.keepRequestedLeader(in: raft.term, at: now)
             effects.results.append(RequestResult(id: request.id, result: .leader(leader)))
             return
         }
@@ -157,7 +193,7 @@ extension ReplicaNode {
         }
         if let target, !raft.configuration.contains(target) { return .rejected(.unknownMember(target)) }
         if let target, !raft.configuration.voters.contains(target) { return .rejected(.notVoter(target)) }
-        consensus(.transferLeadership(to: target), &effects)
+        transferLeadership(to: target, because: .requested, &effects)
         return raft.transferTarget == nil ? .rejected(.transferFailed) : .begun
     }
 

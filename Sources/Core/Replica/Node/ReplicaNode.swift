@@ -32,6 +32,7 @@ public struct ReplicaNode: Sendable {
 
     var pending: PendingRequests
     var peers = KnownPeers()
+    var health: HealthState
     var setBackGuard: SetBackGuard
     var admission: Admission
     /// Set exactly while the core is leader.
@@ -64,6 +65,7 @@ public struct ReplicaNode: Sendable {
     ) {
         id = member
         self.options = options
+        health = HealthState(election: .nanoseconds(UInt64(options.electionTicks) * options.tickNanoseconds))
         admission = Admission(of: member, start: start)
         var random = SplitMix64(seed: seed)
         attributes = MemberAttributes(
@@ -123,10 +125,12 @@ public struct ReplicaNode: Sendable {
             peers.connect(member)
             if !isAdmitted { introduce(to: member, &effects) }
             sendKnownState(to: member, &effects)
+            sendHealth(to: [member], &effects)
             if member == raft.facts.leader { handOverHeld(&effects) }
         case .disconnected(let member): peers.disconnect(member)
         case .connectionRefused(let member):
             peers.disconnect(member)
+            health.monitor.forget(member)
             setBackGuard.stopWaiting(for: member)
             consensus(.leaderConnectionRefused(member), &effects)
         case .proceed: break

@@ -14,6 +14,8 @@ public enum PeerMessage: Sendable, Equatable {
     case knownState(KnownStateReport)
     case repairRequest(RepairRequest)
     case repairReply(RepairReply)
+    /// Only for peers that know it. Others would log a warning each time.
+    case health(HealthReport)
 
     /// The first byte of the encoded message.
     private enum Tag: UInt8 {
@@ -26,6 +28,7 @@ public enum PeerMessage: Sendable, Equatable {
         case registrationReply = 7
         case checkpointReport = 8
         case knownState = 9
+        case health = 10
         case repairRequest = 16
         case repairReply = 17
     }
@@ -58,6 +61,9 @@ public enum PeerMessage: Sendable, Equatable {
             report.encode(into: &bytes)
         case .knownState(let report):
             bytes.append(Tag.knownState.rawValue)
+            report.encode(into: &bytes)
+        case .health(let report):
+            bytes.append(Tag.health.rawValue)
             report.encode(into: &bytes)
         case .repairRequest(let request):
             bytes.append(Tag.repairRequest.rawValue)
@@ -100,6 +106,9 @@ public enum PeerMessage: Sendable, Equatable {
         case .knownState:
             guard let report = KnownStateReport(decoding: &cursor), cursor.isAtEnd else { return nil }
             self = .knownState(report)
+        case .health:
+            guard let report = HealthReport(decoding: &cursor), cursor.isAtEnd else { return nil }
+            self = .health(report)
         case .repairRequest:
             guard let request = RepairRequest(decoding: &cursor), cursor.isAtEnd else { return nil }
             self = .repairRequest(request)

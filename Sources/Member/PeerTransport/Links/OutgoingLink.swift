@@ -30,8 +30,8 @@ final class OutgoingLink: ConnectionHandler {
     private var decoder = FrameDecoder()
     /// Frames that wait while a long frame is sent in parts.
     private var queue = FrameQueue()
-    /// Whether the peer supports long frames in parts.
-    private var takesParts = false
+    /// The version that both sides use; 0 until it is known.
+    private(set) var version: UInt16 = 0
     /// Payload bytes of parts that the peer has not confirmed.
     private var partsUnderWay = 0
     private var backoff: Backoff
@@ -75,7 +75,7 @@ final class OutgoingLink: ConnectionHandler {
             return false
         }
         var count = 0
-        if takesParts, precedence.waits(behind: queue) {
+        if version >= Preface.versionWithParts, precedence.waits(behind: queue) {
             var payload: [UInt8] = []
             if case .inOrder(let bytes) = precedence { payload.reserveCapacity(bytes) }
             encode(&payload)
@@ -198,7 +198,7 @@ extension OutgoingLink {
         links.watchForSilence(connection)
         decoder = FrameDecoder()
         queue = FrameQueue()
-        takesParts = false
+        version = 0
         partsUnderWay = 0
         let nonce = links.random.next()
         let hello = Hello(sender: links.identity, to: member, nonce: nonce, inReplyTo: 0)
@@ -261,7 +261,7 @@ extension OutgoingLink {
             guard let version = preface.commonVersion(with: .current) else {
                 return greetingFailed("\(HandshakeError.noCommonVersion)", rejection: .noCommonVersion)
             }
-            takesParts = version >= Preface.versionWithParts
+            self.version = version
         case .frame(let header, let payload):
             if case .linked(let connection, _) = phase, header.kind == .partsTaken {
                 return partsTaken(payload, on: connection)

@@ -105,6 +105,9 @@ extension PeerLinks {
 
     public func isLinked(to member: MemberID) -> Bool { outgoing[member]?.isLinked ?? false }
 
+    /// The protocol version of the link to the peer; 0 without one.
+    public func version(of member: MemberID) -> UInt16 { outgoing[member]?.version ?? 0 }
+
     /// Bytes that are waiting to be sent to the peer.
     public func pendingBytes(to member: MemberID) -> Int { outgoing[member]?.pendingBytes ?? 0 }
 

@@ -114,7 +114,8 @@ enum HealthEndpoints {
         if let reason = facts.diskFullReason, !excluded.contains(HealthFacts.Alarm.noSpace.rawValue) {
             return "DISK FULL:\(reason)"
         }
-        return facts.hasLeader || isSerializable(request) ? nil : "RAFT NO LEADER"
+        guard !isSerializable(request) else { return nil }
+        return !facts.hasLeader ? "RAFT NO LEADER" : facts.isWriteOutage ? "RAFT NO QUORUM FOR WRITES" : nil
     }
 
     private static func health(_ request: HTTP1Request, _ facts: HealthFacts) -> HTTP1Response {

@@ -14,6 +14,8 @@ public struct HealthFacts: Hashable, Sendable {
     }
 
     public var hasLeader: Bool
+    /// Whether the leader has no quorum that acknowledges writes.
+    public var isWriteOutage = false
     public var isLearner: Bool
     /// Active alarms that concern this member.
     public var alarms: [Alarm]

@@ -45,6 +45,7 @@ struct HealthProbes: MemberPart {
     func facts() -> HealthFacts {
         let node = host.node
         var facts = HealthFacts(hasLeader: node.raft.leader != nil, isLearner: host.condition.isLearner)
+        facts.isWriteOutage = node.isWriteOutage
         facts.alarms = HealthFacts.alarms(node.state.alarms.raised.map(\.alarm), concerning: id.rawValue)
         if node.isSetBack {
             facts.lossReason =

@@ -190,6 +190,19 @@ extension MemberServer {
             log.warn(
                 "slow disk: fsync takes too long, transferring leadership to another member",
                 ["ms": .unsigned(nanoseconds / 1_000_000)])
+        case .leaderMoved(let move):
+            reporter.noteEvent(reporter.describe(move))
+            log.info(
+                "leadership was transferred",
+                [
+                    "from": .identifier(move.from.rawValue), "to": .identifier(move.to.rawValue),
+                    "reason": .text(move.reason.text),
+                ])
+        case .commitsStalled:
+            log.error(
+                "no quorum acknowledges writes: they wait, and no lease expires. Check the members' disks with `holdfast check`."
+            )
+        case .commitsResumed: log.info("a quorum acknowledges writes again")
         case .waitingForAdmission(let members): logWaiting(for: members)
         case .initialStateDiffers(let member): reportDifferentStart(of: member)
         case .removed:

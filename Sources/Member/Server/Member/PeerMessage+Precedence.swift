@@ -15,6 +15,7 @@ extension PeerMessage {
                 .heartbeatReply, .snapshotReply, .timeoutNow, .readRequest, .readReply, .logLost:
                 .overtaking
             }
+        case .health: .overtaking
         case .forward(let forward): .inOrder(bytes: forward.payloads.reduce(0) { $0 + $1.count })
         case .repairReply(.entries(let run)): .inOrder(bytes: run.entries.reduce(0) { $0 + $1.payload.count })
         case .forwardRejection, .operation, .operationRejection, .registration, .registrationReply, .checkpointReport,

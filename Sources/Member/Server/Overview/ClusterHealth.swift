@@ -8,6 +8,8 @@ struct ClusterHealth {
         var overview: MemberOverview
         var isVoter: Bool
         var isReachable: Bool
+        /// Whether the observer has missed it for so long that the others would miss it too, if it were down.
+        var isLongUnheard = false
     }
 
     /// The member whose knowledge this is.
@@ -17,11 +19,12 @@ struct ClusterHealth {
     var leader: String?
     var alarms: [Alarm] = []
     var injectedFaults: [String] = []
+    var isWriteOutage = false
 
     /// Sets the members, the findings and the summary.
     func describe(in overview: inout ClusterOverview) {
         let injected = injectedFaults.map { Finding(.warning, "\($0). To end this injected fault, run: cluster heal") }
-        let all = injected + leadership + alarms.map(finding) + members.flatMap(findings) + versions
+        let all = injected + leadership + alarms.map(finding) + links + members.flatMap(findings) + versions
         overview.findings = all.filter { $0.severity == .critical } + all.filter { $0.severity != .critical }
         overview.severity = overview.findings.first?.severity ?? .ok
         overview.members = members.map(\.overview)
@@ -45,7 +48,7 @@ struct ClusterHealth {
 
     @_optimize(none)
     private var leadership: [Finding] {
-        guard leader == nil else { return [] }
+        guard leader == nil else { return isWriteOutage ? [Finding(.critical, Advice.writeOutage)] : [] }
         let voters = members.filter(\.isVoter)
         let (running, needed) = (voters.count(where: \.isReachable), voters.count / 2 + 1)
         let text =
@@ -69,6 +72,7 @@ struct ClusterHealth {
     private func findings(_ member: Member) -> [Finding] {
         let name = member.overview.name
         guard member.isReachable else {
+            guard !runs(member) else { return [] }
             let text =
                 member.overview.version.isEmpty
                 ? "\(name) was added but never started. Start it, or remove it."
@@ -79,6 +83,7 @@ struct ClusterHealth {
         var found = report.problems.map {
             Finding($0.severity == .critical ? .critical : .warning, "\(name): \($0.text)")
         }
+        if !report.slowness.isEmpty { found.append(Finding(.warning, Advice.slowness(of: name, report.slowness))) }
         if member.overview.entriesBehind > Advice.entriesBehindMax {
             found.append(
                 Finding(
@@ -91,6 +96,19 @@ struct ClusterHealth {
             found.append(Finding(.warning, "the store of \(name) is \(percent) % full. \(Advice.nearlyFull)"))
         }
         return found
+    }
+
+    /// Whether the observer or another member receives messages from it.
+    private func runs(_ member: Member) -> Bool {
+        member.isReachable
+            || (!member.overview.version.isEmpty && member.isLongUnheard
+                && members.contains { other in
+                    other.overview.report.map { $0.listsUnheard && !$0.unheard.contains(member.overview.id) } == true
+                })
+    }
+
+    private var links: [Finding] {
+        Advice.blockedLinks(among: members.filter(runs).map(\.overview)).map { Finding(.warning, $0) }
     }
 
     private var versions: [Finding] {

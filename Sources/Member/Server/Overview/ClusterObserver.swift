@@ -11,22 +11,27 @@ struct ClusterObserver {
     static let reportLifetime: Duration = .milliseconds(3_500)
 
     private var reports: [MemberID: (report: MemberReport, at: Instant)] = [:]
+    /// When the last one arrived. This outlasts a lost connection to the member, which says nothing about the other direction.
+    private var heardAt: [MemberID: Instant] = [:]
     private var counts = TrafficCounts()
     private var seconds: UInt64 = 0
     private(set) var traffic: [TrafficSample] = []
     private(set) var events: [ClusterEvent] = []
 
     mutating func take(_ report: MemberReport, from member: MemberID, at now: Instant) {
-        reports[member] = (report, now)
+        (reports[member], heardAt[member]) = ((report, now), now)
     }
 
     mutating func forget(_ member: MemberID) { reports[member] = nil }
+
+    func hasHeard(_ member: MemberID) -> Bool { heardAt[member] != nil }
 
     func report(of member: MemberID) -> MemberReport? { reports[member]?.report }
 
     /// Call this once a second. It counts the last report of each member, so that the moment at which reports arrive does not matter.
     mutating func advance(to now: Instant, unixSeconds: UInt64) {
         reports = reports.filter { now < $0.value.at + Self.reportLifetime }
+        heardAt = heardAt.filter { now < $0.value + Self.reportLifetime }
         for (report, _) in reports.values { counts.add(report) }
         seconds += 1
         guard seconds == Self.secondsPerSample else { return }

@@ -23,7 +23,10 @@ final class ClusterReporter: MemberPart {
     /// Measures it. A file system that hangs must not stop the event loop.
     private var thread: WorkerThread?
 
-    init(_ member: MemberServer) { self.member = member }
+    private let began: Instant
+    private var unheardSince: [MemberID: Instant] = [:]
+
+    init(_ member: MemberServer) { (self.member, began) = (member, member.loop.now) }
 
     func stop() { thread?.stop() }
 
@@ -36,6 +39,8 @@ final class ClusterReporter: MemberPart {
         measureResources()
         host.isPeerOutOfMemory = links.peers.contains { observer.report(of: $0)?.outOfMemory == true }
         var report = ownReport(node)
+        unheardSince = Dictionary(
+            uniqueKeysWithValues: report.unheard.map { (MemberID($0), unheardSince[MemberID($0)] ?? loop.now) })
         let counts = member.metrics.calls.takeTraffic()
         (report.durations, report.failures) = (counts.durations, counts.failures)
         let payload = report.encoded()
@@ -76,13 +81,18 @@ final class ClusterReporter: MemberPart {
         let node = host.node
         (overview.traffic, overview.events) = (observer.traffic, observer.events)
         overview.unixSeconds = Clocks.realtime() / 1_000_000_000
+        (overview.writeOutage, overview.leaderReason) = (node.isWriteOutage, node.leaderMove.map(describe) ?? "")
         let members = node.raft.configuration.members.map { describe($0, node) }
         ClusterHealth(
             observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
             leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm),
-            injectedFaults: injectedFaults
+            injectedFaults: injectedFaults, isWriteOutage: node.isWriteOutage
         ).describe(in: &overview)
         return overview
+    }
+
+    func describe(_ move: LeaderMove) -> String {
+        "\(shownName(of: move.from)) transferred leadership to \(shownName(of: move.to)): \(move.reason.text)"
     }
 
     private func shownName(of member: MemberID) -> String {
@@ -122,7 +132,9 @@ final class ClusterReporter: MemberPart {
             } else {
                 isVoter ? "follower" : "learner"
             }
-        return ClusterHealth.Member(overview: overview, isVoter: isVoter, isReachable: isReachable)
+        return ClusterHealth.Member(
+            overview: overview, isVoter: isVoter, isReachable: isReachable,
+            isLongUnheard: unheardSince[member].map { $0 + ClusterObserver.reportLifetime <= loop.now } ?? false)
     }
 
     @_optimize(none)
@@ -141,6 +153,12 @@ final class ClusterReporter: MemberPart {
         report.outOfMemory = host.isOutOfMemory
         if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
         report.watchers = UInt64(host.watchers.watcherCount)
+        // Until the first reports can have arrived, nobody is missed.
+        report.listsUnheard = loop.now >= began + ClusterObserver.reportLifetime
+        report.unheard = node.raft.configuration.members.filter {
+            report.listsUnheard && $0 != id && sendsReports($0, node) && !observer.hasHeard($0)
+        }.map(\.rawValue)
+        report.slowness = node.slowness?.text ?? ""
         if host.condition.isJoining {
             report.problems.append(Finding(.warning, "\(MemberCondition.joiningText). If this lasts, read its log."))
         }
@@ -178,6 +196,21 @@ final class ClusterReporter: MemberPart {
             try? Directory.open(path).freeBytes()
         } then: { [unowned self] free in
             diskFreeBytes = free
+        }
+    }
+}
+
+extension LeaderMove.Reason {
+    var text: String {
+        switch self {
+        case .requested: "an operator requested it"
+        case .stopping: "the old leader stops"
+        case .diskFull: "the old leader's disk is full"
+        case .corrupt: "the old leader has a CORRUPT alarm"
+        case .slowDisk: "the old leader's disk is slow"
+        case .slowNetwork: "the old leader's round trips to the others are slow"
+        case .missingLinks: "the new leader reaches more voters"
+        case .priority: "the new leader has a higher --leader-priority"
         }
     }
 }

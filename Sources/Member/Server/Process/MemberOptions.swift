@@ -65,6 +65,8 @@ struct MemberOptions {
             / options.tickNanoseconds
         options.membershipRules = .etcd
         options.membershipRules.learnersMax = settings.learnersMax
+        options.membershipRules.probesMembers = true
+        (options.reportsHealth, options.leaderPriority) = (true, UInt16(clamping: settings.leaderPriority))
         options.finishesUpgrades = settings.finishesUpgrades
         options.pledgesVote = settings.leaderLeaseReads
         // The log takes about an eighth of the memory at most, and as much when a start reads it.

@@ -148,6 +148,10 @@ extension FlagTable {
             "finish an upgrade as soon as every member runs the new release; a downgrade is not possible afterwards",
             default: .value("false")),
         .init(
+            .leaderPriority, "N",
+            "the healthy member with the highest priority leads, \(range(SettingsLimits.leaderPriority)); 0 leads only as a last resort",
+            default: .value("1")),
+        .init(
             .leaderLeaseReads, "BOOL",
             "answer reads from the leader lease, without a round trip; needs true on all members and clock drift below 5 %",
             default: .value("false")),

@@ -35,6 +35,7 @@ enum FlagTable {
         FlagRule(.electionTimeout, .time(.milliseconds)),
         FlagRule(.autoFinishUpgrade, .boolean),
         FlagRule(.leaderLeaseReads, .boolean),
+        FlagRule(.leaderPriority, .integer),
         FlagRule(.snapshotCount, .integer),
         FlagRule(.logVerifyInterval, .duration),
         FlagRule(.maxRequestBytes, .integer),

@@ -17,6 +17,7 @@ enum SupportedFlag: String, CaseIterable {
     case electionTimeout = "election-timeout"
     case autoFinishUpgrade = "auto-finish-upgrade"
     case leaderLeaseReads = "leader-lease-reads"
+    case leaderPriority = "leader-priority"
     case snapshotCount = "snapshot-count"
     case logVerifyInterval = "log-verify-interval"
     case maxRequestBytes = "max-request-bytes"

@@ -23,6 +23,7 @@ extension ServiceHost {
     func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool) throws(RequestError)
         -> Bool
     {
+        if !hasRead { try checkFailover(call) }
         let method = services.rules[index]
         let unmet = condition.unmet.intersection(method.needs)
         if !unmet.isEmpty {

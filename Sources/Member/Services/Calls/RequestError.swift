@@ -1,6 +1,7 @@
 internal import Coordination
 internal import EtcdAPI
 public import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Raft
 public import Replica
@@ -67,7 +68,7 @@ public struct RequestError: Error, Hashable {
         case .tooManyRequests: self.init(.tooManyRequests, outcome: outcome)
         case .tooLarge: self.init(.requestTooLarge, outcome: outcome)
         case .diskFull:
-            self.init(.resourceExhausted, "holdfast: no space left on this member's disk", outcome: outcome)
+            self.init(.resourceExhausted, Failover.diskFull, outcome: outcome)
         case .membership(let reason): self.init(reason)
         case .featureLevel(let needed, let members):
             let names = members.map(\.description).joined(separator: ", ")

@@ -10,6 +10,8 @@ struct ReplicaFlags {
     var mayBeBehindToken = true
     var hasQuotas = false
     var isAudited = false
+    /// Whether clients are better served by another member.
+    var isImpaired = false
     var appliedIndex: UInt64 = 0
     var term: UInt64 = 0
 }
@@ -23,6 +25,7 @@ extension ServiceHost {
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
+            isImpaired: node.impairment != nil || !condition.unmet.isDisjoint(with: .ownData),
             appliedIndex: node.state.appliedIndex, term: node.raft.term.number)
     }
 

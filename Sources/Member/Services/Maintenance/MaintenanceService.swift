@@ -2,6 +2,7 @@ internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import Raft
@@ -57,7 +58,7 @@ final class MaintenanceService: Service {
             let kind = raised.alarm.kind == .noSpace ? "NOSPACE" : "CORRUPT"
             response.errors.append("memberID:\(raised.alarm.member) alarm:\(kind) ")
         }
-        if node.isOutOfSpace { response.errors.append("holdfast: no space left on this member's disk") }
+        if node.isOutOfSpace { response.errors.append(Failover.diskFull) }
         if member.condition.isJoining { response.errors.append("holdfast: \(MemberCondition.joiningText)") }
         if member.isMigrating { response.errors.append(RequestError.closedForMigration.message) }
         response.errors += facts.backupProblems.map { "holdfast: \($0)" }

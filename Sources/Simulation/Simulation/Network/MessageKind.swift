@@ -16,6 +16,7 @@ public enum MessageKind: UInt8, CaseIterable, Hashable, Sendable {
     case clientRequest, clientReply
     case checkpointReport
     case knownState
+    case health
 
     public init(_ message: PeerMessage) {
         switch message {
@@ -28,6 +29,7 @@ public enum MessageKind: UInt8, CaseIterable, Hashable, Sendable {
         case .registrationReply: self = .registrationReply
         case .checkpointReport: self = .checkpointReport
         case .knownState: self = .knownState
+        case .health: self = .health
         case .repairRequest: self = .repairRequest
         case .repairReply: self = .repairReply
         }

@@ -221,7 +221,7 @@ extension PeerMessage {
         case .forward(let forward): forward.payloads.reduce(32) { $0 + 4 + $1.count }
         case .forwardRejection(let rejection): 32 + 8 * rejection.sequences.count
         case .operation, .operationRejection, .registration, .registrationReply, .repairRequest, .checkpointReport,
-            .knownState:
+            .knownState, .health:
             128
         case .repairReply: 1_024
         }

@@ -13,6 +13,8 @@ package struct MemberFeatures: Sendable {
     package var clientIDsMax = ClientRequestLimits.clientsMax
     package var isPreviousRelease = false
 
+    /// `--leader-priority` of the first members; the others have the default.
+    package private(set) var priorities: [Int] = []
     private let storage: StorageOptions
     private var snapshotEntries: UInt64 = 0
     private var retainedEntries: UInt64 = 0
@@ -26,11 +28,14 @@ package struct MemberFeatures: Sendable {
         if options.replica.pledgesVote { flags.append("--leader-lease-reads") }
         drawSnapshotLimits(&random)
         if random.draw(below: 2) == 0 { flags.append("--auth-token-ttl=\(random.pick([2, 5]))") }
+        priorities = random.shuffled(random.pick([[], [], [], [5, 1, 1], [0, 1, 1], [5, 1, 0]]))
     }
 
     mutating func drawSnapshotLimits(_ random: inout SplitMix64) {
         (snapshotEntries, retainedEntries) = (random.pick([50, 400, 10_000]), random.pick([12, 200, 5_000]))
     }
+
+    package func priority(ofMember position: Int) -> Int { position < priorities.count ? priorities[position] : 1 }
 
     var arguments: [String] { flags + (quotaBytes.map { ["--quota-backend-bytes=\($0)"] } ?? []) }
 

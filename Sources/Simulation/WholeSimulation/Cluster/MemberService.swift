@@ -81,6 +81,7 @@ final class MemberService: Service, @unchecked Sendable {
             "--listen-peer-urls=http://\(machine.host):\(Self.peerPort)",
             "--initial-advertise-peer-urls=\(peerURL)", "--initial-cluster-state=\(joins ? "existing" : "new")",
             "--election-timeout=\(election)", "--heartbeat-interval=\(election / 10)", "--bcrypt-cost=4",
+            "--leader-priority=\(features.priority(ofMember: machine.node.position))",
         ] + features.arguments
     }
 

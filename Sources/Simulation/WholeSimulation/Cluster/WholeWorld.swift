@@ -129,7 +129,7 @@ package final class WholeWorld: @unchecked Sendable {
 
     private func countOutages() {
         guard !isOver else { return }
-        outages.sample(members, election: .nanoseconds(options.electionNanoseconds))
+        outages.sample(members, election: .nanoseconds(options.electionNanoseconds), at: kernel.now)
         let isCalm = faults?.isAnyActive == false && serving.allSatisfy { $0.process != nil && !$0.isBeingReplaced }
         calm = isCalm ? calm ?? elapsed : nil
         kernel.schedule(after: OutageClock.interval) { [weak self] in self?.countOutages() }

@@ -247,6 +247,7 @@ struct SimulatedCluster {
         var options = options
         options.commandSet = member.commandSet ?? options.commandSet
         options.pledgesVote = member.pledgesVote ?? options.pledgesVote
+        options.leaderPriority = member.leaderPriority
         let identity = Identity(clusterID: 0xC0, memberID: id, storeID: random.next())
         var recovery = ReplicaRecovery(
             member: id, options: options, storage: DurableLog(options: storageOptions, identity: identity),

@@ -33,6 +33,7 @@ final class SimulatedMember {
     var commandSet: CommandSet?
     /// Whether it withholds its vote during leader leases, if that differs from the cluster's options.
     var pledgesVote: Bool?
+    var leaderPriority: UInt16 = 1
     /// The last index at which the state was compared with that of the others.
     var comparedIndex: UInt64 = 0
     /// How much faster its clock runs, in thousandths.

@@ -185,6 +185,7 @@ import Testing
             (.registrationReply(RegistrationReply(storeID: 1, decision: .unknown)), .registrationReply),
             (.repairRequest(RepairRequest(wanted: LogEnd(term, index))), .repairRequest),
             (.repairReply(.unknown(LogEnd(term, index))), .repairReply),
+            (.health(HealthReport()), .health),
             (.checkpointReport(CheckpointReport(index: index, hash: 1)), .checkpointReport),
             (
                 .knownState(

@@ -61,6 +61,9 @@ enum PeerMessageTarget {
         let run = EntryRun(
             after: LogEnd(Term(3), LogIndex(9)),
             [Entry(index: LogIndex(10), term: Term(4), stamp: .zero, kind: .command, payload: [1, 2])])
+        var health = HealthReport()
+        (health.heard, health.reached) = ([MemberID(2), MemberID(3)], [MemberID(2)])
+        health.move = LeaderMove(from: MemberID(1), to: MemberID(2), term: Term(7), reason: .slowDisk)
         let messages: [PeerMessage] = [
             .forward(Forward(term: Term(2), payloads: [header.payload(with: [1, 1, 0])])),
             .forwardRejection(ForwardError(term: Term(2), incarnationID: 3, sequences: [9, 10])),
@@ -71,6 +74,7 @@ enum PeerMessageTarget {
             .registration(MemberRegistration(attributes, isFresh: true, restoredState: 8)),
             .registrationReply(RegistrationReply(storeID: 9, decision: .recorded(Term(4)))),
             .repairRequest(RepairRequest(wanted: LogEnd(Term(2), LogIndex(7)))), .repairReply(.entries(run)),
+            .health(health),
         ]
         return (messages + raftMessages().map { .raft($0) }).map { encoded($0) }
     }

@@ -1,0 +1,93 @@
+internal import Determinism
+internal import Raft
+
+/// What a member has measured of its disk, its links and its lag, and the latest report of each peer.
+struct HealthMonitor: Sendable {
+    private struct Peer: Sendable {
+        var report: HealthReport
+        var receivedAt: Instant
+        /// The last ones, in microseconds. The shortest counts, so that a busy moment does not.
+        var roundTrips: [UInt64] = []
+    }
+
+    private static let roundTripsKept = 4
+
+    /// The election timeout. For so long a report is valid.
+    let election: Duration
+    private var peers: [MemberID: Peer] = [:]
+    /// The times of the last flushes in nanoseconds, as a ring.
+    private var flushes: [UInt64] = []
+    private var flushCount = 0
+    private static let flushesKept = 5
+    /// A commit index of the leader that this member has yet to apply, and when it learned of it.
+    private var goal: (index: LogIndex, since: Instant)?
+    private(set) var isBehind = false
+
+    init(election: Duration) { self.election = election }
+
+    // MARK: The own disk
+
+    @inline(__always)
+    mutating func flushed(nanoseconds: UInt64) {
+        if flushes.count < Self.flushesKept {
+            flushes.append(nanoseconds)
+        } else {
+            flushes[flushCount % Self.flushesKept] = nanoseconds
+        }
+        flushCount += 1
+    }
+
+    /// The median of the last flushes, so that a single slow one does not count. One that is still in progress counts once the disk looks stalled.
+    func flushMicroseconds(waitingSince: Instant?, at now: Instant) -> UInt32 {
+        let median = flushes.isEmpty ? 0 : flushes.sorted()[(flushes.count - 1) / 2]
+        let waited = waitingSince.flatMap { $0 + election / 2 <= now ? now.nanosecondsSince($0) : nil } ?? 0
+        return UInt32(clamping: max(median, waited) / 1_000)
+    }
+
+    func isStalled(_ report: HealthReport) -> Bool { .microseconds(report.flushMicroseconds) >= election / 2 }
+
+    // MARK: Peers
+
+    mutating func take(_ report: HealthReport, from member: MemberID, at now: Instant) {
+        var peer = Peer(report: report, receivedAt: now, roundTrips: peers[member]?.roundTrips ?? [])
+        let time = now.nanoseconds / 1_000
+        if report.echo > 0 {
+            peer.roundTrips = peer.roundTrips.suffix(Self.roundTripsKept - 1) + [time - min(time, report.echo)]
+        }
+        peers[member] = peer
+    }
+
+    mutating func forget(_ member: MemberID) { peers[member] = nil }
+
+    mutating func forgetOldReports(at now: Instant) {
+        peers = peers.filter { [election] in now < $0.value.receivedAt + election }
+    }
+
+    subscript(member: MemberID) -> HealthReport? { peers[member]?.report }
+
+    /// The value of ``HealthReport/echo`` for a peer.
+    func echo(for member: MemberID, at now: Instant) -> UInt64 {
+        peers[member].map { $0.report.sentAt &+ now.nanosecondsSince($0.receivedAt) / 1_000 } ?? 0
+    }
+
+    /// Sets what the report of `member` says about its links.
+    func describeLinks(of member: MemberID, in report: inout HealthReport, voters: [MemberID]) {
+        report.heard = peers.keys.sorted()
+        report.reached = report.heard.filter { voters.contains($0) && self[$0]?.heard.contains(member) == true }
+        let times = report.reached.map { peers[$0]?.roundTrips.min() ?? 0 }.sorted()
+        report.roundTripMicroseconds = UInt32(clamping: times.prefix(voters.count / 2).last ?? 0)
+    }
+
+    // MARK: Lag
+
+    /// The member stays behind until it reaches a commit index within an election timeout again.
+    mutating func follow(applied: LogIndex, leaderCommit: LogIndex?, at now: Instant) {
+        if let (index, since) = goal {
+            let isLate = since + election <= now
+            guard applied >= index else { return isBehind = isBehind || isLate }
+            isBehind = isLate
+        }
+        goal = leaderCommit.flatMap { $0 > applied ? ($0, now) : nil }
+        if goal == nil { isBehind = false }
+    }
+}

@@ -1,0 +1,25 @@
+internal import Determinism
+internal import Raft
+
+/// Everything that a member keeps for health reports and leader placement.
+struct HealthState: Sendable {
+    var monitor: HealthMonitor
+    var placement: LeaderPlacement
+    var nextReportAt = Instant(nanoseconds: 0)
+    /// As of the last round of reports.
+    var impairment: Impairment?
+    var isWriteOutage = false
+    /// The latest transfer that this member has begun or was told of, until it succeeds or is too old.
+    var announced: (move: LeaderMove, until: Instant)?
+    /// The last one that has succeeded.
+    var lastMove: LeaderMove?
+
+    init(election: Duration) {
+        (monitor, placement) = (HealthMonitor(election: election), LeaderPlacement(election: election))
+    }
+
+    mutating func announce(_ move: LeaderMove, at now: Instant) {
+        guard move != lastMove, announced.map({ $0.move.term <= move.term && $0.move != move }) ?? true else { return }
+        announced = (move, now + monitor.election * 3)
+    }
+}

@@ -1,0 +1,98 @@
+internal import Determinism
+internal import Raft
+
+#if Mutations
+    internal import Mutations
+#endif
+
+/// Decides when a leader hands over to a better voter. Every member keeps the history, so that it outlasts a change of leader.
+///
+/// Times are in election timeouts. A target must have been healthy for a while, which doubles each time that it fails as a leader or a target.
+struct LeaderPlacement: Sendable {
+    private struct History: Sendable {
+        var healthySince: Instant?
+        var failures = 0
+    }
+
+    /// How long a leader must be unhealthy before it leaves, and its target healthy.
+    private static let unhealthyTimeouts = 2
+    /// How long a member with a higher priority must be healthy.
+    private static let priorityTimeouts = 30
+    private static let doublingsMax = 6
+    /// After this time of health, failures are forgotten.
+    private static let forgivingTimeouts = 3_600
+    /// For this long after an operator has chosen a leader, priorities do not move it.
+    static let requestedFor = Duration.seconds(600)
+
+    let election: Duration
+    private var histories: [MemberID: History] = [:]
+    private var lastLeader: MemberID?
+    /// Since when the leader has been unhealthy.
+    private var unhealthySince: Instant?
+    private var requested: (term: Term, until: Instant)?
+
+    init(election: Duration) { self.election = election }
+
+    /// Call this with each round of reports.
+    mutating func observe(_ ranking: VoterRanking, voters: [MemberID], leader: MemberID?, at now: Instant) {
+        histories = histories.filter { voters.contains($0.key) }
+        if let leader, leader != lastLeader {
+            if let old = lastLeader, unhealthySince != nil || !ranking.isHealthy(old) { histories[old]?.failures += 1 }
+            (lastLeader, unhealthySince) = (leader, nil)
+        }
+        for voter in voters {
+            var history = histories[voter] ?? History()
+            history.healthySince = ranking.isHealthy(voter) ? history.healthySince ?? now : nil
+            if let since = history.healthySince, since + election * Self.forgivingTimeouts <= now {
+                history.failures = 0
+            }
+            histories[voter] = history
+        }
+        unhealthySince = lastLeader.map(ranking.isHealthy) == false ? unhealthySince ?? now : nil
+    }
+
+    /// A transfer stops writes, so one that has failed is not repeated soon.
+    mutating func transferFailed(to member: MemberID) {
+        histories[member]?.healthySince = nil
+        histories[member]?.failures += 1
+    }
+
+    mutating func keepRequestedLeader(in term: Term, at now: Instant) { requested = (term, now + Self.requestedFor) }
+
+    /// The transfer that the leader should begin now. Equal members never exchange leadership.
+    func move(from leader: MemberID, in term: Term, _ ranking: VoterRanking, statuses: [MemberStatus], at now: Instant)
+        -> LeaderMove?
+    {
+        guard let own = ranking.reports[leader] else { return nil }
+        let isRequested = requested.map { $0.term == term && now < $0.until } ?? false
+        let isLeaving = unhealthySince.map { $0 + election * Self.unhealthyTimeouts <= now } ?? false
+        #if Mutations
+            if isLeaving, hasMutation(.unhealthyLeaderStays) { return nil }
+            if own.latencyMicroseconds > 50_000, let other = ranking.candidates(for: leader, among: statuses).first,
+                hasMutation(.slowLeaderLeavesForEqual)
+            {
+                return LeaderMove(from: leader, to: other, term: term, reason: .slowDisk)
+            }
+        #endif
+        for candidate in ranking.candidates(for: leader, among: statuses) {
+            guard let report = ranking.reports[candidate], report.reached.count >= own.reached.count else { continue }
+            var reason: LeaderMove.Reason?
+            if isLeaving, hasBeenHealthy(candidate, for: Self.unhealthyTimeouts, at: now) {
+                let slowness: LeaderMove.Reason =
+                    own.flushMicroseconds >= own.roundTripMicroseconds ? .slowDisk : .slowNetwork
+                reason = ranking.isSlow(own) ? slowness : report.reached.count > own.reached.count ? .missingLinks : nil
+            } else if report.priority > own.priority, !isRequested {
+                let hasFailed = histories[candidate]?.failures ?? 0 > 0
+                let wait = own.priority > 0 ? Self.priorityTimeouts : hasFailed ? Self.unhealthyTimeouts : 0
+                if hasBeenHealthy(candidate, for: wait, at: now) { reason = .priority }
+            }
+            if let reason { return LeaderMove(from: leader, to: candidate, term: term, reason: reason) }
+        }
+        return nil
+    }
+
+    private func hasBeenHealthy(_ member: MemberID, for timeouts: Int, at now: Instant) -> Bool {
+        guard let history = histories[member], let since = history.healthySince else { return false }
+        return since + election * (timeouts << min(max(history.failures - 1, 0), Self.doublingsMax)) <= now
+    }
+}

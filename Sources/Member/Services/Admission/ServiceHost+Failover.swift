@@ -1,0 +1,53 @@
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+public import Replica
+
+#if Mutations
+    internal import Mutations
+#endif
+
+/// A sick member declines the calls of clients that have other endpoints, instead of letting them wait.
+extension ServiceHost {
+    private static let failoverField = Array(Failover.field.utf8)
+
+    /// This comes before the login, which a member without a leader cannot check. It tells no more than `/health` does.
+    @inline(__always)
+    func checkFailover(_ call: Call) throws(RequestError) {
+        guard flags.isImpaired, call.hasConditions, call.number(of: Self.failoverField) == 1 else { return }
+        #if Mutations
+            if hasMutation(.sickMemberDeclinesNothing) { return }
+        #endif
+        throw declination
+    }
+
+    @inline(never)
+    private var declination: RequestError {
+        guard let impairment = node.impairment, condition.unmet.isDisjoint(with: .ownData) else {
+            let cause =
+                condition.isJoining
+                ? MemberCondition.joiningText : condition.isStarting ? "it is still starting" : "it has a CORRUPT alarm"
+            return RequestError(.unavailable, Failover.unablePrefix + cause)
+        }
+        return RequestError(
+            .unavailable, (impairment.isOnlySlow ? Failover.slowPrefix : Failover.unablePrefix) + impairment.text)
+    }
+}
+
+extension MemberRequirements {
+    /// What another member may have while this one lacks it.
+    static let ownData: MemberRequirements = [.joined, .localData, .permissions, .intactData]
+}
+
+extension Impairment {
+    public var text: String {
+        switch self {
+        case .noLeader: "it has no leader"
+        case .unheardByLeader: "its messages do not reach the leader"
+        case .diskFull: "its disk is full"
+        case .behind: "it lags behind the leader"
+        case .slowDisk(let time): "a flush of its disk takes \(Int(time / .milliseconds(1))) ms"
+        case .slowNetwork(let time): "a round trip to the other members takes \(Int(time / .milliseconds(1))) ms"
+        }
+    }
+}

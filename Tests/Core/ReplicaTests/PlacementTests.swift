@@ -1,0 +1,156 @@
+import Coordination
+import MVCC
+import Raft
+import Testing
+
+@testable import Replica
+
+/// Sick members, and where the leader goes.
+@Suite struct PlacementTests {
+    private var cluster: SimulatedCluster
+    private let (leader, near, far): (MemberID, MemberID, MemberID)
+
+    /// With an election timeout of a second.
+    init() throws {
+        var options = SimulatedCluster.smallOptions
+        (options.tickNanoseconds, options.electionTicks, options.reportsHealth) = (50_000_000, 20, true)
+        (options.snapshotEntriesMin, options.retainedEntriesMax, options.retainedBytesMax) = (10_000, 10_000, 1 << 20)
+        options.membershipRules = MembershipRules(isStrict: true, takesTurns: true, probesMembers: true)
+        let led = try SimulatedCluster.led(options: options)
+        (cluster, leader, near, far) = (led.cluster, led.leader, led.followers[0], led.followers[1])
+        cluster.run(milliseconds: 3_000)
+    }
+
+    private var moves: [LeaderMove.Reason] {
+        cluster.events.compactMap {
+            if case .leaderMoved(let move) = $0.event, $0.member == move.to { move.reason } else { nil }
+        }
+    }
+
+    private mutating func keepWriting(seconds: Int) {
+        for _ in 0..<seconds * 4 {
+            cluster.put("k", at: cluster.leader ?? near)
+            cluster.run(milliseconds: 250)
+        }
+    }
+
+    /// A flush is two operations of the disk.
+    private func setFlush(of members: MemberID..., milliseconds: UInt64?) {
+        for member in members { cluster.machine(member).diskNanoseconds = milliseconds.map { $0 * 500_000 } }
+    }
+
+    private mutating func restart(_ member: MemberID, priority: UInt16) {
+        cluster.stop(member)
+        cluster.machine(member).leaderPriority = priority
+        cluster.start(member)
+    }
+
+    @Test mutating func `a slow leader hands over, and then calls itself slow`() {
+        setFlush(of: leader, milliseconds: 200)
+        keepWriting(seconds: 5)
+        #expect(moves == [.slowDisk] && cluster.leader != leader)
+        #expect(cluster[leader]?.impairment?.isOnlySlow == true && cluster[near]?.impairment == nil)
+        #expect(cluster.ids.allSatisfy { cluster[$0]?.leaderMove?.from == leader })
+    }
+
+    @Test(arguments: [200, 1_600] as [UInt64])
+    mutating func `nothing moves if all disks are slow`(milliseconds: UInt64) {
+        let term = cluster[leader]?.raft.term
+        setFlush(of: leader, near, far, milliseconds: milliseconds)
+        keepWriting(seconds: 20)
+        #expect(cluster.leader == leader && cluster[leader]?.raft.term == term)
+    }
+
+    @Test mutating func `the member that reaches both others leads`() {
+        cluster.partition([leader], from: [far])
+        cluster.run(milliseconds: 5_000)
+        #expect(moves == [.missingLinks] && cluster.leader == near)
+        #expect(cluster.ids.allSatisfy { cluster[$0]?.impairment == nil })
+    }
+
+    @Test mutating func `a favourite leads after thirty seconds, and later after each failure`() {
+        restart(far, priority: 5)
+        for (before, after): (UInt64, UInt64) in [(28, 5), (28, 5), (58, 5)] {
+            cluster.run(milliseconds: before * 1_000)
+            #expect(cluster.leader != far)
+            cluster.run(milliseconds: after * 1_000)
+            #expect(cluster.leader == far)
+            cluster.stop(far)
+            cluster.run(milliseconds: 3_000)
+            cluster.start(far)
+        }
+    }
+
+    @Test mutating func `priorities wait for ten minutes after a requested transfer`() {
+        restart(far, priority: 5)
+        cluster.run(milliseconds: 2_000)
+        cluster.operate(.transferLeadership(to: near), at: leader, deadline: 3_000)
+        cluster.run(milliseconds: 590_000)
+        #expect(moves == [.requested])
+        cluster.run(milliseconds: 20_000)
+        #expect(moves == [.requested, .priority])
+    }
+
+    @Test mutating func `a last resort leaves an election to the others`() {
+        restart(far, priority: 0)
+        cluster.run(milliseconds: 3_000)
+        cluster.stop(leader)
+        cluster.run(milliseconds: 1_000)
+        #expect(cluster.leader == near && moves.isEmpty)
+    }
+
+    @Test mutating func `a last resort with the only complete log leads at once, and hands over`() {
+        restart(far, priority: 0)
+        cluster.run(milliseconds: 3_000)
+        cluster.isLost = { [near] envelope in
+            guard envelope.to == near, case .raft(let message) = envelope.message, case .append = message.body else {
+                return false
+            }
+            return true
+        }
+        cluster.write(1, at: leader)
+        cluster.stop(leader)
+        cluster.isLost = { _ in false }
+        let hasLed = cluster.run(milliseconds: 1_000) { [far] in $0.leader == far }
+        #expect(hasLed)
+        cluster.run(milliseconds: 3_000)
+        #expect(cluster.leader == near && moves == [.priority])
+    }
+
+    @Test mutating func `a leader that stops passes over a favourite whose disk is full`() {
+        restart(far, priority: 5)
+        cluster.run(milliseconds: 2_000)
+        cluster.fillDisk(far)
+        keepWriting(seconds: 1)
+        #expect(cluster[far]?.impairment == .diskFull)
+        cluster.step(leader, .handOver)
+        #expect(cluster[leader]?.raft.transferTarget == near)
+    }
+
+    @Test mutating func `no lease expires while no quorum can store entries`() {
+        let grant = Command.grantLease(LeaseID(7), TimeToLive(seconds: 10))
+        cluster.settle(cluster.operate(.write(command: grant.encode()), at: leader, deadline: 3_000))
+        cluster.fillDisk(far)
+        cluster.stop(near)
+        cluster.run(milliseconds: 30_000)
+        #expect(cluster[leader]?.isWriteOutage == true && cluster[far]?.isWriteOutage == true)
+        let held = cluster.put("k", at: leader)
+        #expect(cluster.settle(held) != nil && cluster.rejection(of: held)?.isDefinite == true)
+        cluster.repairDisk(far)
+        cluster.run(milliseconds: 3_000)
+        #expect(cluster[leader]?.isWriteOutage == false && cluster[leader]?.state.leases.count == 1)
+        cluster.run(milliseconds: 8_000)
+        #expect(cluster[leader]?.state.leases.count == 0)
+    }
+
+    @Test(arguments: ["stopped", "full", "silent"])
+    mutating func `a removal counts only the members that acknowledge a write now`(fault: String) {
+        switch fault {
+        case "stopped": cluster.stop(far)
+        case "full": cluster.fillDisk(far)
+        default: cluster.isLost = { [far] in $0.to == far }
+        }
+        #expect(cluster.rejection(of: [.remove(near)], at: leader) == .unhealthy)
+        #expect(cluster.change([.remove(far)], at: near)?.voters.count == 2)
+    }
+}
