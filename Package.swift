@@ -175,7 +175,7 @@ let member = inFolder(
 let client = inFolder(
     "Sources/Client",
     [
-        module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
+        module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI", mutations]),
         module(
             "Holdfast",
             [

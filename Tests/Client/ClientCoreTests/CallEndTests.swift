@@ -19,13 +19,13 @@ import Testing
         #expect(Self.end(.timeout, expectedText: "not-applied") == .failed(isPassing: true, .noneApplied))
         #expect(Self.end(.noLeader, expectedText: "unknown") == .failed(isPassing: true, .unknown))
         #expect(Self.end(.noLeader, expectedText: "perhaps") == .failed(isPassing: true, .unknown))
-        #expect(Self.end(.noLeader) == .failed(isPassing: true, .notApplied))
+        #expect(Self.end(.noLeader) == .declined(.unable))
         #expect(Self.end(.leaderChanged) == .failed(isPassing: true, .unknown))
         #expect(Self.end(.emptyKey) == .failed(isPassing: false, .notApplied))
     }
 
     @Test func `with a request ID unknown covers all attempts, and a rejected one was not applied`() {
-        #expect(Self.end(.noLeader, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .notApplied))
+        #expect(Self.end(.noLeader, expectedText: "unknown", hasID: true) == .declined(.unable))
         #expect(Self.end(.timeout, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .unknown))
     }
 

@@ -20,7 +20,7 @@ import Testing
     }
 
     private static func target(_ effects: [CallRouter.Effect]) -> EndpointID? {
-        for case .send(_, let endpoint, _) in effects { return endpoint }
+        for case .send(_, let endpoint, _, _) in effects { return endpoint }
         return nil
     }
 
@@ -71,7 +71,7 @@ import Testing
             var (now, times) = (Self.start, [Duration]())
             var effects = router.step(.call(ticket, plan), at: now)
             for _ in 0..<3 {
-                for case .send(_, _, let time) in effects {
+                for case .send(_, _, let time, _) in effects {
                     times.append(time)
                     now = now + time
                 }
@@ -134,7 +134,15 @@ import Testing
                     case .ask(let endpoint):
                         inputs.append(
                             .learned(endpoint, member: UInt64(endpoint.index + 1), leader: random.next() % 4, term: 1))
-                    case .send(let ticket, let endpoint, let time):
+                        let health: [MemberHealth] = [.serving, .serving, .slow, .unable, .silent]
+                        inputs.append(.probed(endpoint, health[Int(random.next() % 5)], askedAt: now))
+                    case .abort(let ticket):
+                        #expect(open[ticket]?.isRepeatable == true)
+                        guard let place = underWay.firstIndex(where: { $0.ticket == ticket }) else { continue }
+                        underWay.remove(at: place)
+                        maybeApplied.insert(ticket)
+                        inputs.append(.ended(ticket, .failed(isPassing: true, .unknown)))
+                    case .send(let ticket, let endpoint, let time, _):
                         #expect(now + time <= (open[ticket]?.deadline ?? now))
                         #expect(open[ticket]?.isRepeatable == true || !maybeApplied.contains(ticket))
                         underWay.append((ticket, endpoint, now + time))
@@ -168,5 +176,6 @@ import Testing
             inputs.append(.tick)
         }
         #expect(Set(open.keys).subtracting(ended).isSubset(of: underWay.map(\.ticket)))
+        #expect(router.members.map(\.callCount).reduce(0, +) == underWay.count)
     }
 }

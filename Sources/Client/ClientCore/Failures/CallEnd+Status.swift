@@ -1,5 +1,6 @@
 internal import EtcdAPI
 public import GRPC
+internal import HoldfastAPI
 
 /// Classifies failed calls by their effect on the data. In doubt the effect is unknown: an applied write must never be reported as not applied.
 extension CallEnd {
@@ -23,7 +24,13 @@ extension CallEnd {
             case false? where !hasID: .unknown
             case false?, nil: Self.isDefinite(status) ? .notApplied : .unknown
             }
-        self = .failed(isPassing: status.isPassing, effect)
+        if effect != .unknown, let health = status.declinedHealth {
+            self = .declined(health)
+        } else if effect != .unknown, status.message == Failover.diskFull {
+            self = .diskFull
+        } else {
+            self = .failed(isPassing: status.isPassing, effect)
+        }
     }
 
     /// Whether the `holdfast-outcome` trailer says that the write was not applied; nil without the trailer.
@@ -40,9 +47,9 @@ extension CallEnd {
             true
         case .resourceExhausted:
             status.message == EtcdError.tooManyRequests.message || status.message == EtcdError.noSpace.message
-                || status.message.hasPrefix("holdfast: LIMIT: ")
+                || status.message.hasPrefix("holdfast: LIMIT: ") || status.message == Failover.diskFull
         // A member returns "no leader" only if it has not forwarded the request.
-        case .unavailable: status.message == EtcdError.noLeader.message
+        case .unavailable: status.declinedHealth != nil
         case .ok, .cancelled, .unknown, .deadlineExceeded, .aborted, .internal, .dataLoss: false
         }
     }

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 public import GRPC
+internal import HoldfastAPI
 
 extension Status {
     /// The status with the code that belongs to its text in etcd's error table.
@@ -25,6 +26,13 @@ extension Status {
             .dataLoss:
             false
         }
+    }
+
+    /// The condition of a member that has rejected a call because it is sick; nil for other statuses.
+    public var declinedHealth: MemberHealth? {
+        guard code == .unavailable else { return nil }
+        if message == EtcdError.noLeader.message || message.hasPrefix(Failover.unablePrefix) { return .unable }
+        return message.hasPrefix(Failover.slowPrefix) ? .slow : nil
     }
 
     /// Whether a new stream can continue where a stream with this status ended.

@@ -2,6 +2,10 @@
 public enum CallEnd: Hashable, Sendable {
     case responded
     case failed(isPassing: Bool, Effect)
+    /// The member has not applied the attempt, because it is sick.
+    case declined(MemberHealth)
+    /// The same because of a full disk, which is the result of the call unless another member is better.
+    case diskFull
 
     /// The effect of a failed call on the data.
     public enum Effect: Hashable, Sendable {

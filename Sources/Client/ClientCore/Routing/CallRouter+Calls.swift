@@ -9,42 +9,93 @@ extension CallRouter {
             effects.append(.expire(ticket, mayBeApplied: call.mayBeApplied))
             return
         }
-        guard now >= call.notBefore, let member = pick(for: call) else {
-            if !call.isUnderWay, !waiting.contains(ticket) { waiting.append(ticket) }
-            return
+        guard now >= call.notBefore, let member = pick(for: call) else { return queue(ticket) }
+        if let until = wait(before: member, for: call, now, &effects) {
+            calls[ticket]?.waitsUntil = until
+            return queue(ticket)
         }
-        call.member = member
+        (call.member, call.sentAt, call.isUnderWay) = (member, now, true)
         call.attempts += 1
-        call.isUnderWay = true
+        call.patience = patience(of: call, at: member, now)
         calls[ticket] = call
-        effects.append(.send(ticket, to: member, within: min(timeLimit(for: call), call.plan.deadline - now)))
+        members[member.index].callCount += 1
+        members[member.index].wasUsed = true
+        let time = min(timeLimit(for: call, at: member), call.plan.deadline - now)
+        effects.append(.send(ticket, to: member, within: time, call.patience))
+    }
+
+    private mutating func queue(_ ticket: RoutedCallID) {
+        if !waiting.contains(ticket) { waiting.append(ticket) }
+    }
+
+    /// Until when it is better to wait than to send the call to this member; nil to send it.
+    private mutating func wait(
+        before endpoint: EndpointID, for call: RoutedCall, _ now: Instant, _ effects: inout [Effect]
+    )
+        -> Instant?
+    {
+        let (health, heardAt) = (members[endpoint.index].health, members[endpoint.index].heardAt)
+        if health != .serving {
+            for case .connecting(let since) in members.lazy.map(\.state) where now < since + limits.connectionGrace {
+                return since + limits.connectionGrace
+            }
+        }
+        // A call that cannot be repeated would be lost at a member that has stopped since its last response.
+        guard !call.plan.isRepeatable, members.count > 1, health != .silent, heardAt + limits.probeTimeout < now,
+            now + limits.probeTimeout < call.plan.deadline
+        else { return nil }
+        if members[endpoint.index].askedAt + limits.pollInterval <= now { ask(endpoint.index, now, &effects) }
+        return now + limits.probeTimeout
+    }
+
+    /// A member that has not just said that it serves may decline the call. Others get no metadata, which keeps their calls cheap.
+    private func patience(of call: RoutedCall, at endpoint: EndpointID, _ now: Instant) -> Patience {
+        let index = endpoint.index
+        if members[index].health == .serving {
+            let isConfirmed = members[index].confirmedAt.map { now <= $0 + limits.probeTimeout } ?? false
+            return !isConfirmed && hasAlternative(to: endpoint) ? .failsOver : .waits
+        }
+        // Other calls can be moved when there is a better member.
+        return !call.plan.isRepeatable && members.count > 1 ? .requiresLeader : .waits
+    }
+
+    /// Whether another member can serve, or may soon.
+    private func hasAlternative(to endpoint: EndpointID) -> Bool {
+        members.indices.contains { index in
+            index != endpoint.index
+                && (members[index].isConnecting || (members[index].isReady && members[index].health < .unable))
+        }
     }
 
     /// The timeout of one attempt. It is limited only if another member could execute the call as well.
     ///
     /// It doubles with each attempt, so that slow, overloaded members do not get every call again and again.
-    private func timeLimit(for call: RoutedCall) -> Duration {
-        guard call.plan.isRepeatable, !call.plan.isStream, members.count(where: \.isReady) > 1 else {
+    private func timeLimit(for call: RoutedCall, at endpoint: EndpointID) -> Duration {
+        guard call.plan.isRepeatable, !call.plan.isStream, hasAlternative(to: endpoint) else {
             return .seconds(1 << 32)
         }
         return (call.plan.attemptFor ?? limits.attemptFor) * (1 << min(call.attempts - 1, 16))
     }
 
-    /// Chooses the member for a call: the leader if the policy prefers it, otherwise the next one in round-robin order.
-    /// Members that just failed the call are the last choice.
+    /// Chooses the member for a call: the leader if the policy prefers it, otherwise the next healthy one in round-robin order.
+    /// The member that just failed the call is the last choice among those that can serve.
     private mutating func pick(for call: RoutedCall) -> EndpointID? {
         let failed = call.member
-        if call.plan.aim == .leader, let leading = leadingEndpoint, leading != failed, !members[leading.index].isDoubted
+        if call.plan.aim == .leader, let leading = leadingEndpoint, leading != failed,
+            !members[leading.index].isDoubted, members[leading.index].health == .serving
         {
             return leading
         }
-        var best: (endpoint: EndpointID, rank: Int)?
+        var best: (endpoint: EndpointID, order: (Int, Int, Int, Int))?
         for step in 1...max(members.count, 1) where !members.isEmpty {
             let index = (lastMember + step) % members.count
             guard members[index].isReady else { continue }
-            let endpoint = EndpointID(index: index)
-            let rank = (endpoint == failed ? 2 : 0) + (members[index].isDoubted ? 1 : 0)
-            if rank < best?.rank ?? .max { best = (endpoint, rank) }
+            let (endpoint, rank) = (EndpointID(index: index), members[index].rank)
+            let order = (
+                members[index].health >= .unable ? rank : 0, endpoint == failed ? 1 : 0, rank,
+                members[index].isDoubted ? 1 : 0
+            )
+            if best.map({ order < $0.order }) ?? true { best = (endpoint, order) }
         }
         if let best { lastMember = best.endpoint.index }
         return best?.endpoint
@@ -52,36 +103,48 @@ extension CallRouter {
 
     mutating func ended(_ ticket: RoutedCallID, _ end: CallEnd, _ now: Instant, _ effects: inout [Effect]) {
         guard var call = calls[ticket], call.isUnderWay, let member = call.member else { return }
-        call.isUnderWay = false
-        guard case .failed(let isPassing, let effect) = end else {
-            members[member.index].isDoubted = false
+        let isRetried: Bool
+        var isImmediate = call.attempts == 1 && members.count(where: \.isReady) > 1
+        switch end {
+        case .responded:
+            (members[member.index].doubtedAt, members[member.index].heardAt) = (nil, now)
+            (isRetried, call.mayBeApplied) = (false, false)
+        case .declined(let health):
+            members[member.index].setHealth(health, at: now)
+            members[member.index].heardAt = now
+            (isRetried, isImmediate) = (true, call.patience == .failsOver)
+            if isImmediate { (call.attempts, call.member) = (call.attempts - 1, nil) }
+        case .diskFull:
+            members[member.index].setHealth(.unable, at: now)
+            isRetried = hasAlternative(to: member) && call.attempts <= members.count
+        case .failed(let isPassing, let effect):
+            if effect != .notApplied { call.mayBeApplied = effect == .unknown }
+            isRetried = isPassing && (call.plan.isRepeatable || effect != .unknown)
+            if call.isAborted {
+                (call.attempts, call.moves, isImmediate) = (call.attempts - 1, call.moves + 1, true)
+            } else {
+                members[member.index].doubtedAt = isPassing ? now : nil
+            }
+        }
+        guard isRetried, !call.plan.isStream else {
             forget(ticket)
-            effects.append(.settle(ticket, mayBeApplied: false))
-            return
+            return effects.append(.settle(ticket, mayBeApplied: call.mayBeApplied))
         }
-        switch effect {
-        case .noneApplied: call.mayBeApplied = false
-        case .notApplied: break
-        case .unknown: call.mayBeApplied = true
-        }
-        members[member.index].isDoubted = isPassing
-        let mayRepeat = call.plan.isRepeatable || effect != .unknown
-        guard isPassing, mayRepeat, !call.plan.isStream else {
-            forget(ticket)
-            effects.append(.settle(ticket, mayBeApplied: call.mayBeApplied))
-            return
-        }
-        if isPassing, members[member.index].identity == leader { pollForLeader(now, &effects) }
-        // The first retry needs no delay if there is another member.
-        let isFirst = call.attempts == 1 && members.count(where: \.isReady) > 1
-        call.notBefore = isFirst ? now : now + pause(limits.pause, limits.pauseMax, times: call.attempts)
+        members[member.index].callCount -= 1
+        (call.isUnderWay, call.isAborted) = (false, false)
+        if members[member.index].identity == leader, nextPollAt == nil { pollForLeader(now, &effects) }
+        call.notBefore = isImmediate ? now : now + pause(limits.pause, limits.pauseMax, times: call.attempts)
         calls[ticket] = call
         send(ticket, now, &effects)
     }
 
     mutating func forget(_ ticket: RoutedCallID) {
-        guard let call = calls.removeValue(forKey: ticket), !call.isUnderWay else { return }
-        waiting.removeAll { $0 == ticket }
+        guard let call = calls.removeValue(forKey: ticket) else { return }
+        if call.isUnderWay, let member = call.member {
+            members[member.index].callCount -= 1
+        } else {
+            waiting.removeAll { $0 == ticket }
+        }
     }
 
     /// Sends the queued calls whose retry delay has passed.

@@ -6,7 +6,7 @@ public import Determinism
 ///                  ▲                  └─ the member failed, and the call may be retried
 ///                  └───── after a delay, to another member ◄──┘      deadline passed ────► expire
 ///
-/// The client keeps connections to all members. Writes go to the leader if it is known. All other calls go to the responsive members in turn.
+/// The client keeps connections to all members. Writes go to the leader if it is known. All other calls go to the healthiest members in turn.
 public struct CallRouter: Sendable {
     public let limits: RouterLimits
     var members: [MemberLink]
@@ -40,6 +40,7 @@ public struct CallRouter: Sendable {
         case .disconnected(let endpoint, let reason): disconnected(endpoint, reason, now)
         case .learned(let endpoint, let member, let leader, let term):
             learned(endpoint, member, leader: leader, term: term, now)
+        case .probed(let endpoint, let health, let askedAt): probed(endpoint, health, askedAt: askedAt, now, &effects)
         case .received(let term): if term > self.term, nextPollAt == nil { pollForLeader(now, &effects) }
         }
         return effects
@@ -49,10 +50,13 @@ public struct CallRouter: Sendable {
     public var nextDue: Instant? {
         var due = nextPollAt
         func consider(_ instant: Instant) { due = min(due ?? instant, instant) }
-        for case .resting(let until) in members.lazy.map(\.state) { consider(until) }
+        for member in members {
+            if case .resting(let until) = member.state { consider(until) }
+            if let probe = probeDue(member) { consider(probe) }
+        }
         let canSend = isReached
         for call in waiting.lazy.compactMap({ calls[$0] }) {
-            consider(canSend ? min(call.notBefore, call.plan.deadline) : call.plan.deadline)
+            consider(canSend ? min(max(call.notBefore, call.waitsUntil), call.plan.deadline) : call.plan.deadline)
         }
         return due
     }
@@ -64,7 +68,7 @@ public struct CallRouter: Sendable {
     public var problems: [(endpoint: EndpointID, reason: String)] {
         members.enumerated().compactMap { index, member in
             // A member that hangs still accepts TCP connections, so there may be no error yet.
-            let reason = member.problem ?? (member.state == .connecting ? "no response yet" : nil)
+            let reason = member.problem ?? (member.isConnecting ? "no response yet" : nil)
             return reason.map { (EndpointID(index: index), $0) }
         }
     }
@@ -88,29 +92,22 @@ public struct RouterLimits: Hashable, Sendable {
     public var restMax: Duration = .seconds(2)
     /// How often the router asks a member who the leader is while none is known.
     public var pollInterval: Duration = .milliseconds(200)
+    /// How often a member is probed while it has calls, and otherwise.
+    public var probeInterval: Duration = .milliseconds(500)
+    public var idleProbeInterval: Duration = .seconds(2)
+    /// How long a member may take to respond to a probe. For as long its response is trusted.
+    public var probeTimeout: Duration = .seconds(1)
+    /// How long a member is tried last after a failed call, although it responds to probes.
+    public var doubtFor: Duration = .seconds(5)
+    /// A member is avoided if its round trip is above this, and this many times that of another.
+    public var farRoundTrip: Duration = .milliseconds(50)
+    public var farFactor = 5
+    /// How long a call or a stream stays at a member that is only slow.
+    public var stayAtSlowMember: Duration = .seconds(2)
+    /// How long a call waits for a connection in progress, instead of going to a sick member.
+    public var connectionGrace: Duration = .milliseconds(250)
 
     public init() {}
-}
-
-/// The router's state of the connection to one member.
-struct MemberLink: Sendable {
-    enum State: Hashable, Sendable {
-        case resting(until: Instant)
-        case connecting
-        case ready
-    }
-
-    var state = State.resting(until: Instant(nanoseconds: 0))
-    /// The number of consecutive failed connection attempts.
-    var failures = 0
-    /// Why there is no connection.
-    var problem: String?
-    /// Whether the member's last call timed out or failed. Other members are preferred until it responds again.
-    var isDoubted = false
-    /// The member ID, once the member has reported it.
-    var identity: UInt64?
-
-    var isReady: Bool { state == .ready }
 }
 
 extension CallRouter {
@@ -127,16 +124,29 @@ extension CallRouter {
         case disconnected(EndpointID, reason: String)
         /// A member reported its ID, the leader's ID (0 for none) and the term.
         case learned(EndpointID, member: UInt64, leader: UInt64, term: UInt64)
+        /// The result of a probe that was sent at this time.
+        case probed(EndpointID, MemberHealth, askedAt: Instant)
         /// A response had this term.
         case received(term: UInt64)
+    }
+
+    /// What an attempt asks of a member that is sick.
+    public enum Patience: Hashable, Sendable {
+        case waits
+        /// Fail at once without a leader.
+        case requiresLeader
+        /// Decline at once if another member may be better.
+        case failsOver
     }
 
     /// An action that the router requests. Execute the actions in order.
     public enum Effect: Hashable, Sendable {
         case connect(EndpointID)
         /// Send the call. The caller must end the attempt after this time.
-        case send(RoutedCallID, to: EndpointID, within: Duration)
-        /// Ask a member who the leader is.
+        case send(RoutedCallID, to: EndpointID, within: Duration, Patience)
+        /// Cancel the attempt, and report that it has ended with an unknown effect.
+        case abort(RoutedCallID)
+        /// Probe a member: ask whether it serves, and who the leader is.
         case ask(EndpointID)
         /// The call is over, with the result of its last attempt.
         case settle(RoutedCallID, mayBeApplied: Bool)
@@ -149,19 +159,22 @@ extension CallRouter {
     mutating func tick(_ now: Instant, _ effects: inout [Effect]) {
         for index in members.indices {
             guard case .resting(let until) = members[index].state, until <= now else { continue }
-            members[index].state = .connecting
+            members[index].state = .connecting(since: now)
             effects.append(.connect(EndpointID(index: index)))
         }
         if let due = nextPollAt, due <= now { pollForLeader(now, &effects) }
+        for index in members.indices where probeDue(members[index]).map({ $0 <= now }) == true {
+            ask(index, now, &effects)
+        }
         sendWaiting(now, &effects)
     }
 
     mutating func connected(_ endpoint: EndpointID, _ now: Instant, _ effects: inout [Effect]) {
-        members[endpoint.index].state = .ready
-        members[endpoint.index].failures = 0
-        members[endpoint.index].problem = nil
-        members[endpoint.index].isDoubted = false
-        effects.append(.ask(endpoint))
+        let old = members[endpoint.index]
+        // Calls may still be open on the connection before.
+        members[endpoint.index] = MemberLink(
+            state: .ready, identity: old.identity, heardAt: now, callCount: old.callCount)
+        ask(endpoint.index, now, &effects)
         sendWaiting(now, &effects)
     }
 
@@ -185,7 +198,7 @@ extension CallRouter {
     mutating func pollForLeader(_ now: Instant, _ effects: inout [Effect]) {
         nextPollAt = now + limits.pollInterval
         let ready = members.indices.filter { members[$0].isReady }
-        guard let index = ready.first(where: { !members[$0].isDoubted }) ?? ready.first else { return }
-        effects.append(.ask(EndpointID(index: index)))
+        func order(_ index: Int) -> (Int, Int) { (members[index].rank, members[index].isDoubted ? 1 : 0) }
+        if let index = ready.min(by: { order($0) < order($1) }) { ask(index, now, &effects) }
     }
 }

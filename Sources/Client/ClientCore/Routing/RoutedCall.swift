@@ -7,6 +7,14 @@ struct RoutedCall: Sendable {
     var member: EndpointID?
     var attempts = 0
     var isUnderWay = false
+    /// When the last attempt was sent, and how.
+    var sentAt = Instant(nanoseconds: 0)
+    var patience = CallRouter.Patience.waits
+    /// Whether the router has ended the present attempt, and how often it has done so.
+    var isAborted = false
+    var moves = 0
+    /// Until when the call waits for a connection or a probe, unless that arrives earlier.
+    var waitsUntil = Instant(nanoseconds: 0)
     /// The earliest time for the next attempt.
     var notBefore = Instant(nanoseconds: 0)
     /// Whether an attempt may have been applied.

@@ -16,6 +16,7 @@ final class CallBatch {
     private(set) var calls: [PendingCall?] = []
     private(set) var openCount = 0
     let token: String?
+    let patience: CallRouter.Patience
     /// The shortest and the longest time limit of the calls.
     private(set) var times: ClosedRange<Duration>
     private var bytes = 0
@@ -23,7 +24,9 @@ final class CallBatch {
     var id: CallID?
     private(set) var hasResults = false
 
-    init(like call: PendingCall, within time: Duration) { (token, times) = (call.token, time...time) }
+    init(like call: PendingCall, within time: Duration) {
+        (token, patience, times) = (call.token, call.patience, time...time)
+    }
 
     static func mayContain(_ call: PendingCall) -> Bool {
         call.inbox == nil && call.request.fields.isEmpty && call.request.message.count <= requestBytesMax
@@ -34,6 +37,7 @@ final class CallBatch {
     func add(_ call: PendingCall, within time: Duration) -> Int? {
         let wider = min(times.lowerBound, time)...max(times.upperBound, time)
         guard calls.count < BatchRequest.callsMax, bytes < Self.bytesMax, call.token == token,
+            call.patience == patience,
             wider.upperBound - wider.lowerBound <= Self.timeTolerance
         else { return nil }
         calls.append(call)

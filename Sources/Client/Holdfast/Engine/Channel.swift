@@ -13,8 +13,8 @@ final class Channel: ConnectionHandler {
     private enum Owner {
         case call(PendingCall)
         case batch(CallBatch)
-        /// A status request of the client itself, to find the leader.
-        case infoRequest
+        /// A status request of the client itself, to find the leader and to see whether the member serves.
+        case probe(sentAt: Instant, found: MemberHealth)
     }
 
     let endpoint: EndpointID
@@ -87,6 +87,7 @@ final class Channel: ConnectionHandler {
         guard batch.openCount > 1 else { return startEachAlone(batch) }
         var metadata = Metadata()
         if let token = batch.token { metadata.append("token", token, isSensitive: true) }
+        metadata.append(batch.patience)
         batch.id = grpc.call(
             method(.batchesSend), batch.encode(), metadata: metadata,
             timeoutNanoseconds: batch.times.upperBound.nanoseconds, now: engine.now.nanoseconds)
@@ -117,13 +118,15 @@ final class Channel: ConnectionHandler {
 
     func ask() {
         let message = StatusRequest().encoded()
-        let second: UInt64 = 1_000_000_000
         var metadata = Metadata()
         if let token = engine.login.token { metadata.append("token", token, isSensitive: true) }
+        if engine.channels.count > 1 { metadata.append(Failover.field, "1") }
+        let now = engine.loop.readClock()
         let id = grpc.call(
-            method(.status), message, metadata: metadata, timeoutNanoseconds: second, now: engine.now.nanoseconds)
+            method(.status), message, metadata: metadata,
+            timeoutNanoseconds: engine.router.limits.probeTimeout.nanoseconds, now: now.nanoseconds)
         guard let id else { return }
-        owners[id] = .infoRequest
+        owners[id] = .probe(sentAt: now, found: .serving)
         markDirty()
     }
 
@@ -251,7 +254,7 @@ final class Channel: ConnectionHandler {
     private func take(_ message: UnsafeRawBufferPointer, of id: CallID) {
         switch owners[id] {
         case nil: return
-        case .infoRequest: engine.learn(from: message, endpoint)
+        case .probe(let sentAt, _): owners[id] = .probe(sentAt: sentAt, found: engine.learn(from: message, endpoint))
         case .batch(let batch): batch.take(message, end)
         case .call(let call):
             guard let inbox = call.inbox else {
@@ -264,15 +267,28 @@ final class Channel: ConnectionHandler {
 
     private func finished(_ id: CallID, _ status: Status, _ reach: ClientEvent.Reach) {
         switch owners.removeValue(forKey: id) {
-        case nil, .infoRequest: return
+        case nil: return
+        case .probe(let sentAt, let found): finishedProbe(sentAt: sentAt, found, status)
         case .call(let call): end(call, status, grpc.received, reach)
         case .batch(let batch): finished(batch, status, reach)
         }
     }
 
+    private func finishedProbe(sentAt: Instant, _ found: MemberHealth, _ status: Status) {
+        guard closure == nil else { return }
+        guard status.code == .deadlineExceeded else {
+            // A member declines before it checks the login, so other errors come from one that serves.
+            return engine.feed(.probed(endpoint, status.declinedHealth ?? found, askedAt: sentAt))
+        }
+        // Otherwise the response waits behind others.
+        if lastContactAt <= sentAt.nanoseconds { engine.feed(.probed(endpoint, .silent, askedAt: sentAt)) }
+    }
+
     private func finished(_ batch: CallBatch, _ status: Status, _ reach: ClientEvent.Reach) {
-        let isUnsupported = CallEnd.isDefinite(status.recognized)
-        if !batch.hasResults, reach == .unknown, isUnsupported || CallEnd.reportsNotApplied(grpc.received) == true {
+        let isUnsupported = CallEnd.isDefinite(status.recognized) && status.declinedHealth == nil
+        if !batch.hasResults, reach == .unknown, status.declinedHealth == nil,
+            isUnsupported || CallEnd.reportsNotApplied(grpc.received) == true
+        {
             if isUnsupported { takesBatches = false }
             return startEachAlone(batch)
         }
@@ -296,7 +312,9 @@ final class Channel: ConnectionHandler {
             hasReportedTerm = true
             engine.feed(.received(term: term))
         }
-        engine.feed(.ended(call.ticket, CallEnd(status, reach, trailers: trailers, hasID: call.hasID)))
+        let end = CallEnd(status, reach, trailers: trailers, hasID: call.hasID)
+        if case .declined = end { call.attempts -= 1 }
+        engine.feed(.ended(call.ticket, end))
     }
 
     /// The term in the header, which is the first field of a response. A new one means that another member may lead.

@@ -76,7 +76,7 @@ extension Engine {
         channel.send(message, on: id)
     }
 
-    func send(_ ticket: RoutedCallID, to endpoint: EndpointID, within time: Duration) {
+    func send(_ ticket: RoutedCallID, to endpoint: EndpointID, within time: Duration, _ patience: CallRouter.Patience) {
         guard let call = calls[ticket] else { return }
         guard call.request.grants.isAlive else {
             feed(.withdrawn(ticket))
@@ -87,10 +87,18 @@ extension Engine {
                     HoldfastError(.sessionExpired, outcome, "the session that this request belongs to may have expired")
                 ))
         }
-        call.token = login.token(for: call.request.method)
+        (call.token, call.patience) = (login.token(for: call.request.method), patience)
         if call.attempts == 0 { call.sentAt = configuration.time.now }
         call.attempts += 1
         if channels[endpoint.index]?.start(call, within: time) != true { wasNotSent(call) }
+    }
+
+    /// Ends an attempt at a member that is sick, because another one is better.
+    func abort(_ ticket: RoutedCallID) {
+        guard let call = calls[ticket], let (channel, attempt) = call.place.take() else { return }
+        channel.cancel(attempt)
+        (call.result, call.end) = (nil, (Status(.unavailable, "the member is slow, or does not serve"), Metadata()))
+        feed(.ended(ticket, .failed(isPassing: true, .unknown)))
     }
 
     /// Ends an attempt that its connection did not take.

@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Protobuf
 internal import Reactor
@@ -40,18 +41,21 @@ extension Engine {
     private func carryOut(_ effect: CallRouter.Effect) {
         switch effect {
         case .connect(let endpoint): connect(endpoint)
-        case .send(let ticket, let endpoint, let time): send(ticket, to: endpoint, within: time)
+        case .send(let ticket, let endpoint, let time, let patience): send(ticket, to: endpoint, within: time, patience)
+        case .abort(let ticket): abort(ticket)
         case .ask(let endpoint): channels[endpoint.index]?.ask()
         case .settle(let ticket, let mayBeApplied): settle(ticket, mayBeApplied: mayBeApplied)
         case .expire(let ticket, let mayBeApplied): expire(ticket, mayBeApplied: mayBeApplied)
         }
     }
 
-    func learn(from message: UnsafeRawBufferPointer, _ endpoint: EndpointID) {
+    /// Takes the response to a probe, and returns what it says about the member. Older members and etcd decline no probe.
+    func learn(from message: UnsafeRawBufferPointer, _ endpoint: EndpointID) -> MemberHealth {
         guard let status = try? StatusResponse(decoding: message, limits: .response),
             let member = status.header?.memberID
-        else { return }
+        else { return .serving }
         feed(.learned(endpoint, member: member, leader: status.leader, term: status.raftTerm))
+        return status.leader == 0 || status.errors.contains(Failover.diskFull) ? .unable : .serving
     }
 
     /// Stops new calls on this connection.

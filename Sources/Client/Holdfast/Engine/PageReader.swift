@@ -8,12 +8,13 @@ final class PageReader: ConnectionHandler {
     private let deliver: (Result<[UInt8], HoldfastError>) -> Void
     private var response: [UInt8] = []
     private var isWhole = false
+    private let isProbe: Bool
 
     init(
         _ path: String, of host: String, on connection: Connection,
         _ deliver: @escaping (Result<[UInt8], HoldfastError>) -> Void
     ) {
-        self.deliver = deliver
+        (self.deliver, isProbe) = (deliver, path == "/health")
         connection.handler = self
         connection.write(Array("GET \(path) HTTP/1.0\r\nHost: \(host)\r\n\r\n".utf8))
     }
@@ -31,20 +32,22 @@ final class PageReader: ConnectionHandler {
     func closed(_ connection: Connection, _ reason: CloseReason) {
         guard isWhole else { return fail("incomplete response from the member: \(reason)") }
         do throws(HoldfastError) {
-            deliver(.success(try Self.page(in: response)))
+            deliver(.success(try Self.page(in: response, isProbe: isProbe)))
         } catch {
             deliver(.failure(error))
         }
     }
 
     /// The body of a complete response.
-    static func page(in response: [UInt8]) throws(HoldfastError) -> [UInt8] {
+    ///
+    /// - Parameter isProbe: whether the status 503 has a page too.
+    static func page(in response: [UInt8], isProbe: Bool = false) throws(HoldfastError) -> [UInt8] {
         let head = Array("\r\n\r\n".utf8)
         guard response.starts(with: Array("HTTP/1.".utf8)),
             let end = response.indices.first(where: { response[$0...].starts(with: head) })
         else { throw HoldfastError(.failed, .notApplied, "invalid response from the member: it is not HTTP") }
         let status = String(decoding: response.dropFirst(9).prefix(3), as: UTF8.self)
-        guard status == "200" else {
+        guard status == "200" || (isProbe && status == "503") else {
             throw HoldfastError(.failed, .notApplied, "the member responded with HTTP status \(status)")
         }
         return Array(response[(end + head.count)...])

@@ -1,6 +1,7 @@
 internal import ClientCore
 internal import Determinism
 internal import GRPC
+internal import HoldfastAPI
 
 /// A call that has not ended. Used only on the client's thread.
 final class PendingCall {
@@ -13,7 +14,9 @@ final class PendingCall {
     let ticket: RoutedCallID
     let request: CallRequest
     var id: RequestIDAllocator.ID?
+    /// Those that a member may have executed.
     var attempts = 0
+    var patience = CallRouter.Patience.waits
     /// When the first attempt was sent, on the clock of sessions.
     var sentAt: UInt64 = 0
     var deadline = Instant(nanoseconds: .max)
@@ -59,6 +62,16 @@ final class PendingCall {
         for fence in fences { metadata.append("holdfast-fence", fence) }
         if let revision = request.minRevision { metadata.append("holdfast-min-revision", "\(revision)") }
         for field in request.fields { metadata.append(field.name, field.value) }
+        metadata.append(patience)
         return metadata
+    }
+}
+
+extension Metadata {
+    mutating func append(_ patience: CallRouter.Patience) {
+        guard patience != .waits else { return }
+        // etcd and older members know only this one.
+        if first("hasleader") == nil { append("hasleader", "true") }
+        if patience == .failsOver { append(Failover.field, "1") }
     }
 }

@@ -3,6 +3,7 @@
 #endif
 
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension HoldfastError {
     /// What a program can do about an error. Each code belongs to exactly one kind, and later releases add no kinds.
@@ -65,7 +66,7 @@ extension HoldfastError {
     var isOutage: Bool {
         let shortages = [
             EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
-            "holdfast: no space left on this member's disk",
+            Failover.diskFull,
         ]
         return kind == .unavailable || (kind == .limit && shortages.contains(message))
     }

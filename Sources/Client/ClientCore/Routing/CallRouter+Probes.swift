@@ -1,0 +1,82 @@
+internal import Determinism
+
+#if Mutations
+    internal import Mutations
+#endif
+
+/// Finds members that are connected but sick, and moves calls away from them.
+///
+/// With one endpoint there is nowhere to go, so nothing of this happens.
+extension CallRouter {
+    /// When the member gets its next probe; nil if it gets none.
+    func probeDue(_ member: MemberLink) -> Instant? {
+        guard members.count > 1, member.isReady else { return nil }
+        let isWanted = member.callCount > 0 || member.wasUsed || (member.rank > 0 && !calls.isEmpty)
+        return member.askedAt + (isWanted ? limits.probeInterval : limits.idleProbeInterval)
+    }
+
+    mutating func ask(_ index: Int, _ now: Instant, _ effects: inout [Effect]) {
+        (members[index].askedAt, members[index].wasUsed) = (now, false)
+        effects.append(.ask(EndpointID(index: index)))
+    }
+
+    mutating func probed(
+        _ endpoint: EndpointID, _ health: MemberHealth, askedAt: Instant, _ now: Instant, _ effects: inout [Effect]
+    ) {
+        let (index, rank) = (endpoint.index, members[endpoint.index].rank)
+        guard members[index].isReady else { return }
+        #if Mutations
+            if health == .silent, hasMutation(.staysAtSilentMember) { return }
+        #endif
+        members[index].setHealth(health, at: now)
+        if health != .silent {
+            (members[index].confirmedAt, members[index].heardAt) = (askedAt, now)
+            members[index].roundTrips = (members[index].roundTrips.last, now - askedAt)
+            compareRoundTrip(of: index)
+            if let doubted = members[index].doubtedAt, doubted + limits.doubtFor <= now {
+                members[index].doubtedAt = nil
+            }
+        }
+        if members[index].rank > rank { members[index].worsenedAt = now }
+        if members[index].rank > 0, members[index].callCount > 0 {
+            for other in members.indices where members[other].isReady && members[other].rank < members[index].rank {
+                ask(other, now, &effects)
+            }
+        }
+        moveCalls(to: members[index], askedAt: askedAt, now, &effects)
+        sendWaiting(now, &effects)
+    }
+
+    private mutating func compareRoundTrip(of index: Int) {
+        let others = members.indices.filter {
+            $0 != index && members[$0].isReady && members[$0].confirmedAt != nil && members[$0].health < .unable
+        }
+        let (own, best) = (members[index].roundTrip, others.map { members[$0].roundTrip }.min())
+        members[index].isFar = best.map { own > limits.farRoundTrip && own > $0 * limits.farFactor } ?? false
+    }
+
+    /// Aborts the calls at members that are worse than one which has just responded.
+    ///
+    /// Only a probe counts that was sent after they became worse. Otherwise each election would move all streams of all clients.
+    private mutating func moveCalls(to better: MemberLink, askedAt: Instant, _ now: Instant, _ effects: inout [Effect])
+    {
+        guard better.health < .unable else { return }
+        for (index, member) in members.enumerated()
+        where member.callCount > 0 && member.rank > better.rank && member.worsenedAt <= askedAt {
+            let moved = calls.filter { _, call in
+                call.isUnderWay && call.member?.index == index && !call.isAborted && call.plan.isRepeatable
+                    && call.sentAt + stay(of: call, at: member) <= now
+            }
+            for ticket in moved.keys.sorted() {
+                calls[ticket]?.isAborted = true
+                effects.append(.abort(ticket))
+            }
+        }
+    }
+
+    /// How long a call stays before it is moved. A large call can make its member look slow or silent, and must still finish somewhere.
+    private func stay(of call: RoutedCall, at member: MemberLink) -> Duration {
+        let growing = call.moves == 0 ? .zero : limits.probeInterval * (1 << min(call.moves - 1, 4))
+        return member.health >= .unable ? growing : max(growing, limits.stayAtSlowMember)
+    }
+}
