@@ -36,26 +36,36 @@ struct CheckCommand: ClientCommand {
         do {
             members = try await context.withClient { try await $0.members(.local) }
         } catch let error as HoldfastError {
-            return try show(ClusterDiagnosis(unreachable: error), "", context)
+            let probes = await probe(context.options.endpoints, context)
+            return try show(ClusterDiagnosis(withoutMembers: error, probes: probes), "", context)
         }
         let visits = await visitUntilLevel(members, context)
         let leader = visits.first { $0.status != nil && $0.status?.leader == $0.member.id }
         let summary = "\(CountText.text(visits.count, "member")), led by \(leader?.name ?? "no member")"
-        // etcd and older releases have no such reports.
-        let overview = try? await context.withClient { try await TopCommand.overview($0) }
-        let reports = overview?.members ?? []
-        return try show(
-            ClusterDiagnosis(visits, alarms: await alarms(visits, context), reports: reports), summary, context)
+        let overview = leader?.overview ?? visits.compactMap(\.overview).first
+        var diagnosis = ClusterDiagnosis(visits, alarms: [], reports: overview?.members ?? [])
+        // Without a quorum the alarms cannot be read. The diagnosis has that more serious problem.
+        if visits.contains(where: { $0.status?.leader != nil }), diagnosis.severity < .critical {
+            do {
+                let alarms = try await context.withClient { try await $0.alarms() }
+                diagnosis = ClusterDiagnosis(visits, alarms: alarms, reports: overview?.members ?? [])
+            } catch let error as HoldfastError {
+                diagnosis.addFailedRead(error)
+            }
+        }
+        return try show(diagnosis, summary, leaderReason: overview?.leaderReason ?? "", context)
     }
 
     private func show(
-        _ diagnosis: ClusterDiagnosis, _ summary: String, _ context: CommandContext
+        _ diagnosis: ClusterDiagnosis, _ summary: String, leaderReason: String = "", _ context: CommandContext
     ) throws(OutputClosed) -> ExitCode {
         let (findings, severity) = (diagnosis.findings, diagnosis.severity)
         try context.show(
-            Lines(findings.isEmpty ? ["ok: \(summary)"] : findings.map { "\($0.severity.name): \($0.text)" }),
+            Lines(
+                (findings.isEmpty ? ["ok: \(summary)"] : findings.map { "\($0.severity.name): \($0.text)" })
+                    + (leaderReason.isEmpty ? [] : ["note: \(leaderReason)"])),
             json: .members([
-                "severity": .text(severity.name),
+                "severity": .text(severity.name), "leader_reason": .text(leaderReason),
                 "findings": .array(
                     findings.map { .members(["severity": .text($0.severity.name), "text": .text($0.text)]) }),
             ]), table: TextTable(["severity", "finding"], findings.map { [$0.severity.name, $0.text] }))
@@ -85,34 +95,41 @@ struct CheckCommand: ClientCommand {
     /// Behind a gateway the advertised addresses may be unreachable.
     private func visit(_ members: [Member], _ context: CommandContext) async -> [ClusterDiagnosis.Visit] {
         let survey = EndpointSurvey(context: context)
-        func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<MemberStatus>] {
-            await survey.ask(endpoints) { client throws(HoldfastError) in try await client.status() }
-        }
-        var found: [MemberID: MemberStatus] = [:]
-        for case .success(let status) in await ask(context.options.endpoints).map(\.result) {
-            found[status.id] = status
-        }
-        let missing = members.filter { found[$0.id] == nil && !$0.clientURLs.isEmpty }
-        let responses = zip(missing, await ask(missing.map { $0.clientURLs[0] }))
-        var failures: [MemberID: HoldfastError] = [:]
-        for (member, response) in responses {
-            switch response.result {
-            case .success(let status) where status.id == member.id: found[member.id] = status
-            case .success:
-                failures[member.id] = HoldfastError(
-                    .failed, .notApplied, "another member responds at \(response.endpoint)")
-            case .failure(let error): failures[member.id] = error
+        typealias Found = (status: MemberStatus, overview: ClusterOverview?)
+        func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
+            await survey.ask(endpoints) { client throws(HoldfastError) in
+                let status = try await client.status()
+                // etcd and older releases have no overview, and a member that joins has none yet.
+                return (status, status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil)
             }
         }
-        return members.map { member in
-            let response = found[member.id].map { Result<MemberStatus, HoldfastError>.success($0) }
-            return ClusterDiagnosis.Visit(member: member, result: response ?? failures[member.id].map { .failure($0) })
+        var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
+        for case .success(let found) in await ask(context.options.endpoints).map(\.result) {
+            guard let place = members.firstIndex(where: { $0.id == found.status.id }) else { continue }
+            (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
         }
+        let missing = visits.indices.filter { visits[$0].result == nil && !members[$0].clientURLs.isEmpty }
+        for (place, response) in zip(missing, await ask(missing.map { members[$0].clientURLs[0] })) {
+            switch response.result {
+            case .success(let found) where found.status.id == members[place].id:
+                (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
+            case .success:
+                visits[place].result = .failure(
+                    HoldfastError(.failed, .notApplied, "another member responds at \(response.endpoint)"))
+            case .failure(let error):
+                visits[place].result = .failure(error)
+                guard context.options.user != nil, error.code != .unavailable else { continue }
+                visits[place].probe = try? await probe([response.endpoint], context).first?.result.get()
+            }
+        }
+        return visits
     }
 
-    /// The alarms. Empty without a leader: the diagnosis then reports that more serious problem.
-    private func alarms(_ visits: [ClusterDiagnosis.Visit], _ context: CommandContext) async -> [Alarm] {
-        guard visits.contains(where: { $0.status?.leader != nil }) else { return [] }
-        return (try? await context.withClient { try await $0.alarms() }) ?? []
+    /// Reads `/health`. It needs no login, which a member without a leader or without disk space cannot give.
+    private func probe(_ endpoints: [String], _ context: CommandContext) async -> [EndpointSurvey.Response<HealthPage>]
+    {
+        await EndpointSurvey(context: context).ask(endpoints) { client throws(HoldfastError) in
+            try HealthPage(await client.page("/health"))
+        }
     }
 }

@@ -35,26 +35,74 @@ struct ClusterDiagnosis: Sendable {
 
         /// The index of an entry that was committed at the first query and that the member had still not applied at the last one.
         var missedIndex: UInt64?
+        /// The cluster as this member sees it.
+        var overview: ClusterOverview?
+        /// Only for a member that runs, but has given no login.
+        var probe: HealthPage?
+
+        var runs: Bool { status != nil || probe != nil }
 
         var status: MemberStatus? { try? result?.get() }
         var name: String { member.name.isEmpty ? "member \(member.id)" : member.name }
     }
 
-    let findings: [Finding]
+    private(set) var findings: [Finding]
 
     var severity: Severity { findings.map(\.severity).max() ?? .none }
 
     init(_ visits: [Visit], alarms: [Alarm], reports: [MemberOverview] = []) {
-        findings =
-            (Self.leadership(visits, reports) + Self.silence(visits) + Self.alarms(alarms, visits)
-            + Self.progress(visits)
-            + Self.fullness(visits) + Self.memory(reports) + Self.versions(visits) + Self.problems(visits))
-            .sorted { $0.severity > $1.severity }
+        // A member's own report is the newest, and the only one if its messages do not arrive.
+        let running = visits.filter(\.runs).map { visit in
+            let known = (visit.overview?.members ?? []) + reports + visits.flatMap { $0.overview?.members ?? [] }
+            var member = known.first { $0.id == visit.member.id.number && $0.report != nil } ?? MemberOverview()
+            (member.id, member.name) = (visit.member.id.number, visit.name)
+            return member
+        }
+        let parts = [
+            Self.leadership(visits, reports), Self.silence(visits), Self.alarms(alarms, visits), Self.causes(running),
+            Self.progress(visits, running), Self.fullness(visits), Self.memory(reports), Self.versions(visits),
+            Self.problems(visits),
+        ]
+        findings = parts.joined().sorted { $0.severity > $1.severity }
     }
 
-    /// For a cluster in which no member responds.
-    init(unreachable error: HoldfastError) {
-        findings = [Finding(severity: .critical, text: "no member responds: \(error.message)")]
+    /// For a cluster whose members cannot be listed, because none responds or the login fails.
+    init(withoutMembers error: HoldfastError, probes: [EndpointSurvey.Response<HealthPage>]) {
+        let pages = probes.compactMap { try? $0.result.get() }
+        guard !pages.isEmpty else {
+            findings = [Finding(severity: .critical, text: "no member responds: \(error.message)")]
+            return
+        }
+        let isServing = pages.contains { $0.problem == nil }
+        let text =
+            isServing
+            ? "only /health was checked, because the members cannot be listed: \(error.message)"
+            : "no endpoint is healthy, so writes and logins fail. Start the missing members, and check the network and the disks."
+        findings = [Finding(severity: isServing && error.kind != .unavailable ? .warning : .critical, text: text)]
+        for probe in probes {
+            switch probe.result {
+            case .success(let page):
+                findings += page.problem.map { [Finding(severity: .warning, text: "\(probe.endpoint) \($0)")] } ?? []
+            case .failure(let error):
+                findings.append(
+                    Finding(severity: .warning, text: "\(probe.endpoint) does not respond: \(error.message)"))
+            }
+        }
+    }
+
+    /// The alarms could not be read, which takes a linearizable read.
+    mutating func addFailedRead(_ error: HoldfastError) {
+        let severity: Severity = error.kind == .unavailable ? .critical : .warning
+        findings.append(Finding(severity: severity, text: "the alarms cannot be read: \(error.message)"))
+        findings.sort { $0.severity > $1.severity }
+    }
+
+    /// Slow members, and links that do not work.
+    private static func causes(_ running: [MemberOverview]) -> [Finding] {
+        let slow = running.compactMap { member in
+            member.report.flatMap { $0.slowness.isEmpty ? nil : Advice.slowness(of: member.name, $0.slowness) }
+        }
+        return (Advice.blockedLinks(among: running) + slow).map { Finding(severity: .warning, text: $0) }
     }
 
     private static func leadership(_ visits: [Visit], _ reports: [MemberOverview]) -> [Finding] {
@@ -63,7 +111,7 @@ struct ClusterDiagnosis: Sendable {
             reports.contains { $0.id == member.id.number && (member.name.isEmpty || $0.role == "learner") }
         }
         let voters = visits.filter { !$0.member.isLearner && !isJoining($0.member) }
-        let (there, needed) = (voters.count { $0.status != nil }, voters.count / 2 + 1)
+        let (there, needed) = (voters.count(where: \.runs), voters.count / 2 + 1)
         if there < needed {
             return [
                 Finding(
@@ -72,6 +120,9 @@ struct ClusterDiagnosis: Sendable {
                         "no quorum: \(there) of \(voters.count) voters \(there == 1 ? "responds" : "respond"), \(needed) are required to read or write. Start the missing members."
                 )
             ]
+        }
+        if visits.contains(where: { $0.overview?.writeOutage == true }) {
+            return [Finding(severity: .critical, text: Advice.writeOutage)]
         }
         guard visits.allSatisfy({ $0.status?.leader == nil }) else { return [] }
         return [
@@ -94,9 +145,13 @@ struct ClusterDiagnosis: Sendable {
                         "\(visit.name) was added but never started. Start it with the peer URL \(visit.member.peerURLs.joined(separator: ", ")), or remove it."
                 )
             case .failure(let error):
-                Finding(severity: .warning, text: "\(visit.name) does not respond: \(error.message)")
+                Finding(
+                    severity: .warning,
+                    text: "\(visit.name) "
+                        + (visit.probe.map { $0.problem ?? "runs, but gives no login: \(error.message)" }
+                            ?? "does not respond: \(error.message)"))
             case .success(let status) where status.leader == nil && isLed:
-                Finding(severity: .warning, text: "\(visit.name) has no leader: it cannot reach the other members")
+                Finding(severity: .warning, text: "\(visit.name) has no leader: no message of the leader reaches it")
             case .success: nil
             }
         }
@@ -116,14 +171,22 @@ struct ClusterDiagnosis: Sendable {
         }
     }
 
-    private static func progress(_ visits: [Visit]) -> [Finding] {
+    private static func progress(_ visits: [Visit], _ running: [MemberOverview]) -> [Finding] {
         let furthest = visits.compactMap(\.status?.committedIndex).max() ?? 0
         return visits.compactMap { visit in
             if let missed = visit.missedIndex, let applied = visit.status?.appliedIndex {
+                // Replacing the member would not help if one of the other findings is the cause.
+                let own = running.first { $0.id == visit.member.id.number }?.report
+                let hasCause =
+                    visit.status?.leader == nil || visit.status?.errors.isEmpty == false
+                    || own?.slowness.isEmpty == false
+                    || own?.unheard.contains(visit.status?.leader?.number ?? 0) == true
+                    || running.contains { $0.report?.unheard.contains(visit.member.id.number) == true }
+                let remedy = hasCause ? "" : " Read its log, or remove the member and add it again."
                 return Finding(
                     severity: .warning,
                     text:
-                        "\(visit.name) does not catch up: it has applied \(applied) of \(missed) log entries, and one more failure may stop all writes. Read its log, or remove the member and add it again."
+                        "\(visit.name) does not catch up: it has applied \(applied) of \(missed) log entries, and one more failure may stop all writes.\(remedy)"
                 )
             }
             guard let applied = visit.status?.appliedIndex, applied < furthest,
