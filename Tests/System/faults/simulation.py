@@ -25,3 +25,8 @@ def test_whole_runs(_: Lab) -> None:
     for seeds, twice in [("0..<20", "all"), ("20..<200", "none")]:
         run = subprocess.run([SIMULATE, "--profile", "whole", "--seeds", seeds, "--twice", twice])
         expect(f"whole runs {seeds} pass", run.returncode, 0)
+
+
+def test_minority_runs(_: Lab) -> None:
+    run = subprocess.run([SIMULATE, "--profile", "minority", "--seeds", "0..<100"])
+    expect("clients go on while a minority has a fault", run.returncode, 0)

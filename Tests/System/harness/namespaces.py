@@ -2,12 +2,13 @@
 
 import ctypes
 import os
+import subprocess
 import tempfile
 import threading
 from collections.abc import Mapping
 from pathlib import Path
 
-from .checks import attempt
+from .checks import attempt, run
 
 CLONE_NEWNS, CLONE_NEWUSER, CLONE_NEWNET = 0x00020000, 0x10000000, 0x40000000
 
@@ -25,6 +26,40 @@ def _unshare(flag: int) -> bool:
 def private_network() -> bool:
     """Enters a network with only a loopback device, where all ports are free. False where that is not permitted."""
     return _unshare(CLONE_NEWNET) and attempt("ip", "link", "set", "lo", "up").returncode == 0
+
+
+class Network:
+    """A private network with a bridge. This process has the address 10.9.0.254, and each machine a namespace."""
+
+    def __init__(self) -> None:
+        self._holders: dict[str, subprocess.Popen[bytes]] = {}
+        for words in ["link add hub type bridge", "address add 10.9.0.254/24 dev hub", "link set hub up"]:
+            run("ip", *words.split())
+
+    def add_machine(self) -> str:
+        """Returns its address. It lasts until this process ends."""
+        number = len(self._holders) + 1
+        address = f"10.9.0.{number}"
+        # The namespace lives as long as a process in it, which ends when its input is closed.
+        holder = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; exec cat"], stdin=subprocess.PIPE,
+                                  stdout=subprocess.PIPE)
+        assert holder.stdout
+        holder.stdout.readline()
+        self._holders[address] = holder
+        run("ip", "link", "add", f"port{number}", "type", "veth", "peer", "name", "eth0", "netns", holder.pid)
+        run("ip", "link", "set", f"port{number}", "master", "hub", "up")
+        for words in [f"address add {address}/24 dev eth0", "link set eth0 up", "link set lo up"]:
+            run(*self.inside(address), "ip", *words.split())
+        return address
+
+    def inside(self, address: str) -> tuple[str, ...]:
+        """The words before a command that runs on this machine."""
+        return ("nsenter", "--net", "--target", str(self._holders[address].pid))
+
+    def drop(self, sender: str, receiver: str) -> None:
+        """Packets in this direction go to a hardware address that nobody has, so they vanish without an error."""
+        run(*self.inside(sender), "ip", "neighbour", "replace", receiver, "lladdr", "02:00:00:00:00:99", "dev", "eth0",
+            "nud", "permanent")
 
 
 class Hosts:

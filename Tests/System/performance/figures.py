@@ -14,6 +14,7 @@ HERE = Path(__file__).parent
 SPEED = [str(HERE / "speed/report.py"), "--rounds", "3"]
 # The tables that a command prints replace those between `<!-- NAME -->` and `<!-- end -->`.
 COMMANDS = {
+    "sick": ["-m", "harness", str(HERE.parent / "faults/sick_members.py"), "clients"],
     "requests": [*SPEED, "deployed"],
     "services": [*SPEED, "services"],
     "nodes": [*SPEED, "nodes", *(f"--nodes=holdfast:{count}000" for count in [10, 20, 30, 40, 50, 70, 100]),
