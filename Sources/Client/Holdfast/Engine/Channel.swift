@@ -37,6 +37,8 @@ final class Channel: ConnectionHandler {
     private var lastContactAt: UInt64
     /// Why the connection accepts no more calls; nil while it does.
     private var closure: String?
+    /// Why the member did not serve at its last probe; nil if it did.
+    private(set) var sickness: String?
 
     /// - Parameter authority: host and port as in the configuration, which proxies use for routing.
     init(
@@ -277,11 +279,14 @@ final class Channel: ConnectionHandler {
     private func finishedProbe(sentAt: Instant, _ found: MemberHealth, _ status: Status) {
         guard closure == nil else { return }
         guard status.code == .deadlineExceeded else {
+            sickness = status.declinedHealth != nil ? status.message : found == .unable ? "it cannot serve now" : nil
             // A member declines before it checks the login, so other errors come from one that serves.
             return engine.feed(.probed(endpoint, status.declinedHealth ?? found, askedAt: sentAt))
         }
         // Otherwise the response waits behind others.
-        if lastContactAt <= sentAt.nanoseconds { engine.feed(.probed(endpoint, .silent, askedAt: sentAt)) }
+        guard lastContactAt <= sentAt.nanoseconds else { return }
+        sickness = "it does not respond"
+        engine.feed(.probed(endpoint, .silent, askedAt: sentAt))
     }
 
     private func finished(_ batch: CallBatch, _ status: Status, _ reach: ClientEvent.Reach) {

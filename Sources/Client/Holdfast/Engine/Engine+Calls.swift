@@ -156,6 +156,11 @@ extension Engine {
     func expire(_ ticket: RoutedCallID, mayBeApplied: Bool) {
         guard let call = calls[ticket] else { return }
         var reasons = router.problems.map { "\(configuration.endpoints[$0.endpoint.index]): \($0.reason)" }
+        for case let channel? in channels where channels.count > 1 {
+            if let cause = channel.sickness {
+                reasons.append("\(configuration.endpoints[channel.endpoint.index]): \(cause)")
+            }
+        }
         if let last = call.end { reasons.append("last response: \(call.cause ?? last.status.message)") }
         let isReached = call.end != nil
         let text = isReached ? "no member completed the request in time" : "no member can be reached"
