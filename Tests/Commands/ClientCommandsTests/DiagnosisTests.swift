@@ -52,7 +52,7 @@ import Testing
         #expect(nobody.count == 1 && nobody[0].hasPrefix("critical: no leader"))
         #expect(
             findings(visits { $0[1]?.leader = nil }) == [
-                "warning: m2 has no leader: it cannot reach the other members"
+                "warning: m2 has no leader: no message of the leader reaches it"
             ])
     }
 

@@ -34,6 +34,19 @@ struct EndpointSurvey: Sendable {
         }
     }
 
+    /// The first response that is accepted. It does not wait for the other members, of which one may hang.
+    func first<Content: Sendable>(
+        of endpoints: [String], where isAccepted: (Content) -> Bool,
+        _ query: @escaping @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
+    ) async -> Response<Content>? {
+        await withTaskGroup(of: Response<Content>.self) { group in
+            for endpoint in endpoints { group.addTask { await ask(endpoint, query) } }
+            defer { group.cancelAll() }
+            for await response in group where (try? response.result.get()).map(isAccepted) == true { return response }
+            return nil
+        }
+    }
+
     private func ask<Content: Sendable>(
         _ endpoint: String, _ query: @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
     ) async -> Response<Content> {

@@ -17,8 +17,9 @@ struct MoveLeaderCommand: ResponseCommand {
         let survey = EndpointSurvey(context: context)
         // Includes all members, because only the leader accepts the request, and it may not be among the given endpoints.
         let endpoints = context.options.endpoints + members.flatMap(\.clientURLs)
-        let responses = await survey.ask(endpoints) { client throws(HoldfastError) in try await client.status() }
-        let leader = responses.first { response in (try? response.result.get()).map { $0.leader == $0.id } ?? false }
+        let leader = await survey.first(of: endpoints, where: { $0.leader == $0.id }) { client throws(HoldfastError) in
+            try await client.status()
+        }
         guard let leader, let id = try? leader.result.get().id else {
             throw CommandError(
                 "no leader found at \(context.options.endpoints.joined(separator: ", ")). Nothing was changed.")

@@ -66,28 +66,24 @@ package struct SnapshotSaveCommand: ClientCommand {
     let ignoresAlarm: Bool
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        var failures: [String] = []
-        var unproved: [(source: BackupSource, status: MemberStatus)] = []
-        for source in try BackupSource.all(of: context.options, failures: &failures) {
+        var search = try BackupSearch(context.options, ignoresAlarm: ignoresAlarm)
+        while let source = try await search.nextCurrent() {
             do {
-                switch try await source.probe(ignoresAlarm: ignoresAlarm) {
-                case .current: return try await save(from: source, warning: nil, context)
-                case .unproved(let status): unproved.append((source, status))
-                }
+                return try await save(from: source, warning: nil, context)
             } catch let error as HoldfastError {
-                failures.append(source.describe(error))
+                search.failures.append(source.describe(error))
             }
         }
-        for (source, status) in unproved.sorted(by: { $0.status.appliedIndex > $1.status.appliedIndex }) {
+        for (source, status) in search.unproved.sorted(by: { $0.status.appliedIndex > $1.status.appliedIndex }) {
             let warning =
                 "warning: no member that sends a backup has proved to be current; the cluster may have no quorum. The backup has the state of \(source.address), at revision \(status.revision) or later, and may lack acknowledged writes."
             do {
                 return try await save(from: source, warning: warning, context)
             } catch let error as HoldfastError {
-                failures.append(source.describe(error))
+                search.failures.append(source.describe(error))
             }
         }
-        throw CommandError(failures.joined(separator: "; "))
+        throw CommandError(search.failures.joined(separator: "; "))
     }
 
     private func save(from source: BackupSource, warning: String?, _ context: CommandContext) async throws -> ExitCode {
