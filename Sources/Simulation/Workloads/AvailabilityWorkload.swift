@@ -54,12 +54,21 @@ package final class AvailabilityWorkload: Workload {
 
     private func watch(_ worker: Worker) async throws {
         try await worker.keep("a watch") {
-            try await worker.client.withWatch(of: .prefix("available/")) { changes in
-                for try await batch in changes {
-                    for case .put(let written, _) in batch.events {
-                        record(.watch, since: .microseconds(Int("\(written.value)") ?? 0))
-                    }
+            while !Task.isCancelled {
+                do {
+                    try await worker.client.withWatch(of: .prefix("available/")) { try await receive($0) }
+                } catch let error as HoldfastError where error.code == .compacted {
+                    // Another workload keeps only a few revisions.
+                    host.logFailure(error)
                 }
+            }
+        }
+    }
+
+    private func receive(_ changes: WatchEvents) async throws {
+        for try await batch in changes {
+            for case .put(let written, _) in batch.events {
+                record(.watch, since: .microseconds(Int("\(written.value)") ?? 0))
             }
         }
     }

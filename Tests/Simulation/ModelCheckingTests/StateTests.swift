@@ -45,7 +45,7 @@ import Testing
         _ = search.run { _ in true }
         let clocks: Set = [
             "randomness", "now", "ticksUntilElection", "ticksSinceLeader", "oldestAgeTicks", "lastID", "id",
-            "heartbeatTicks", "quorumTicks", "isActive", "ticks", "head",
+            "heartbeatTicks", "quorumTicks", "stalledTicks", "isActive", "ticks", "head",
         ]
         var changed: Set<String> = []
         for machine in search.table.machines.values {

@@ -19,7 +19,8 @@ extension SimulateCommand {
 
         Flags for one seed or a range
           --profile NAME    light: 3 members, few faults; full: everything, drawn from the seed; long: full, for minutes;
-                            whole: whole members, and clients of the library (default: full)
+                            whole: whole members, and clients of the library; minority: whole, with faults of a
+                            minority, which clients must not notice (default: full)
           --mutation ID     inject the known bug ID, such as Z21; only in builds with --traits Mutations
           --unmasked        with --mutation: also remove the second defence that hides the bug
 

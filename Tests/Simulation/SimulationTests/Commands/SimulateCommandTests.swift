@@ -118,7 +118,7 @@ import Testing
             ("--seed x", "--seed x: use a number"), ("--seed -1", "--seed -1: use a number"),
             ("--sed 1", "unknown flag --sed: did you mean --seed?"),
             ("--seed 1 --seeds 0..<2", "--seed and --seeds"), ("--profile full", "missing --seed N or --seeds"),
-            ("--seed 1 --profile rough", "--profile rough: use light, full, long or whole"),
+            ("--seed 1 --profile rough", "--profile rough: use light, full, long, whole or minority"),
             ("--seed 1 --jobs 2", "--jobs requires --seeds"),
             ("--seeds 0..<2 --trace", "--trace requires --seed"), ("--seeds 2", "--seeds 2: must be a range"),
             ("--seeds 2..<2", "--seeds 2..<2: must be a range"),

@@ -198,7 +198,7 @@ import Testing
         #expect(MessageKinds(messages.map(\.1)).union(.clients) == .all)
         let named: [MessageKinds] = [
             .votes, .appends, .heartbeats, .snapshots, .repairs, .registrations, .reads, .forwards, .clients,
-            MessageKinds(.checkpointReport),
+            MessageKinds([.checkpointReport, .health]),
         ]
         #expect(named.reduce(MessageKinds(.timeoutNow)) { $0.union($1) } == .all)
     }
