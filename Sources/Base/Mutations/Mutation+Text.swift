@@ -212,6 +212,7 @@ extension Mutation {
         case .lastResortNeverCampaigns:
             "a member with priority 0 does not campaign, even with the only log that can win"
         case .choosesSuccessorThatCannotLead: "leadership is transferred to a member whose disk is full"
+        case .subscriptionResumesAtNext: "a subscription that has received nothing resumes at the next message"
         case .unreadableLockLooksFree: "a lock that the user may not read is listed as free"
         case .messagesCheckNoPermission: "the list of a topic's messages checks no permission"
         case .takenItemsCountAsWaiting: "the list of queues counts taken items as waiting too"

@@ -240,6 +240,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case slowLeaderLeavesForEqual = 404
     case lastResortNeverCampaigns = 405
     case choosesSuccessorThatCannotLead = 406
+    case subscriptionResumesAtNext = 407
 
     public var needsWholeRuns: Bool { rawValue > 300 }
     /// Whether it only costs availability during a fault.

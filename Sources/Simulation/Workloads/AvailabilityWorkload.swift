@@ -7,6 +7,7 @@ package final class AvailabilityWorkload: Workload {
         case newClient = "the first put of a new client"
         case watch = "the delivery of an event"
         case lock = "the handover of a lock"
+        case subscription = "a subscription to a quiet topic"
     }
 
     /// After this part of a phase, latency must be as usual.
@@ -28,7 +29,7 @@ package final class AvailabilityWorkload: Workload {
     package func work(_ worker: Worker) async throws {
         try await together([
             { try await self.call(worker) }, { try await self.startClients(worker) }, { try await self.watch(worker) },
-            { try await self.lock(worker) },
+            { try await self.lock(worker) }, { try await self.subscribe(worker) },
         ])
     }
 
@@ -69,6 +70,26 @@ package final class AvailabilityWorkload: Workload {
         for try await batch in changes {
             for case .put(let written, _) in batch.events {
                 record(.watch, since: .microseconds(Int("\(written.value)") ?? 0))
+            }
+        }
+    }
+
+    private func subscribe(_ worker: Worker) async throws {
+        let topic = worker.client.topic("quiet-\(worker.name)")
+        try await failing(.subscription) { try await topic.configure() }
+        try await repeatedly(.subscription, upTo: .milliseconds(100), worker) { _ in
+            try await topic.withMessages(from: .next) { messages in
+                for text in ["first", "second"] {
+                    try await worker.pause(upTo: .seconds(2))
+                    _ = try await topic.publish(Value(text))
+                }
+                let began = host.now
+                var iterator = messages.makeAsyncIterator()
+                let first = try await iterator.next(isolation: nil)
+                record(.subscription, since: began)
+                if first?.value != "first" {
+                    host.violate(.messageOrder, "a subscription has skipped its first message")
+                }
             }
         }
     }
@@ -125,7 +146,7 @@ package final class AvailabilityWorkload: Workload {
         for activity in Activity.allCases {
             let medians = (latencies.value[activity] ?? [:]).filter { $0.value.count >= Self.samplesMin }
                 .mapValues { $0.sorted()[$0.count / 2] }
-            guard let usual = medians[.zero] else { continue }
+            guard let usual = medians[.zero], activity != .subscription else { continue }
             for (phase, median) in medians.sorted(by: { $0.key < $1.key }) where median > usual * 2 {
                 host.violate(
                     .available, "\(activity.rawValue) takes \(median) in the phase from \(phase), usually \(usual)")

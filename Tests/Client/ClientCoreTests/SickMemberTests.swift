@@ -66,6 +66,11 @@ import Testing
         #expect(step(.ended(ticket, .diskFull)) == [.settle(ticket, mayBeApplied: false)])
     }
 
+    @Test mutating func `an error about the login does not confirm a member`() {
+        step(.heard(one, askedAt: now))
+        #expect(call() == [.send(ticket, to: one, within: .seconds(2), .failsOver)])
+    }
+
     @Test func `a client with one endpoint sends no probes`() {
         var alone = CallRouter(endpoints: 1, seed: 1)
         _ = alone.step(.tick, at: now)

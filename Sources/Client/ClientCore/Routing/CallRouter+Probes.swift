@@ -29,6 +29,7 @@ extension CallRouter {
             if health == .silent, hasMutation(.staysAtSilentMember) { return }
         #endif
         members[index].setHealth(health, at: now)
+        if health != .serving { members[index].sickAt = now }
         if health != .silent {
             (members[index].confirmedAt, members[index].heardAt) = (askedAt, now)
             members[index].roundTrips = (members[index].roundTrips.last, now - askedAt)
@@ -44,6 +45,19 @@ extension CallRouter {
             }
         }
         moveCalls(to: members[index], askedAt: askedAt, now, &effects)
+        sendWaiting(now, &effects)
+    }
+
+    /// An older member rejects a probe without a login whatever its health is. So it stays unconfirmed, and calls let it decline.
+    mutating func heard(_ endpoint: EndpointID, askedAt: Instant, _ now: Instant, _ effects: inout [Effect]) {
+        let member = members[endpoint.index]
+        guard member.isReady else { return }
+        members[endpoint.index].heardAt = now
+        // It may have recovered since it last declined.
+        if member.health == .silent || max(member.sickAt, member.worsenedAt) + limits.probeTimeout <= now {
+            members[endpoint.index].health = .serving
+        }
+        moveCalls(to: members[endpoint.index], askedAt: askedAt, now, &effects)
         sendWaiting(now, &effects)
     }
 

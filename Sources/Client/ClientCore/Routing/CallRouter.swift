@@ -41,6 +41,7 @@ public struct CallRouter: Sendable {
         case .learned(let endpoint, let member, let leader, let term):
             learned(endpoint, member, leader: leader, term: term, now)
         case .probed(let endpoint, let health, let askedAt): probed(endpoint, health, askedAt: askedAt, now, &effects)
+        case .heard(let endpoint, let askedAt): heard(endpoint, askedAt: askedAt, now, &effects)
         case .received(let term): if term > self.term, nextPollAt == nil { pollForLeader(now, &effects) }
         }
         return effects
@@ -126,6 +127,8 @@ extension CallRouter {
         case learned(EndpointID, member: UInt64, leader: UInt64, term: UInt64)
         /// The result of a probe that was sent at this time.
         case probed(EndpointID, MemberHealth, askedAt: Instant)
+        /// A probe got a response that says only that the member runs, such as an error about the login.
+        case heard(EndpointID, askedAt: Instant)
         /// A response had this term.
         case received(term: UInt64)
     }

@@ -32,6 +32,8 @@ struct MemberLink: Sendable {
     var health = MemberHealth.serving
     /// When the member last became worse.
     var worsenedAt = Instant(nanoseconds: 0)
+    /// When a probe last found it sick.
+    var sickAt = Instant(nanoseconds: 0)
     /// When the last probe was sent.
     var askedAt = Instant(nanoseconds: 0)
     /// When the last probe was sent that the member has responded to.

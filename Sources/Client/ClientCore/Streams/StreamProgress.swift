@@ -9,6 +9,11 @@ public protocol StreamProgress: Sendable {
 
     /// Whether the client can send further requests after the first.
     static var sendsMore: Bool { get }
+    /// Whether a member sends a first response at once. Otherwise only the response's metadata shows that it has accepted the stream.
+    static var confirmsStart: Bool { get }
+
+    /// Whether a stream that a member has accepted can resume without a gap.
+    var knowsPosition: Bool { get }
 
     /// The first request, which starts the stream or resumes it on another member.
     mutating func begin() -> Request

@@ -1,22 +1,40 @@
 internal import EtcdAPI
 public import HoldfastAPI
 
+#if Mutations
+    internal import Mutations
+#endif
+
 /// The position of a subscription in each of its topics.
 public struct SubscriptionProgress: StreamProgress {
     public static let sendsMore = false
+    public static let confirmsStart = false
 
     private var topics: [TopicPosition]
+    #if Mutations
+        private var hasBegun = false
+        private var isUntouched = true
+    #endif
 
     public init(_ topics: [TopicPosition]) { self.topics = topics }
+
+    public var knowsPosition: Bool { !topics.contains { $0.offset < 0 } }
 
     public mutating func begin() -> SubscribeRequest {
         var request = SubscribeRequest()
         request.topics = topics
+        #if Mutations
+            if isUntouched, hasBegun, hasMutation(.subscriptionResumesAtNext) { request.topics[0].offset = -1 }
+            hasBegun = true
+        #endif
         return request
     }
 
     /// Returns the new messages and advances the positions.
     public mutating func take(_ response: SubscribeResponse) -> [PublishedMessage] {
+        #if Mutations
+            isUntouched = false
+        #endif
         for message in response.messages {
             guard let place = topics.firstIndex(where: { $0.topic == message.topic }) else { continue }
             topics[place].offset = message.offset + 1

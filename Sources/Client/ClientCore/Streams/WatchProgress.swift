@@ -19,6 +19,10 @@ public struct WatchProgress: StreamProgress {
     }
 
     public static let sendsMore = true
+    public static let confirmsStart = true
+
+    /// The first response has the revision.
+    public var knowsPosition: Bool { true }
 
     private let key: [UInt8]
     private let rangeEnd: [UInt8]

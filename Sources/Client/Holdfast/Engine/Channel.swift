@@ -241,7 +241,8 @@ final class Channel: ConnectionHandler {
             case .finished(let id, let status, let reach): finished(id, status, reach)
             case .closed(let closure): retire(closure.reason)
             case .goAway(let code): retire("the member is closing this connection: \(code)")
-            case .metadata, .writable: continue
+            case .metadata(let id): if case .call(let call)? = owners[id] { call.inbox?.accept() }
+            case .writable: continue
             }
         }
     }
@@ -280,7 +281,9 @@ final class Channel: ConnectionHandler {
         guard closure == nil else { return }
         guard status.code == .deadlineExceeded else {
             sickness = status.declinedHealth != nil ? status.message : found == .unable ? "it cannot serve now" : nil
-            // A member declines before it checks the login, so other errors come from one that serves.
+            guard status.code == .ok || status.declinedHealth != nil else {
+                return engine.feed(.heard(endpoint, askedAt: sentAt))
+            }
             return engine.feed(.probed(endpoint, status.declinedHealth ?? found, askedAt: sentAt))
         }
         // Otherwise the response waits behind others.

@@ -69,6 +69,10 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                     return state.course.take(response)
                 }
             } catch {
+                if !Course.confirmsStart, stream.inbox.wasAccepted {
+                    guard course.knowsPosition else { throw error }
+                    state.withLock { $0.mustBeginBy = nil }
+                }
                 let end = state.withLock { $0.mustBeginBy }
                 #if Mutations
                     if error.code == .timedOut, hasMutation(.loginTimeoutEndsStream) { throw error }

@@ -11,11 +11,17 @@ final class StreamInbox: Sendable {
         var head = 0
         var bytes = 0
         var isPaused = false
+        var wasAccepted = false
         var end: HoldfastError?
         var reader: CheckedContinuation<Void, Never>?
     }
 
     private let contents = Mutex(Contents())
+
+    /// Whether a member has begun its response.
+    var wasAccepted: Bool { contents.withLock { $0.wasAccepted } }
+
+    func accept() { contents.withLock { $0.wasAccepted = true } }
 
     /// Adds a message. Returns whether the stream must pause.
     func put(_ message: [UInt8]) -> Bool {

@@ -33,21 +33,34 @@ extension HoldfastClient {
         of topics: [String: Topic.Start], isolation: isolated (any Actor)? = #isolation,
         _ body: (Messages) async throws -> Result
     ) async throws -> Result {
-        let positions = topics.sorted { $0.key < $1.key }.map { name, start in
+        var positions: [TopicPosition] = []
+        for (name, start) in topics.sorted(by: { $0.key < $1.key }) {
             var position = TopicPosition()
             position.topic = name
             switch start {
             case .oldest: position.offset = 0
-            case .next: position.offset = -1
+            case .next: position.offset = try await nextOffset(of: name) ?? -1
             case .offset(let offset): position.offset = offset
             case .consumer(let consumer): position.consumer = consumer
             }
-            return position
+            positions.append(position)
         }
         let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions), of: runtime)
         defer { stream.end() }
         try await stream.begin()
         return try await body(Messages(stream: stream))
+    }
+
+    /// A stream that resumes must know its offset: "the next message" would skip those that were published meanwhile.
+    ///
+    /// Nil if the topic cannot be described. The subscription then has the error, if there is one for it.
+    private func nextOffset(of name: String) async throws(HoldfastError) -> Int64? {
+        do throws(HoldfastError) {
+            return try await whenAvailable { () throws(HoldfastError) in try await topic(name).status().nextOffset }
+        } catch {
+            guard error.isOutage || error.kind == .cancelled else { return nil }
+            throw error
+        }
     }
 }
 

@@ -183,7 +183,8 @@ extension World {
             log("m\(member.index + 1) learns that its disk was set back from \(before) to \(end)")
             marks.hit(.setBackNoticed)
         case .abstaining: marks.hit(.forgottenVotesAwaited)
-        case .leadershipChanged, .leaderMoved, .commitsStalled, .commitsResumed, .configurationChanged, .registered, .snapshotStarted, .snapshotFailed, .diskRecovered,
+        case .leadershipChanged, .leaderMoved, .commitsStalled, .commitsResumed, .configurationChanged, .registered,
+            .snapshotStarted, .snapshotFailed, .diskRecovered,
             .diskSlow,
             .waitingForAdmission, .initialStateDiffers, .entriesRecovered, .repairStalled, .statesDiffer:
             break
