@@ -143,6 +143,22 @@ import Testing
         #expect(cluster[leader]?.state.leases.count == 0)
     }
 
+    @Test mutating func `the leader is not removed while the others do not reach each other`() {
+        cluster.partition([near], from: [far])
+        cluster.run(milliseconds: 2_000)
+        #expect(cluster.rejection(of: [.remove(leader)], at: leader) == .unhealthy)
+    }
+
+    @Test mutating func `links of a follower that fail in turn move the leader at most twice`() {
+        for round in 0..<12 {
+            cluster.partition([round % 2 == 0 ? leader : near], from: [far])
+            cluster.run(milliseconds: 4_000)
+            cluster.heal()
+            cluster.run(milliseconds: 1_000)
+        }
+        #expect(moves.count <= 2)
+    }
+
     @Test(arguments: ["stopped", "full", "silent"])
     mutating func `a removal counts only the members that acknowledge a write now`(fault: String) {
         switch fault {

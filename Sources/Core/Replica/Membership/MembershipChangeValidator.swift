@@ -11,6 +11,8 @@ struct MembershipChangeValidator {
     var rules = MembershipRules.lenient
     /// Whether a member has ever registered.
     var isStarted: (MemberID) -> Bool = { _ in true }
+    /// Whether the first member reaches the second; true if that is not known.
+    var reaches: (MemberID, MemberID) -> Bool = { _, _ in true }
 
     /// Returns the steps of the change for the consensus core.
     func steps(for change: MembershipChange) throws(MembershipError) -> ConfigurationChange {
@@ -76,6 +78,10 @@ struct MembershipChangeValidator {
     private func checkHealth(of voters: [MemberID]) throws(MembershipError) {
         let received = voters.filter { $0 == leader || status(of: $0)?.isRecentlyActive ?? false }
         guard 2 * received.count > voters.count else { throw .unhealthy }
+        // Without this leader, another one needs links of its own.
+        let canElect = received.contains { next in 2 * received.count { $0 == next || reaches(next, $0) } > voters.count
+        }
+        guard voters.contains(leader) || canElect else { throw .unhealthy }
     }
 
     func status(of member: MemberID) -> MemberStatus? { statuses.first { $0.member == member } }

@@ -12,9 +12,10 @@ extension ReplicaNode {
 
     /// What is slow at this member: compared with another voter, or a flush that takes a quarter of an election timeout, as it may on all.
     public var slowness: Impairment? {
+        guard !isDiskFull else { return nil }
         if health.impairment?.isOnlySlow == true { return health.impairment }
         let flush = Duration.microseconds(ownHealth.flushMicroseconds)
-        return flush >= health.monitor.election / 4 && !isDiskFull ? .slowDisk(flush) : nil
+        return flush >= health.monitor.election / 4 ? .slowDisk(flush) : nil
     }
 
     /// Whether there is a leader, but no quorum that acknowledges writes.

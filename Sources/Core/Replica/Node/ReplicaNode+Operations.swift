@@ -86,7 +86,11 @@ extension ReplicaNode {
         return try MembershipChangeValidator(
             configuration: raft.configuration, leader: id, statuses: statuses,
             isRemoved: { recorded.isRemoved($0.rawValue) }, rules: options.membershipRules,
-            isStarted: { recorded[$0.rawValue] != nil }
+            isStarted: { recorded[$0.rawValue] != nil },
+            reaches: { [monitor = health.monitor] one, other in
+                guard let first = monitor[one], let second = monitor[other] else { return true }
+                return first.heard.contains(other) && second.heard.contains(one)
+            }
         ).steps(for: change)
     }
 

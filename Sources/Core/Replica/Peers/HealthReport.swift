@@ -16,8 +16,11 @@ public struct HealthReport: Hashable, Sendable {
     /// The round trip to the nearest voters that make a quorum with it.
     public var roundTripMicroseconds: UInt32 = 0
     public var commit = LogIndex.zero
-    /// The members from which reports arrive, and those of them that also get its reports.
+    /// The members from which reports arrive.
     public var heard: [MemberID] = []
+    /// Those whose reports have not stopped lately.
+    public var trusted: [MemberID] = []
+    /// The voters among these that trust the sender too.
     public var reached: [MemberID] = []
     /// The sender's clock in microseconds. `echo` is that of the receiver's last report, plus the time since its arrival; 0 without one.
     public var sentAt: UInt64 = 0
@@ -38,7 +41,7 @@ extension HealthReport {
         bytes.append((mayLead ? 1 : 0) | (acknowledgesWrites ? 2 : 0) | (isWriteOutage ? 4 : 0))
         for number in [flushMicroseconds, roundTripMicroseconds] { bytes.appendBigEndian(number) }
         for number in [commit.position, sentAt, echo] { bytes.appendBigEndian(number) }
-        for members in [heard, reached] {
+        for members in [heard, trusted, reached] {
             bytes.appendBigEndian(UInt16(members.count))
             for member in members { bytes.appendBigEndian(member.rawValue) }
         }
@@ -52,6 +55,7 @@ extension HealthReport {
             let flush = cursor.readBigEndian(UInt32.self), let roundTrip = cursor.readBigEndian(UInt32.self),
             let commit = cursor.readBigEndian(UInt64.self), let sentAt = cursor.readBigEndian(UInt64.self),
             let echo = cursor.readBigEndian(UInt64.self), let heard = Self.members(&cursor),
+            let trusted = Self.members(&cursor),
             let reached = Self.members(&cursor), let reason = cursor.readBigEndian(UInt8.self)
         else { return nil }
         (mayLead, acknowledgesWrites, isWriteOutage) = (flags & 1 != 0, flags & 2 != 0, flags & 4 != 0)
@@ -59,6 +63,7 @@ extension HealthReport {
         (self.commit, self.sentAt, self.echo, self.heard, self.reached) = (
             LogIndex(commit), sentAt, echo, heard, reached
         )
+        self.trusted = trusted
         guard reason != 0 else { return }
         guard let reason = LeaderMove.Reason(rawValue: reason), let from = cursor.readBigEndian(UInt64.self),
             let to = cursor.readBigEndian(UInt64.self), let term = cursor.readBigEndian(UInt64.self)

@@ -6,15 +6,21 @@ struct HealthMonitor: Sendable {
     private struct Peer: Sendable {
         var report: HealthReport
         var receivedAt: Instant
-        /// The last ones, in microseconds. The shortest counts, so that a busy moment does not.
+        /// The last ones, in microseconds.
         var roundTrips: [UInt64] = []
+
+        /// The median, so that a busy moment does not count, and retransmissions do.
+        var roundTrip: UInt64 { roundTrips.isEmpty ? 0 : roundTrips.sorted()[roundTrips.count / 2] }
     }
 
-    private static let roundTripsKept = 4
+    private static let roundTripsKept = 8
+    /// For how many election timeouts a link does not count after it has failed. One that loses packets would otherwise come and go.
+    private static let distrustTimeouts = 10
 
     /// The election timeout. For so long a report is valid.
     let election: Duration
     private var peers: [MemberID: Peer] = [:]
+    private var distrustedUntil: [MemberID: Instant] = [:]
     /// The times of the last flushes in nanoseconds, as a ring.
     private var flushes: [UInt64] = []
     private var flushCount = 0
@@ -57,10 +63,14 @@ struct HealthMonitor: Sendable {
         peers[member] = peer
     }
 
-    mutating func forget(_ member: MemberID) { peers[member] = nil }
+    /// For a member whose process has ended. That says nothing about the link.
+    mutating func forget(_ member: MemberID) { (peers[member], distrustedUntil[member]) = (nil, nil) }
 
     mutating func forgetOldReports(at now: Instant) {
-        peers = peers.filter { [election] in now < $0.value.receivedAt + election }
+        distrustedUntil = distrustedUntil.filter { now < $0.value }
+        for (member, peer) in peers where peer.receivedAt + election <= now {
+            (peers[member], distrustedUntil[member]) = (nil, now + election * Self.distrustTimeouts)
+        }
     }
 
     subscript(member: MemberID) -> HealthReport? { peers[member]?.report }
@@ -73,8 +83,10 @@ struct HealthMonitor: Sendable {
     /// Sets what the report of `member` says about its links.
     func describeLinks(of member: MemberID, in report: inout HealthReport, voters: [MemberID]) {
         report.heard = peers.keys.sorted()
-        report.reached = report.heard.filter { voters.contains($0) && self[$0]?.heard.contains(member) == true }
-        let times = report.reached.map { peers[$0]?.roundTrips.min() ?? 0 }.sorted()
+        let linked = report.heard.filter { voters.contains($0) && self[$0]?.heard.contains(member) == true }
+        report.trusted = report.heard.filter { distrustedUntil[$0] == nil }
+        report.reached = linked.filter { distrustedUntil[$0] == nil && self[$0]?.trusted.contains(member) == true }
+        let times = linked.map { peers[$0]?.roundTrip ?? 0 }.sorted()
         report.roundTripMicroseconds = UInt32(clamping: times.prefix(voters.count / 2).last ?? 0)
     }
 

@@ -18,6 +18,8 @@ struct LeaderPlacement: Sendable {
     private static let unhealthyTimeouts = 2
     /// How long a member with a higher priority must be healthy.
     private static let priorityTimeouts = 30
+    /// How long a member that has failed must be healthy, at first.
+    private static let recoveryTimeouts = 10
     private static let doublingsMax = 6
     /// After this time of health, failures are forgotten.
     private static let forgivingTimeouts = 3_600
@@ -29,6 +31,8 @@ struct LeaderPlacement: Sendable {
     private var lastLeader: MemberID?
     /// Since when the leader has been unhealthy.
     private var unhealthySince: Instant?
+    /// Moments of health that are shorter than an election timeout do not end that time.
+    private var lastUnhealthy = Instant(nanoseconds: 0)
     private var requested: (term: Term, until: Instant)?
 
     init(election: Duration) { self.election = election }
@@ -48,7 +52,11 @@ struct LeaderPlacement: Sendable {
             }
             histories[voter] = history
         }
-        unhealthySince = lastLeader.map(ranking.isHealthy) == false ? unhealthySince ?? now : nil
+        if lastLeader.map(ranking.isHealthy) == false {
+            (unhealthySince, lastUnhealthy) = (unhealthySince ?? now, now)
+        } else if lastUnhealthy + election <= now {
+            unhealthySince = nil
+        }
     }
 
     /// A transfer stops writes, so one that has failed is not repeated soon.
@@ -82,8 +90,7 @@ struct LeaderPlacement: Sendable {
                     own.flushMicroseconds >= own.roundTripMicroseconds ? .slowDisk : .slowNetwork
                 reason = ranking.isSlow(own) ? slowness : report.reached.count > own.reached.count ? .missingLinks : nil
             } else if report.priority > own.priority, !isRequested {
-                let hasFailed = histories[candidate]?.failures ?? 0 > 0
-                let wait = own.priority > 0 ? Self.priorityTimeouts : hasFailed ? Self.unhealthyTimeouts : 0
+                let wait = own.priority > 0 ? Self.priorityTimeouts : 0
                 if hasBeenHealthy(candidate, for: wait, at: now) { reason = .priority }
             }
             if let reason { return LeaderMove(from: leader, to: candidate, term: term, reason: reason) }
@@ -93,6 +100,8 @@ struct LeaderPlacement: Sendable {
 
     private func hasBeenHealthy(_ member: MemberID, for timeouts: Int, at now: Instant) -> Bool {
         guard let history = histories[member], let since = history.healthySince else { return false }
-        return since + election * (timeouts << min(max(history.failures - 1, 0), Self.doublingsMax)) <= now
+        guard history.failures > 0 else { return since + election * timeouts <= now }
+        let doubled = max(timeouts, Self.recoveryTimeouts) << min(history.failures - 1, Self.doublingsMax)
+        return since + election * doubled <= now
     }
 }
