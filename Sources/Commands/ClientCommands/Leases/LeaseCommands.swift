@@ -145,9 +145,20 @@ struct LeaseKeepAliveCommand: ResponseCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
+            var (hasRenewed, hasWarned) = (false, false)
             while true {
-                let response: LeaseKeepAliveResponse = try await client.ask(
-                    .leaseKeepAlive, LeaseKeepAliveRequest(id: lease.number))
+                let response: LeaseKeepAliveResponse
+                do throws(HoldfastError) {
+                    response = try await client.ask(.leaseKeepAlive, LeaseKeepAliveRequest(id: lease.number))
+                } catch {
+                    // An outage does not count against the lease.
+                    guard hasRenewed, error.isPassing else { throw error }
+                    if !hasWarned { context.note("holdfast: trying again to renew the lease: \(error.message)") }
+                    hasWarned = true
+                    try await Task.sleep(for: .milliseconds(100))
+                    continue
+                }
+                (hasRenewed, hasWarned) = (true, false)
                 guard response.ttl > 0 else { throw CommandError("lease \(lease.padded) expired or revoked.") }
                 try context.show(
                     response, Lines("lease \(lease.padded) keepalived with TTL(\(response.ttl))"),
