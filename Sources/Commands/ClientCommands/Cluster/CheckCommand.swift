@@ -104,23 +104,39 @@ struct CheckCommand: ClientCommand {
             }
         }
         var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
-        for case .success(let found) in await ask(context.options.endpoints).map(\.result) {
+        var given = await ask(context.options.endpoints)
+        // An overview from before a timeout may still have the report of a member that has just stopped.
+        if given.contains(where: { (try? $0.result.get()) == nil }) {
+            let again = await ask(given.filter { (try? $0.result.get()) != nil }.map(\.endpoint))
+            given = again + given.filter { (try? $0.result.get()) == nil }
+        }
+        for case .success(let found) in given.map(\.result) {
             guard let place = members.firstIndex(where: { $0.id == found.status.id }) else { continue }
             (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
         }
         let missing = visits.indices.filter { visits[$0].result == nil && !members[$0].clientURLs.isEmpty }
-        for (place, response) in zip(missing, await ask(missing.map { members[$0].clientURLs[0] })) {
-            switch response.result {
+        func response(at url: String, in responses: [EndpointSurvey.Response<Found>]) -> EndpointSurvey.Response<Found>?
+        {
+            responses.first { url == $0.endpoint || url.hasSuffix("://\($0.endpoint)") }
+        }
+        let urls = missing.map { members[$0].clientURLs[0] }
+        let all = given + (await ask(urls.filter { response(at: $0, in: given) == nil }))
+        for (place, url) in zip(missing, urls) {
+            switch response(at: url, in: all)?.result {
             case .success(let found) where found.status.id == members[place].id:
                 (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
-            case .success:
+            case .success, nil:
                 visits[place].result = .failure(
-                    HoldfastError(.failed, .notApplied, "another member responds at \(response.endpoint)"))
-            case .failure(let error):
-                visits[place].result = .failure(error)
-                guard context.options.user != nil, error.code != .unavailable else { continue }
-                visits[place].probe = try? await probe([response.endpoint], context).first?.result.get()
+                    HoldfastError(.failed, .notApplied, "another member responds at \(url)"))
+            case .failure(let error): visits[place].result = .failure(error)
             }
+        }
+        let known = visits.flatMap { $0.overview?.members ?? [] }
+        for (place, url) in zip(missing, urls) {
+            guard case .failure(let error) = visits[place].result else { continue }
+            visits[place].report = known.first { $0.id == members[place].id.number && $0.report != nil }?.report
+            guard visits[place].report == nil, context.options.user != nil, error.code != .unavailable else { continue }
+            visits[place].probe = try? await probe([url], context).first?.result.get()
         }
         return visits
     }

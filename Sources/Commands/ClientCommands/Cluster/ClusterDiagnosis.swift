@@ -40,7 +40,10 @@ struct ClusterDiagnosis: Sendable {
         /// Only for a member that runs, but has given no login.
         var probe: HealthPage?
 
-        var runs: Bool { status != nil || probe != nil }
+        /// What it has told another member. Only for one that gives this client no status.
+        var report: MemberReport?
+
+        var runs: Bool { status != nil || probe != nil || report != nil }
 
         var status: MemberStatus? { try? result?.get() }
         var name: String { member.name.isEmpty ? "member \(member.id)" : member.name }
@@ -129,7 +132,7 @@ struct ClusterDiagnosis: Sendable {
             Finding(
                 severity: .critical,
                 text:
-                    "no leader: writes and linearizable reads fail. If this lasts for more than a few seconds, check the network between the members."
+                    "no leader: writes and linearizable reads fail. If this lasts for more than a few seconds, check the network between the members, and their disks."
             )
         ]
     }
@@ -144,6 +147,12 @@ struct ClusterDiagnosis: Sendable {
                     text:
                         "\(visit.name) was added but never started. Start it with the peer URL \(visit.member.peerURLs.joined(separator: ", ")), or remove it."
                 )
+            case .failure(let error) where visit.report != nil:
+                Finding(
+                    severity: .warning,
+                    text: (["\(visit.name) runs, but does not serve this client: \(error.message)"]
+                        + (visit.report?.leader == 0 ? ["it has no leader"] : [])
+                        + (visit.report?.problems.map(\.text) ?? [])).joined(separator: "; "))
             case .failure(let error):
                 Finding(
                     severity: .warning,

@@ -35,9 +35,14 @@ extension HoldfastClient {
         } catch {
             let causes = [EtcdError.unhealthy.message, EtcdError.memberNotEnoughStarted.message]
             guard causes.contains(where: { error.message.contains($0) }) else { throw error }
-            let members = (try? await TopCommand.overview(self))?.members ?? []
-            let absent = members.filter { ["unreachable", "not started"].contains($0.role) }
+            let overview = try? await TopCommand.overview(self)
+            let absent = (overview?.members ?? []).filter { ["unreachable", "not started"].contains($0.role) }
                 .map { "\(VisibleText.cell($0.name)) is \($0.role)" }
+            if absent.isEmpty, let findings = overview?.findings, !findings.isEmpty {
+                let lines = findings.map { VisibleText.cell($0.text) }.joined(separator: "\n")
+                throw CommandError(
+                    "\(ErrorText(error, changesData: true))\nToo few members can acknowledge writes:\n\(lines)")
+            }
             let cause = absent.isEmpty ? "A member does not respond to the leader" : absent.joined(separator: ", ")
             let remedy =
                 method == .memberAdd

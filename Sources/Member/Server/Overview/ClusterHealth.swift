@@ -54,7 +54,7 @@ struct ClusterHealth {
         let text =
             running < needed
             ? "no quorum: \(observer) reaches \(running) of \(voters.count) voters, and \(needed) are required. Start the missing members, or repair the network."
-            : "an election is in progress. If it lasts for more than a few seconds, check the network between the members."
+            : "an election is in progress. If it lasts for more than a few seconds, check the network between the members, and their disks."
         return [Finding(.critical, text)]
     }
 
