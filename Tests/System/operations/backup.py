@@ -6,7 +6,7 @@ import re
 import time
 from pathlib import Path
 
-from harness import Cluster, Lab, Member, attempt, expect, free_port, run
+from harness import ROOT, Cluster, Lab, Member, attempt, expect, free_port, run
 from harness.writer import Writer
 
 
@@ -109,6 +109,12 @@ def test_restore_and_force_new_cluster(lab: Lab) -> None:
     expect("restored members stop cleanly", [member.stop() for member in new], [0, 0, 0])
     expect("they start again with what was written", new.start()[2].get("after"), "restore")
     check_survivor(new)
+
+
+def test_backup_of_0_2_0(lab: Lab) -> None:
+    member = lab.member()
+    member.restore(ROOT / "Tests/Core/ReplicaTests/Fixtures/0.2.0/backup")
+    expect("a backup of that release has its data", member.start().get("key/00"), "value 69 " + "x" * 29)
 
 
 def test_backup_of_unfit_members(lab: Lab) -> None:

@@ -19,8 +19,8 @@ struct Fixture {
         var value: [UInt8]
     }
 
-    /// `first-release` is from commit 0b02eb4. The log of `long-entry` has a record that requires directory format version 3.
-    static let names = ["before-leases", "with-leases", "first-release", "long-entry"]
+    /// `first-release` is from commit 0b02eb4, and `0.2.0` from dcc07189. The log of `long-entry` has a record that requires directory format version 3.
+    static let names = ["before-leases", "with-leases", "first-release", "long-entry", "0.2.0"]
 
     private(set) var revision: Int64 = 0
     private(set) var entries: [Entry] = []
