@@ -86,16 +86,23 @@ extension ServedCommands {
             }
         }
 
-        @Test func `the next endpoint is tried if one is down, or silent for the dial timeout`() async throws {
+        @Test func `the next endpoint is tried if one is down, or silent`() async throws {
             let silent = try Socket.listen(on: .loopback(port: 0))
             let address = try silent.localAddress()
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: "127.0.0.1:1,\(address),\(server.endpoint)")
-                // Longer than the default, so that the lower bound shows that the flag counts.
-                let start = ContinuousClock.now
-                #expect(await shell.run("snapshot", "save", file, "--dial-timeout=6s").code == 0)
-                #expect(start.duration(to: .now) >= .seconds(6))
+                #expect(await shell.run("snapshot", "save", file, "--dial-timeout=1h").code == 0)
             }
+            _ = consume silent
+        }
+
+        @Test func `a silent endpoint is given up after the dial timeout`() async throws {
+            let silent = try Socket.listen(on: .loopback(port: 0))
+            let shell = TestShell(endpoint: "\(try silent.localAddress())")
+            // Longer than the default, so that the lower bound shows that the flag counts.
+            let start = ContinuousClock.now
+            #expect(await shell.run("snapshot", "save", file, "--dial-timeout=6s").code == 1)
+            #expect(start.duration(to: .now) >= .seconds(6))
             _ = consume silent
         }
 
