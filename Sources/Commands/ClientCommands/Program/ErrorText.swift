@@ -12,7 +12,7 @@ struct ErrorText: CustomStringConvertible {
         if changesData || error.outcome == .unknown, error.code != .applied {
             text +=
                 error.outcome == .notApplied
-                ? "\nNothing was changed." : "\nThe write may have been applied. Read the key before you retry."
+                ? "\nNothing was changed." : "\nThe write may have been applied. Check that before you retry."
         }
         description = text
     }
