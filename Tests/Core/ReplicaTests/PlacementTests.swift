@@ -61,6 +61,16 @@ import Testing
         #expect(cluster.leader == leader && cluster[leader]?.raft.term == term)
     }
 
+    @Test mutating func `nothing moves if all disks are slow, and those of the followers are lucky at times`() {
+        let term = cluster[leader]?.raft.term
+        setFlush(of: leader, milliseconds: 1_200)
+        for round in 0..<20 {
+            setFlush(of: near, far, milliseconds: round % 2 == 0 ? 400 : 100)
+            keepWriting(seconds: 1)
+        }
+        #expect(cluster.leader == leader && cluster[leader]?.raft.term == term)
+    }
+
     @Test mutating func `the member that reaches both others leads`() {
         cluster.partition([leader], from: [far])
         cluster.run(milliseconds: 5_000)

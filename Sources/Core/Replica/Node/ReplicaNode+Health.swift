@@ -72,6 +72,8 @@ extension ReplicaNode {
         report.acknowledgesWrites = mode == .serving && !isDiskFull && !isSetBack
         report.isWriteOutage = raft.facts.isLeader && isWriteOutage
         report.flushMicroseconds = health.monitor.flushMicroseconds(waitingSince: gate.oldestRequested, at: now)
+        report.worstFlushMicroseconds = health.monitor.worstFlushMicroseconds(
+            waitingSince: gate.oldestRequested, at: now)
         health.monitor.describeLinks(of: id, in: &report, voters: raft.configuration.voters)
         report.move = health.announced.flatMap { $0.move.from == id ? $0.move : nil }
         return report
@@ -126,10 +128,14 @@ extension ReplicaNode {
         let statuses = raft.memberStatuses
         raft.succession.successor = ranking.candidates(for: id, among: statuses).first
         let others = statuses.filter { $0.member != id && $0.isRecentlyActive && raft.configuration.isVoter($0.member) }
+        // The core acts when a flush has taken an election timeout.
+        let own = max(health.monitor.election, .microseconds(ownHealth.flushMicroseconds))
         raft.succession.toleratesStalledDisk =
             !others.isEmpty
             && others.allSatisfy {
-                health.monitor[$0.member].map { !$0.isEligible || health.monitor.isStalled($0) } == true
+                health.monitor[$0.member].map {
+                    !$0.isEligible || .microseconds(UInt64($0.worstFlushMicroseconds) * VoterRanking.slowFactor) > own
+                } == true
             }
     }
 
@@ -154,6 +160,7 @@ extension ReplicaNode {
         if raft.facts.leader == move.to, raft.term.number == move.term.number &+ 1 {
             (health.lastMove, health.announced) = (move, nil)
             if move.reason == .requested { health.placement.keepRequestedLeader(in: raft.term, at: now) }
+            health.placement.moved(move, at: now)
             effects.events.append(.leaderMoved(move))
         } else if until <= now || (raft.facts.isLeader && move.from == id && raft.transferTarget == nil) {
             health.announced = nil

@@ -13,6 +13,8 @@ public struct HealthReport: Hashable, Sendable {
     public var isWriteOutage = false
     /// How long its log entries have lately taken to become durable.
     public var flushMicroseconds: UInt32 = 0
+    /// The longest of those times. A member counts as better than another only by this one, so that luck moves nothing.
+    public var worstFlushMicroseconds: UInt32 = 0
     /// The round trip to the nearest voters that make a quorum with it.
     public var roundTripMicroseconds: UInt32 = 0
     public var commit = LogIndex.zero
@@ -32,6 +34,7 @@ public struct HealthReport: Hashable, Sendable {
 
     /// What a write costs if this member leads.
     var latencyMicroseconds: UInt64 { UInt64(flushMicroseconds) + UInt64(roundTripMicroseconds) }
+    var worstLatencyMicroseconds: UInt64 { UInt64(worstFlushMicroseconds) + UInt64(roundTripMicroseconds) }
     var isEligible: Bool { mayLead && acknowledgesWrites }
 }
 
@@ -39,7 +42,9 @@ extension HealthReport {
     func encode(into bytes: inout [UInt8]) {
         bytes.appendBigEndian(priority)
         bytes.append((mayLead ? 1 : 0) | (acknowledgesWrites ? 2 : 0) | (isWriteOutage ? 4 : 0))
-        for number in [flushMicroseconds, roundTripMicroseconds] { bytes.appendBigEndian(number) }
+        for number in [flushMicroseconds, worstFlushMicroseconds, roundTripMicroseconds] {
+            bytes.appendBigEndian(number)
+        }
         for number in [commit.position, sentAt, echo] { bytes.appendBigEndian(number) }
         for members in [heard, trusted, reached] {
             bytes.appendBigEndian(UInt16(members.count))
@@ -52,7 +57,8 @@ extension HealthReport {
 
     init?(decoding cursor: inout ByteCursor) {
         guard let priority = cursor.readBigEndian(UInt16.self), let flags = cursor.readBigEndian(UInt8.self), flags < 8,
-            let flush = cursor.readBigEndian(UInt32.self), let roundTrip = cursor.readBigEndian(UInt32.self),
+            let flush = cursor.readBigEndian(UInt32.self), let worstFlush = cursor.readBigEndian(UInt32.self),
+            let roundTrip = cursor.readBigEndian(UInt32.self),
             let commit = cursor.readBigEndian(UInt64.self), let sentAt = cursor.readBigEndian(UInt64.self),
             let echo = cursor.readBigEndian(UInt64.self), let heard = Self.members(&cursor),
             let trusted = Self.members(&cursor),
@@ -63,7 +69,7 @@ extension HealthReport {
         (self.commit, self.sentAt, self.echo, self.heard, self.reached) = (
             LogIndex(commit), sentAt, echo, heard, reached
         )
-        self.trusted = trusted
+        (self.trusted, worstFlushMicroseconds) = (trusted, worstFlush)
         guard reason != 0 else { return }
         guard let reason = LeaderMove.Reason(rawValue: reason), let from = cursor.readBigEndian(UInt64.self),
             let to = cursor.readBigEndian(UInt64.self), let term = cursor.readBigEndian(UInt64.self)

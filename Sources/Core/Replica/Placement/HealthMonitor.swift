@@ -50,6 +50,10 @@ struct HealthMonitor: Sendable {
         return UInt32(clamping: max(median, waited) / 1_000)
     }
 
+    func worstFlushMicroseconds(waitingSince: Instant?, at now: Instant) -> UInt32 {
+        UInt32(clamping: max(flushes.max() ?? 0, waitingSince.map(now.nanosecondsSince) ?? 0) / 1_000)
+    }
+
     func isStalled(_ report: HealthReport) -> Bool { .microseconds(report.flushMicroseconds) >= election / 2 }
 
     // MARK: Peers

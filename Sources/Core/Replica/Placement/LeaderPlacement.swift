@@ -65,6 +65,13 @@ struct LeaderPlacement: Sendable {
         histories[member]?.failures += 1
     }
 
+    /// The old leader has failed if it says so, even if its reports looked healthy here.
+    mutating func moved(_ move: LeaderMove, at now: Instant) {
+        guard lastLeader == move.from, [.slowDisk, .slowNetwork, .missingLinks].contains(move.reason) else { return }
+        unhealthySince = unhealthySince ?? now
+        histories[move.from]?.healthySince = nil
+    }
+
     mutating func keepRequestedLeader(in term: Term, at now: Instant) { requested = (term, now + Self.requestedFor) }
 
     /// The transfer that the leader should begin now. Equal members never exchange leadership.

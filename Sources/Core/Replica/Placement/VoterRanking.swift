@@ -7,7 +7,7 @@ internal import Raft
 /// Compares the voters by their reports. Health and priority are decided in this one place, so they cannot work against each other.
 struct VoterRanking {
     /// A member is slow if a write takes this many times as long there as at the best one.
-    private static let slowFactor: UInt64 = 5
+    static let slowFactor: UInt64 = 5
 
     /// Of the voters whose reports arrive, and of this member if it votes.
     let reports: [MemberID: HealthReport]
@@ -20,7 +20,7 @@ struct VoterRanking {
         let eligible = reports.values.filter(\.isEligible)
         // Users who raise the election timeout expect slow machines.
         let floor = UInt64(max(.milliseconds(50), election / 20) / .microseconds(1))
-        let limit = eligible.map(\.latencyMicroseconds).min().map { max(floor, $0 * Self.slowFactor) } ?? .max
+        let limit = eligible.map(\.worstLatencyMicroseconds).min().map { max(floor, $0 * Self.slowFactor) } ?? .max
         slowAboveMicroseconds = limit
         reachMax = eligible.filter { $0.latencyMicroseconds <= limit }.map(\.reached.count).max() ?? 0
     }
