@@ -45,6 +45,24 @@ import TimeTestKit
         }
     }
 
+    @Test func `a quiet watch continues on a new connection after other keys were compacted`() async throws {
+        try await Self.withDirectory { settings in
+            let member = try EmbeddedMember(settings)
+            try await Self.withEvents(at: member.endpoint) { client, changes in
+                var iterator = changes.makeAsyncIterator()
+                for _ in 0..<3 { try await client.put("other", "1") }
+                let revision = try await client.put("other", "2")
+                try await client.compact(to: revision)
+                #expect(try await iterator.next()?.revision == revision)
+                member.stop()
+                let restarted = try EmbeddedMember(settings)
+                defer { restarted.stop() }
+                try await client.put("k", "new")
+                while let batch = try await iterator.next(), batch.events.isEmpty {}
+            }
+        }
+    }
+
     @Test func `a request that was lost with its connection is sent again`() async throws {
         try await Self.withDirectory { settings in
             let member = try EmbeddedMember(settings)

@@ -53,16 +53,25 @@ extension WatchStreams {
 
     /// Sends a progress notification to each watcher that requested them and has received nothing recently. Call it at regular intervals.
     public mutating func reportProgressOfIdle(to receiver: some WatchEventSink) {
+        reportProgress(ofIdleOnly: true, to: receiver)
+    }
+
+    /// Call this after a compaction. A client whose last revision is older could not resume its watch on another member.
+    public mutating func reportProgressOfAll(to receiver: some WatchEventSink) {
+        reportProgress(ofIdleOnly: false, to: receiver)
+    }
+
+    private mutating func reportProgress(ofIdleOnly: Bool, to receiver: some WatchEventSink) {
         for place in streams.indices where streams[place] != nil {
             let stream = WatchStreamID(place)
             guard receiver.mayReadOn(stream) else { continue }
             for number in numbers(of: stream) {
                 guard let watcher = streams[place]?.watchers[number], let own = watchers[watcher], own.wantsProgress
                 else { continue }
-                if !own.wasReportedLately, let through = hub.syncedThrough(watcher) {
+                if !(ofIdleOnly && own.wasReportedLately), let through = hub.syncedThrough(watcher) {
                     receiver.takeProgress(through: through, for: own.address)
                 }
-                watchers[watcher]?.wasReportedLately = false
+                if ofIdleOnly { watchers[watcher]?.wasReportedLately = false }
             }
         }
     }

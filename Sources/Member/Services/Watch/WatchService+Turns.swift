@@ -18,10 +18,18 @@ extension WatchService {
             if let stream = writer.stream(id) { endOverwhelmed(stream, revision) }
         }
         for stream in writer.takeStreamsWithCancels() { finishIfDone(stream) }
+        if view.compacted != reportedCompaction.revision, !turn.wantsAnother { reportProgress(after: view.compacted) }
         member.updateWatchedRevision()
         writer.isInTheMiddle = turn.wantsAnother
         if writer.isInTheMiddle { member.loop.requestTurn() }
         writer.endTurn()
+    }
+
+    /// At most once a second, because it visits all watchers.
+    private func reportProgress(after compaction: Revision) {
+        guard reportedCompaction.at + .seconds(1) <= member.loop.now else { return }
+        reportedCompaction = (compaction, member.loop.now)
+        watchers.reportProgressOfAll(to: writer)
     }
 
     private func endOverwhelmed(_ stream: WatchStream, _ revision: Revision) {

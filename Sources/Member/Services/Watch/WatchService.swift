@@ -1,4 +1,5 @@
 internal import Coordination
+internal import Determinism
 internal import EtcdAPI
 internal import GRPC
 internal import MVCC
@@ -13,9 +14,12 @@ final class WatchService: Service {
     unowned let member: ServiceHost
     var watchers: WatchStreams
     let writer: WatchResponseWriter
+    /// The compaction after which watchers have last got their progress, and when.
+    var reportedCompaction: (revision: Revision, at: Instant)
 
     init(_ member: ServiceHost) {
         (self.member, watchers) = (member, WatchStreams(after: member.node.state.view))
+        reportedCompaction = (member.node.state.view.compacted, Instant(nanoseconds: 0))
         writer = WatchResponseWriter(
             member, fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
     }
