@@ -241,6 +241,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case lastResortNeverCampaigns = 405
     case choosesSuccessorThatCannotLead = 406
     case subscriptionResumesAtNext = 407
+    case subscriptionResumesAtOldest = 408
+    case watchStartsAtStaleRevision = 409
+    case lostSessionIsNotRevoked = 410
 
     public var needsWholeRuns: Bool { rawValue > 300 }
     /// Whether it only costs availability during a fault.

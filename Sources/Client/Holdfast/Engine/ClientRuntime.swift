@@ -171,6 +171,8 @@ final class ClientRuntime: Sendable {
 
     func giveBack(_ lease: LeaseID) { post { $0?.giveBack(lease) } }
 
+    func revokeLater(_ lease: LeaseID) { post { $0?.revoke(lease) } }
+
     func withdraw(_ ticket: RoutedCallID) { post { $0?.withdraw(ticket) } }
 
     /// Makes the next call log in again, because the token of this one was rejected.

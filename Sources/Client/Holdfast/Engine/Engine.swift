@@ -61,6 +61,14 @@ final class Engine {
 
     func giveBack(_ lease: LeaseID) { keepers[lease]?.end(nil) }
 
+    /// Revokes the lease of a lost session as soon as the cluster responds. No lease expires in an outage, so its locks would stay for most of a TTL after it.
+    func revoke(_ lease: LeaseID) {
+        let request = CallRequest(
+            method: .leaseRevoke, message: LeaseRevokeRequest(id: lease.number).encoded(), timeout: .seconds(3_600),
+            isWrite: true, takesID: false, grants: FencingContext())
+        _ = beginOwn(request) { _ in }
+    }
+
     func forget(_ lease: LeaseID) { keepers[lease] = nil }
 
     /// Renews all leases now, to find out which sessions are still valid.

@@ -143,7 +143,10 @@ struct SessionLease: Sendable {
     func end(_ session: Session) async {
         let wasAlive = session.clock.isAlive
         client.runtime.giveBack(session.lease)
-        guard wasAlive else { return }
+        #if Mutations
+            if !wasAlive, hasMutation(.lostSessionIsNotRevoked) { return }
+        #endif
+        guard wasAlive else { return client.runtime.revokeLater(session.lease) }
         // If this fails, the lease expires by itself.
         let _: LeaseRevokeResponse? = try? await client.write(
             .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: min(timeToLive, .seconds(5)),
