@@ -418,7 +418,7 @@ let memberTests = inFolder(
 let clientTests = inFolder(
     "Tests/Client",
     [
-        tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC"]),
+        tests("ClientCoreTests", ["ClientCore", "Determinism", "EtcdAPI", "GRPC", "HoldfastAPI"]),
         tests(
             "HoldfastTests",
             [

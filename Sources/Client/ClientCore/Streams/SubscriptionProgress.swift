@@ -11,12 +11,16 @@ public struct SubscriptionProgress: StreamProgress {
     public static let confirmsStart = false
 
     private var topics: [TopicPosition]
+    /// The offset that was the oldest before the subscription began, for topics that start at their oldest message.
+    private var oldest: [String: Int64]
     #if Mutations
         private var hasBegun = false
         private var isUntouched = true
     #endif
 
-    public init(_ topics: [TopicPosition]) { self.topics = topics }
+    public init(_ topics: [TopicPosition], oldest: [String: Int64] = [:]) {
+        (self.topics, self.oldest) = (topics, oldest)
+    }
 
     public var knowsPosition: Bool { !topics.contains { $0.offset < 0 } }
 
@@ -25,6 +29,7 @@ public struct SubscriptionProgress: StreamProgress {
         request.topics = topics
         #if Mutations
             if isUntouched, hasBegun, hasMutation(.subscriptionResumesAtNext) { request.topics[0].offset = -1 }
+            if isUntouched, hasBegun, hasMutation(.subscriptionResumesAtOldest) { request.topics[0].offset = 0 }
             hasBegun = true
         #endif
         return request
@@ -35,6 +40,11 @@ public struct SubscriptionProgress: StreamProgress {
         #if Mutations
             isUntouched = false
         #endif
+        // The subscription has begun. In topics that have delivered nothing yet, a later oldest message would be a gap.
+        if !oldest.isEmpty {
+            for place in topics.indices { topics[place].offset = oldest[topics[place].topic] ?? topics[place].offset }
+            oldest = [:]
+        }
         for message in response.messages {
             guard let place = topics.firstIndex(where: { $0.topic == message.topic }) else { continue }
             topics[place].offset = message.offset + 1

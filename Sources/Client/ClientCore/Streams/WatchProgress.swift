@@ -29,14 +29,17 @@ public struct WatchProgress: StreamProgress {
     private let withPrevious: Bool
     /// The next revision to receive; 0 before the watch starts at the current revision.
     public private(set) var next: Int64
+    /// A watch without a start revision delivers nothing up to this one, even if its member lags.
+    private let current: Int64
     /// The header of the last response.
     public private(set) var header: ResponseHeader?
     private var parts: [Event] = []
 
-    public init(key: [UInt8], rangeEnd: [UInt8], from next: Int64, withPrevious: Bool) {
+    public init(key: [UInt8], rangeEnd: [UInt8], from next: Int64, current: Int64 = 0, withPrevious: Bool) {
         self.key = key
         self.rangeEnd = rangeEnd
         self.next = next
+        self.current = current
         self.withPrevious = withPrevious
     }
 
@@ -58,16 +61,24 @@ public struct WatchProgress: StreamProgress {
         let revision = response.header?.revision ?? 0
         header = response.header
         if response.canceled {
-            guard response.compactRevision == 0 else { return .compacted(response.compactRevision) }
+            guard response.compactRevision == 0 else {
+                // A member that lags may have lost only revisions that the watch does not want.
+                let isUnwanted = response.compactRevision <= current
+                return isUnwanted ? .ended(reason: "", isPassing: true) : .compacted(response.compactRevision)
+            }
             let isPassing = response.cancelReason.isEmpty || response.cancelReason == EtcdError.noLeader.message
             return .ended(reason: response.cancelReason, isPassing: isPassing)
         }
         if response.created {
-            if next == 0 { next = revision + 1 }
+            if next == 0 { next = max(revision, current) + 1 }
             return .begun
         }
         parts += response.events
         guard !response.fragment else { return .nothing }
+        if let first = parts.first?.kv?.modRevision, first <= current {
+            parts.removeAll { $0.kv?.modRevision ?? 0 <= current }
+            if parts.isEmpty { return .nothing }
+        }
         guard let last = parts.last?.kv?.modRevision else {
             guard revision >= next else { return revision == next - 1 ? .unchanged(through: revision) : .nothing }
             next = revision + 1

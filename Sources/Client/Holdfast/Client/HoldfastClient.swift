@@ -187,6 +187,18 @@ extension HoldfastClient {
         }
     }
 
+    /// For a read that prepares a stream. Nil if a member rejects it, so that the stream reports its own error.
+    func unlessRejected<Success>(
+        _ read: () async throws(HoldfastError) -> Success
+    ) async throws(HoldfastError) -> Success? {
+        do throws(HoldfastError) {
+            return try await whenAvailable(read)
+        } catch {
+            guard error.isOutage || error.kind == .cancelled else { return nil }
+            throw error
+        }
+    }
+
     /// Waits before a long-running call begins again. With a typed error, its loops crash the optimiser of Swift 6.3.
     @inline(never)
     func pauseBeforeRestart() async throws { try await pause(for: .milliseconds(100)) }

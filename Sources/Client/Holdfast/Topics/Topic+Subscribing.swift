@@ -34,33 +34,41 @@ extension HoldfastClient {
         _ body: (Messages) async throws -> Result
     ) async throws -> Result {
         var positions: [TopicPosition] = []
+        var oldest: [String: Int64] = [:]
         for (name, start) in topics.sorted(by: { $0.key < $1.key }) {
-            var position = TopicPosition()
-            position.topic = name
-            switch start {
-            case .oldest: position.offset = 0
-            case .next: position.offset = try await nextOffset(of: name) ?? -1
-            case .offset(let offset): position.offset = offset
-            case .consumer(let consumer): position.consumer = consumer
-            }
-            positions.append(position)
+            let status = try await statusToResolve(start, of: name)
+            positions.append(TopicPosition(start, of: name, status))
+            if positions.last?.offset == 0 { oldest[name] = status?.firstOffset }
         }
-        let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions), of: runtime)
+        let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: runtime)
         defer { stream.end() }
         try await stream.begin()
         return try await body(Messages(stream: stream))
     }
 
-    /// A stream that resumes must know its offset: "the next message" would skip those that were published meanwhile.
+    /// A stream that resumes must know its offset. If the next member resolved the start again, it could skip messages.
     ///
     /// Nil if the topic cannot be described. The subscription then has the error, if there is one for it.
-    private func nextOffset(of name: String) async throws(HoldfastError) -> Int64? {
-        do throws(HoldfastError) {
-            return try await whenAvailable { () throws(HoldfastError) in try await topic(name).status().nextOffset }
-        } catch {
-            guard error.isOutage || error.kind == .cancelled else { return nil }
-            throw error
+    private func statusToResolve(_ start: Topic.Start, of name: String) async throws(HoldfastError) -> TopicStatus? {
+        if case .offset(let offset) = start, offset > 0 { return nil }
+        return try await unlessRejected { () throws(HoldfastError) in try await topic(name).status() }
+    }
+}
+
+extension TopicPosition {
+    fileprivate init(_ start: Topic.Start, of name: String, _ status: TopicStatus?) {
+        self.init()
+        topic = name
+        switch start {
+        case .oldest: offset = 0
+        case .next: offset = status?.nextOffset ?? -1
+        case .offset(let given): offset = given == -1 ? status?.nextOffset ?? -1 : given
+        case .consumer(let name):
+            // The status lacks the consumers if the user may not read them.
+            if let committed = status?.consumers[name] { offset = committed } else { consumer = name }
         }
+        // In a topic with messages the member chooses the oldest, because each publish may delete that one.
+        if offset == 0, let status, status.messages == 0 { offset = status.nextOffset }
     }
 }
 

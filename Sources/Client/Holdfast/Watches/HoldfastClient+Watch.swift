@@ -15,14 +15,25 @@ extension HoldfastClient {
         of range: KeyRange, after revision: Revision? = nil, withPrevious: Bool = false,
         isolation: isolated (any Actor)? = #isolation, _ body: (WatchEvents) async throws -> Result
     ) async throws -> Result {
+        let current = revision == nil ? try await currentRevision(toWatch: range) : 0
         let range = absolute(range)
         let course = WatchProgress(
-            key: range.start, rangeEnd: range.end, from: revision.map { $0.number + 1 } ?? 0, withPrevious: withPrevious
+            key: range.start, rangeEnd: range.end, from: revision.map { $0.number + 1 } ?? 0, current: current,
+            withPrevious: withPrevious
         )
         let reader = WatchReader(self, course)
         defer { reader.end() }
         try await reader.begin()
         return try await body(WatchEvents(reader: reader))
+    }
+
+    /// A member starts a watch at its own revision, which may be from before a write that was acknowledged.
+    private func currentRevision(toWatch range: KeyRange) async throws(HoldfastError) -> Int64 {
+        #if Mutations
+            if hasMutation(.watchStartsAtStaleRevision) { return 0 }
+        #endif
+        let first = KeyRange.key(Key(range.start.isEmpty ? [0] : range.start))
+        return try await unlessRejected { () throws(HoldfastError) in try await count(first) }?.revision.number ?? 0
     }
 
     /// Reads keys, and then delivers every later change, for example to maintain a cache.
