@@ -6,6 +6,7 @@ package final class AvailabilityWorkload: Workload {
         case calls = "a put and a get"
         case newClient = "the first put of a new client"
         case watch = "the delivery of an event"
+        case newWatch = "the first event of a new watch"
         case lock = "the handover of a lock"
         case subscription = "a subscription to a quiet topic"
     }
@@ -30,6 +31,7 @@ package final class AvailabilityWorkload: Workload {
         try await together([
             { try await self.call(worker) }, { try await self.startClients(worker) }, { try await self.watch(worker) },
             { try await self.lock(worker) }, { try await self.subscribe(worker) },
+            { try await self.startWatches(worker) },
         ])
     }
 
@@ -74,23 +76,49 @@ package final class AvailabilityWorkload: Workload {
         }
     }
 
-    private func subscribe(_ worker: Worker) async throws {
-        let topic = worker.client.topic("quiet-\(worker.name)")
-        try await failing(.subscription) { try await topic.configure() }
-        try await repeatedly(.subscription, upTo: .milliseconds(100), worker) { _ in
-            try await topic.withMessages(from: .next) { messages in
-                for text in ["first", "second"] {
-                    try await worker.pause(upTo: .seconds(2))
-                    _ = try await topic.publish(Value(text))
+    private func startWatches(_ worker: Worker) async throws {
+        let key = Key("watched/\(worker.name)")
+        try await repeatedly(.newWatch, upTo: .milliseconds(600), worker) { began in
+            let before = try await worker.client.put(key, "before")
+            do {
+                try await worker.client.withWatch(of: .key(key)) { changes in
+                    try await worker.client.put(key, "after")
+                    for try await batch in changes where !batch.events.isEmpty {
+                        record(.newWatch, since: began)
+                        guard case .put(let written, _) = batch.events[0], written.modified <= before else { return }
+                        return host.violate(.available, "a new watch has delivered a change from before its start")
+                    }
                 }
+            } catch let error as HoldfastError where error.code == .compacted {
+                host.logFailure(error)
+            }
+        }
+    }
+
+    /// The topic is empty at the start, so each kind of start means the same message.
+    private func subscribe(_ worker: Worker) async throws {
+        var round = 0
+        try await repeatedly(.subscription, upTo: .milliseconds(100), worker) { _ in
+            round += 1
+            let topic = worker.client.topic("quiet-\(worker.name)-\(round)")
+            try await topic.configure(keeping: Topic.Retention(messages: 2))
+            try await topic.withMessages(from: worker.pick([.next, .oldest, .consumer("new")])) { messages in
+                try await worker.pause(upTo: .seconds(2))
+                // The topic keeps too few for a subscriber that is late.
+                for number in 0..<worker.pick([2, 20]) { _ = try await topic.publish(Value("\(number)")) }
                 let began = host.now
                 var iterator = messages.makeAsyncIterator()
-                let first = try await iterator.next(isolation: nil)
-                record(.subscription, since: began)
-                if first?.value != "first" {
-                    host.violate(.messageOrder, "a subscription has skipped its first message")
+                do throws(HoldfastError) {
+                    let first = try await iterator.next(isolation: nil)
+                    if first?.value != "0" {
+                        host.violate(.messageOrder, "a subscription has skipped its first message")
+                    }
+                } catch {
+                    guard error.code == .offsetGone, try await topic.status().firstOffset > 1 else { throw error }
                 }
+                record(.subscription, since: began)
             }
+            try await topic.delete()
         }
     }
 

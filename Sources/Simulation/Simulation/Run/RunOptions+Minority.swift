@@ -10,11 +10,17 @@ extension RunOptions {
         members = random.pick([3, 3, 3, 5])
         electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
         (baseline, faultNanoseconds, clients) = (.fair, 40_000_000_000, 3)
-        plan = Self.minorityFaultSeconds.map { seconds in
+        plan = Self.minorityFaultSeconds.flatMap { seconds -> [PlannedFault] in
             let offset = FaultPlan.firstNanoseconds + random.draw(below: 1_000_000_000)
-            return PlannedFault(
+            let fault = PlannedFault(
                 kind: minorityKind(&random), begins: offset + seconds.lowerBound * 1_000_000_000,
                 ends: offset + seconds.upperBound * 1_000_000_000, seed: random.next())
+            guard fault.kind == .losePower(.leader) || fault.kind == .stop(.leader) else { return [fault] }
+            // A leader that has just lost a link leaves followers with different logs.
+            let cut = PlannedFault(
+                kind: .cut(.pair), begins: fault.begins - 200_000_000, ends: fault.begins + 1_000_000,
+                seed: random.next())
+            return random.draw(below: 2) == 0 ? [cut, fault] : [fault]
         }
         for number in plan.indices { plan[number].number = number }
     }
