@@ -64,9 +64,10 @@ import Testing
     @Test mutating func `nothing moves if all disks are slow, and those of the followers are lucky at times`() {
         let term = cluster[leader]?.raft.term
         setFlush(of: leader, milliseconds: 1_200)
-        for round in 0..<20 {
-            setFlush(of: near, far, milliseconds: round % 2 == 0 ? 400 : 100)
-            keepWriting(seconds: 1)
+        for round in 0..<40 {
+            setFlush(of: near, far, milliseconds: round % 3 == 0 ? 400 : 100)
+            cluster.put("k", at: leader)
+            cluster.run(milliseconds: 500)
         }
         #expect(cluster.leader == leader && cluster[leader]?.raft.term == term)
     }
