@@ -298,7 +298,7 @@ let tools: [Target] = [
         "chaos",
         [
             "CFaultInjection", "EtcdAPI", "FaultyNetwork", "Holdfast", "LinuxSystem", "LocalCluster", "Server",
-            "Arguments", "ChaosCore", "Determinism", "Workloads", mutations,
+            "Arguments", "ChaosCore", "Determinism", "ServerConfiguration", "Workloads", mutations,
         ],
         path: "chaos/Program"),
 ]
@@ -457,7 +457,7 @@ let simulationTests = inFolder(
                 "Arguments", "Simulation", "Replica", "Raft", "Storage", "Coordination", "Determinism", "MVCC",
                 "StorageTestKit",
             ],
-            exclude: ["Seeds"]),
+            exclude: ["Seeds", "MutationSeeds"]),
         tests(
             "WholeSimulationTests",
             ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Simulation", "WholeRuns", "Workloads"]),

@@ -1,6 +1,6 @@
 /// A known bug of systems like this one. Each is a change of one or a few lines where the real defence is.
 ///
-/// The raw value is the bug's row in the list of known bugs. Numbers are never reused.
+/// The raw value is the bug's number, which is never reused. `Mutation+Row.swift` of `simulate` describes each, and the runs that detect it.
 public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     // Elections, terms, votes.
     case repliesToVoteBeforeDurable = 1
@@ -245,11 +245,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case watchStartsAtStaleRevision = 409
     case lostSessionIsNotRevoked = 410
 
-    public var needsWholeRuns: Bool { rawValue > 300 }
-    /// Whether it only costs availability during a fault.
-    public var needsMinorityRuns: Bool { rawValue > 400 }
-
-    /// The row's name: `Z` and at least two digits.
+    /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }
 
     /// The mutation with this ``id``.
@@ -260,32 +256,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
 }
 
 extension Mutation {
-    /// The second defence that hides this mutation, if there is one. Such mutations are tested with it and without it.
-    public var mask: String? {
-        switch self {
-        case .forgetsVoteOnStepDown, .skipsNoOpOfNewTerm:
-            "the core's own invariants, which end the process before anything else can be seen"
-        case .candidateIgnoresLeader:
-            "a campaign begins with a pre-vote, which members that have contact with the leader reject; a member that loses it is a follower again"
-        case .preVotesDespiteLeader:
-            "a member that leads or has contact with a leader ignores requests for votes that the leader did not ask for"
-        case .leaderAcknowledgesBeforeDurable:
-            "a leader hands out to apply only what is durable on its own disk, and an invariant says so"
-        case .acknowledgesUncomparedEntries:
-            "a rejection names where the logs part, and the next append begins right there: nothing of another history is left behind it"
-        case .installsOlderSnapshot:
-            "a member's files take no snapshot that is older than the newest, and the core's own invariants"
-        case .changesMembershipBeforeFirstCommit, .overlapsMembershipChanges:
-            "every change of voters is joint, so that majorities of changes that know nothing of each other still meet"
-        case .heartbeatCommitIndexNotCapped:
-            "a follower takes for committed only what an append of the term has confirmed"
-        case .heartbeatCommitsUnconfirmedEntries:
-            "a member that learns that its disk was set back takes part in nothing until others have spoken"
-        default: nil
-        }
-    }
-
-    /// Whether the cores' own invariants are part of the mask, and are turned off with it.
+    /// Whether the cores' own invariants hide the mutation, and are turned off when it runs without its mask.
     var isMaskedByInvariants: Bool {
         switch self {
         case .forgetsVoteOnStepDown, .leaderAcknowledgesBeforeDurable, .skipsNoOpOfNewTerm, .installsOlderSnapshot: true

@@ -7,7 +7,7 @@ internal import Synchronization
 /// per process.
 public enum MutationChoice {
     /// Activates `mutation`, or none, and resets the hits. `withoutMask` also turns off the second defence that hides the mutation,
-    /// if it has a ``Mutation/mask``.
+    /// its mask, if it has one.
     public static func choose(_ mutation: Mutation?, withoutMask: Bool = false) {
         chosen.store(mutation?.rawValue ?? 0, ordering: .relaxed)
         isMaskOff.store(withoutMask, ordering: .relaxed)

@@ -9,22 +9,9 @@ internal import Simulation
 /// Activates mutations, in builds that contain them.
 enum MutationSwitch {
     /// All mutations; those with a mask are listed once with it and once without. Nil in a build without mutations.
-    static var known: [(mutation: ChosenMutation, text: String)]? {
+    static var rows: [MutationRow]? {
         #if Mutations
-            Mutation.allCases.flatMap { mutation in
-                [(ChosenMutation(mutation.id), mutation.text)]
-                    + (mutation.mask == nil ? [] : [(ChosenMutation(mutation.id, isUnmasked: true), mutation.text)])
-            }
-        #else
-            nil
-        #endif
-    }
-
-    /// The only profile whose runs can detect the mutation; nil if runs of the cores do.
-    static func profile(for chosen: ChosenMutation) -> Profile? {
-        #if Mutations
-            guard let mutation = Mutation(id: chosen.id), mutation.needsWholeRuns else { return nil }
-            return mutation.needsMinorityRuns ? .minority : .whole
+            Mutation.allCases.flatMap { $0.row.variants(of: $0) }
         #else
             nil
         #endif

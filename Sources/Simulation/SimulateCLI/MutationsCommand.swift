@@ -4,74 +4,68 @@ internal import Simulation
 /// `simulate mutations`: shows which invariant detects each known bug, and after how many seeds.
 enum MutationsCommand {
     static func run(_ options: MutationOptions) throws(CommandError) -> Int32 {
-        guard let known = MutationSwitch.known else { throw MutationSwitch.missing("simulate mutations") }
-        let rows = rows(options, known)
-        guard !rows.isEmpty else {
-            throw CommandError(
-                "--row \(options.id ?? ""): no such mutation\(options.isFast ? " with a known seed (--fast)" : "")",
-                exitCode: CommandError.usageCode)
-        }
+        guard let known = MutationSwitch.rows else { throw MutationSwitch.missing("simulate mutations") }
+        for row in known { try row.focus.checkNames() }
         let progress = ProgressLine()
-        var (table, ending) = try search(rows, options, progress)
-        if options.isFast, ending == .finished { ending = try searchOtherSeeds(&table, options, progress) }
-        if ending == .interrupted { progress.printLine("interrupted") }
-        let left = table.rows.filter { !$0.isCaught }
-        if !left.isEmpty { progress.printLine("\nnot detected:") }
-        for row in left { progress.printLine(row.line) }
-        progress.printLine("\n" + table.summary)
-        let isGood = options.isFast ? left.isEmpty : table.isComplete
-        return isGood && ending == .finished ? 0 : CommandError.failureCode
-    }
-
-    private static func search(
-        _ rows: [MutationRow], _ options: MutationOptions, _ progress: ProgressLine
-    ) throws(CommandError) -> (MutationTable, WorkerPool.Ending) {
-        var table = MutationTable(rows) { MutationSwitch.profile(for: $0) ?? options.profile }
+        let ending: WorkerPool.Ending
+        var cache = options.isFast ? try readCache() : nil
+        let wanted = try rows(options, known, cache)
+        var table = MutationTable(wanted.filter { $0.budget > 0 })
         var printed = 0
         do throws(SystemError) {
             let pool = try WorkerPool(
                 jobs: options.jobs ?? max(1, ThisProcess.processorCount), minutes: nil, progress: progress)
-            let ending = try pool.run(&table) { table in
+            ending = try pool.run(&table) { table in
                 for place in table.decided[printed...] { progress.printLine(table.rows[place].line) }
                 printed = table.decided.count
             }
-            return (table, ending)
+            for row in table.rows { if case .caught(let seed, _, _) = row.result { cache?[row.mutation] = seed } }
+            if let cache { try write(cache) }
+        } catch {
+            throw CommandError(error.description)
+        }
+        if ending == .interrupted { progress.printLine("interrupted") }
+        let left = table.rows.filter { !$0.isCaught }
+        if !left.isEmpty { progress.printLine("\nnot detected:") }
+        for row in left { progress.printLine(row.line) }
+        let skipped = wanted.filter { $0.budget == 0 }.map(\.mutation.name)
+        if !skipped.isEmpty {
+            progress.printLine(
+                "\nnot run, because no known run detects them (--most runs them): \(skipped.joined(separator: ", "))")
+        }
+        progress.printLine("\n" + table.summary)
+        return table.isComplete && !table.rows.isEmpty && ending == .finished ? 0 : CommandError.failureCode
+    }
+
+    private static func rows(_ options: MutationOptions, _ known: [MutationRow], _ cache: MutationSeeds?)
+        throws(CommandError) -> [MutationRow]
+    {
+        let wanted = known.filter { options.id == nil || options.id == $0.mutation.id }
+        guard !wanted.isEmpty else {
+            throw CommandError("--row \(options.id ?? ""): no such mutation", exitCode: CommandError.usageCode)
+        }
+        return wanted.map { row in
+            var row = row
+            (row.budget, row.cachedSeed) = (options.most ?? row.budget, cache?[row.mutation])
+            if !row.profile.isWhole { row.profile = options.profile }
+            return row
+        }
+    }
+
+    /// Nil outside the root of the repository.
+    private static func readCache() throws(CommandError) -> MutationSeeds? {
+        do throws(SystemError) {
+            return try File.contents(of: MutationSeeds.path, bytesMax: 1 << 20).map {
+                MutationSeeds(parsing: String(decoding: $0, as: UTF8.self))
+            }
         } catch {
             throw CommandError(error.description)
         }
     }
 
-    /// A change of the code may change the course of the runs, so that a known seed no longer detects its mutation.
-    /// This searches the first seeds instead and prints the new one to record.
-    private static func searchOtherSeeds(
-        _ table: inout MutationTable, _ options: MutationOptions, _ progress: ProgressLine
-    ) throws(CommandError) -> WorkerPool.Ending {
-        let left = table.rows.filter { !$0.isCaught }
-        guard !left.isEmpty else { return .finished }
-        progress.printLine(
-            "\n\(left.count) mutations are not detected by their known seeds; trying seeds below \(MutationOptions.otherSeeds)"
-        )
-        let others = left.map { MutationRow($0.mutation, text: $0.text, seeds: 0..<MutationOptions.otherSeeds) }
-        let (found, ending) = try search(others, options, progress)
-        progress.printLine("\nnew seeds for FastCatches.swift:")
-        for row in found.rows {
-            guard case .caught(let seed, _, _) = row.result else { continue }
-            progress.printLine("\(row.mutation.name): \(seed)")
-        }
-        table = table.replacing(found.rows)
-        return ending
-    }
-
-    private static func rows(
-        _ options: MutationOptions, _ known: [(mutation: ChosenMutation, text: String)]
-    ) -> [MutationRow] {
-        let wanted = known.filter { options.id == nil || options.id == $0.mutation.id }
-        guard options.isFast else {
-            return wanted.map { MutationRow($0.mutation, text: $0.text, seeds: 0..<options.most) }
-        }
-        return FastCatches.all.compactMap { fast in
-            wanted.first { $0.mutation == fast.mutation }
-                .map { MutationRow($0.mutation, text: $0.text, seeds: fast.seed..<fast.seed + 1) }
-        }
+    private static func write(_ cache: MutationSeeds) throws(SystemError) {
+        let file = try File.open(MutationSeeds.path, .create)
+        try file.truncate(to: 0)
+        try file.write(Array(cache.text.utf8), at: 0)
     }
 }

@@ -61,7 +61,7 @@ enum ScopeCommand {
         options.progressStates = progressStates
         options.report = { line in progress.show(line) }
         let footsteps = Footsteps()
-        if MutationSwitch.known != nil {
+        if MutationSwitch.rows != nil {
             options.beforeCoreStep = { script in footsteps.script.withLock { $0 = script } }
             MutationSwitch.onInvariant { finding in
                 printAbort(footsteps.script.withLock { $0 }, finding, scope, request)

@@ -55,6 +55,7 @@ enum LeasesCommand {
 enum RunCommand {
     static func run(_ request: RunRequest) throws(CommandError) -> Int32 {
         try MutationSwitch.choose(request.mutation)
+        try request.focus.checkNames()
         let report = request.options.execute(
             listener: request.isTraced ? { Terminal.write($0 + "\n", to: .output) } : nil)
         let counts = Counter.allCases.filter { report.counters[$0] > 0 }.map { "\($0.name) \(report.counters[$0])" }
@@ -79,6 +80,7 @@ enum CampaignCommand {
 
     static func run(_ options: CampaignOptions) throws(CommandError) -> Int32 {
         try MutationSwitch.choose(options.mutation)
+        try options.focus.checkNames()
         let jobs = options.jobs ?? max(1, ThisProcess.processorCount)
         let progress = ProgressLine()
         var campaign = Campaign(options, jobs: jobs)
@@ -126,7 +128,7 @@ enum WorkCommand {
                     .reported(WorkerReport(run: run, processorNanoseconds: processorNanoseconds() - began, hits: hits)))
                 exit(0)
             }
-            var options = RunOptions(seed: seed, profile: order.profile)
+            var options = RunOptions(seed: seed, profile: order.profile, focus: order.focus)
             options.apply(order.cut)
             var report = options.execute(recorder: order.records ? { emit(.happened($0)) } : nil)
             if order.hasCanary { Canary.sing(&report) }
@@ -145,6 +147,15 @@ enum WorkCommand {
 
     private static func processorNanoseconds() -> UInt64 {
         (try? ProcessStatistics(pid: ThisProcess.id).processorNanoseconds) ?? 0
+    }
+}
+
+extension Focus {
+    func checkNames() throws(CommandError) {
+        let known = WholeRun.focusNames
+        guard let unknown = names.first(where: { name in !known.contains { $0.names.contains(name) } }) else { return }
+        let lines = known.map { "\n  \($0.title): \($0.names.joined(separator: ", "))" }
+        throw CommandError("--focus: unknown name \(unknown); use\(lines.joined())", exitCode: CommandError.usageCode)
     }
 }
 

@@ -9,10 +9,10 @@ internal import Workloads
 extension Operator {
     func takeOver(after time: Duration, rebuildsFirstSite: Bool) async throws {
         let second = try world.startSecondSite()
-        let forcesSecondSite = run.choose(below: 3) == 0
+        let forcesSecondSite = world.options.has(.forcedCluster)
         let (mayEnd, stepBytes) = (Guarded(false), [200, 1_000, 8_000][run.choose(below: 3)])
         let beginning = world.elapsed + (run.choose(below: 2) == 0 ? .zero : part(of: time))
-        let firstCopy = !rebuildsFirstSite && world.options.seed % 3 == 0 ? try await BusyFirstCopy(run) : nil
+        let firstCopy = !rebuildsFirstSite && world.options.has(.busyFirstCopy) ? try await BusyFirstCopy(run) : nil
         world.addClient("mirror") { source in
             // A first copy that begins late meets keys and their changes.
             try await sleep(for: max(beginning - world.elapsed, .zero))

@@ -25,7 +25,7 @@ extension Operator {
                 backup = (try await saveBackup(as: "backup-\(history)"), history)
             }
             try await faults
-            if history == 1, world.options.seed % 3 == 0 {
+            if history == 1, world.options.has(.forcedCluster) {
                 try await forceNewCluster(history: history)
                 continue
             }

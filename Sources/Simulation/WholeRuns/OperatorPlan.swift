@@ -3,7 +3,7 @@ internal import Simulation
 internal import WholeSimulation
 
 /// What the operator of a run does beside the faults.
-enum OperatorPlan: Sendable {
+enum OperatorPlan: String, CaseIterable, Sendable {
     case nothing
     /// Restores a file of `snapshot save`, loses that cluster too, and restores again or forces a new cluster.
     case backup
@@ -11,15 +11,18 @@ enum OperatorPlan: Sendable {
     case archive
     case mirror
     /// The first site loses its disks, and starts again with its usual flags, before the takeover.
-    case mirrorOfRebuiltSite
+    case mirrorOfRebuiltSite = "rebuilt-site"
     case migration
     /// The members begin with the previous release.
     case upgrade
     /// The store has a tiny quota, which the operator raises in the end.
-    case fullStore
+    case fullStore = "full-store"
 
-    static func draw(_ random: inout SplitMix64) -> OperatorPlan {
-        switch random.draw(below: 15) {
+    static func draw(for options: RunOptions) -> OperatorPlan {
+        guard options.profile == .whole else { return .nothing }
+        guard options.focus.names.isEmpty else { return options.focus.named(Self.self).first ?? .nothing }
+        var random = options.stream(named: "plan")
+        return switch random.draw(below: 15) {
         case 0..<5:
             random.pick([.backup, .backup, .archive, .archive, .mirror, .mirror, .mirror, .mirrorOfRebuiltSite])
         case 5: .migration
@@ -34,11 +37,12 @@ enum OperatorPlan: Sendable {
 
     var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive || self == .mirror }
 
-    func adjust(_ features: inout MemberFeatures, _ random: inout SplitMix64) {
+    func adjust(_ features: inout MemberFeatures, for options: RunOptions) {
+        var random = options.stream(named: "limits")
         if self == .archive { features.flags += ["--backup-directory=/backups", "--backup-interval=15s"] }
         if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
         features.isPreviousRelease = self == .upgrade
         // The previous release rejects further clients.
-        if self != .upgrade, random.draw(below: 4) == 0 { features.clientIDsMax = random.pick([4, 8]) }
+        if self != .upgrade, options.has(.fewClientIDs) { features.clientIDsMax = random.pick([4, 8]) }
     }
 }

@@ -5,13 +5,13 @@ internal import WholeSimulation
 package import Workloads
 
 /// A run of the profile `whole`: some of the workloads beside each other, on a cluster with some of the features.
-package final class WholeRun: WorkloadHost {
+package final class WholeRun: WorkloadSite {
     /// How long the clients may take to finish their work after the cluster has recovered.
     private static let finishingTimeMax = Duration.seconds(90)
 
     let world: WholeWorld
     let recovering = Guarded(false)
-    private let plan: OperatorPlan
+    private let composition: RunComposition
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
 
@@ -19,68 +19,38 @@ package final class WholeRun: WorkloadHost {
         _ options: RunOptions, listener: ((String) -> Void)? = nil, recorder: ((TraceEvent) -> Void)? = nil
     ) -> RunReport {
         var features = MemberFeatures(options, seed: options.seed)
-        var random = SplitMix64.stream(.clients, of: options.seed)
-        let plan = options.profile == .minority ? .nothing : OperatorPlan.draw(&random)
-        if options.profile != .minority { plan.adjust(&features, &random) }
-        let requestBytesMax = plan == .nothing && options.seed % 3 == 1 ? 32_768 : nil
-        if let requestBytesMax { features.flags.append("--max-request-bytes=\(requestBytesMax)") }
-        return WholeWorld(options, features: features, listener: listener, recorder: recorder) { [random] in
-            try await WholeRun($0, plan, random, requestBytesMax: requestBytesMax).play()
+        let composition = RunComposition(options)
+        if options.profile != .minority { composition.plan.adjust(&features, for: options) }
+        if let bytes = composition.requestBytesMax { features.flags.append("--max-request-bytes=\(bytes)") }
+        return WholeWorld(options, features: features, listener: listener, recorder: recorder) {
+            try await WholeRun($0, composition).play()
         }.execute()
     }
 
-    private init(_ world: WholeWorld, _ plan: OperatorPlan, _ random: SplitMix64, requestBytesMax: Int?) {
-        (self.world, self.plan, self.random, self.requestBytesMax) = (world, plan, Guarded(random), requestBytesMax)
+    private init(_ world: WholeWorld, _ composition: RunComposition) {
+        (self.world, self.composition, random) = (world, composition, Guarded(world.options.stream(named: "operator")))
     }
 
-    /// Whether every second member rejects requests that the others accept.
-    private var hasUnequalLimits: Bool {
-        plan == .nothing && !isMinorityRun && requestBytesMax == nil && world.options.seed % 37 == 25
-    }
+    private var plan: OperatorPlan { composition.plan }
 
     private var isMinorityRun: Bool { world.options.profile == .minority }
 
-    private func drawKinds(for plan: OperatorPlan) -> [any Workload.Type] {
-        if isMinorityRun {
-            return [AvailabilityWorkload.self]
-                + random.change { $0.shuffled(WorkloadMix.kinds).prefix($0.within(0...2)) }
-        }
-        if hasUnequalLimits { return [UnequalLimitsWorkload.self, LeaseWorkload.self] }
-        // Tokens and names begin again in a cluster that was rebuilt, and etcd has no registries.
-        guard plan != .mirrorOfRebuiltSite, plan != .migration else { return [JournalWorkload.self] }
-        func fits(_ kind: any Workload.Type) -> Bool {
-            (kind.survivesRecovery || !plan.replacesCluster) && !(kind.needsNewestLevel && plan == .upgrade)
-                // A tiny store has no room for an audit log.
-                && !(kind == AuditWorkload.self && plan == .fullStore)
-        }
-        let fitting = WorkloadMix.kinds.filter(fits)
-        let drawn = random.change {
-            Array($0.shuffled(fitting).prefix($0.within(plan.replacesCluster ? 1...3 : 2...8)))
-        }
-        // Everything that clients hold rests on leases, and their workload costs little.
-        let always: any Workload.Type = plan.replacesCluster ? JournalWorkload.self : LeaseWorkload.self
-        var choice = SplitMix64.stream(.features, of: ~world.options.seed)
-        let light = choice.draw(below: 3) == 0 ? WorkloadMix.lightKinds.filter(fits) : []
-        // No stored seed of other workloads has these remainders, so their runs stay the same.
-        let hasRegistries = world.options.seed % 14 == 10 || world.options.seed % 15 == 7
-        let listings: [any Workload.Type] = [9, 16].contains(world.options.seed % 18) ? [ListingWorkload.self] : []
-        let fenced: [any Workload.Type] = world.options.seed % 21 == 13 ? [FencedChangeWorkload.self] : []
-        return drawn.filter { $0 != always } + [always] + light + (hasRegistries ? WorkloadMix.registryKinds : [])
-            + (listings + fenced).filter(fits) + (plan.replacesCluster ? [SequenceWorkload.self] : [])
-    }
+    /// Draws a decision of the operator.
+    func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 
     private func play() async throws {
         world.keepsDisks = plan.replacesCluster
-        let kinds = drawKinds(for: plan)
-        let workloads = WorkloadMix(of: kinds, self)
-        let authenticates = kinds.contains { $0.needsAuthentication } || (choose(below: 4) == 0 && plan.keepsUsers)
-        world.log("workloads: \(kinds.map { "\($0)" }.joined(separator: ", ")); operator: \(plan)")
-        for (place, name) in world.memberNames.enumerated() where hasUnequalLimits && place % 2 == 1 {
+        let workloads = WorkloadMix(of: composition.kinds, self)
+        let features = RunFeature.allCases.filter(world.options.has).map(\.rawValue)
+        world.log(
+            "workloads: \(composition.kinds.map(\.name).joined(separator: ", ")); operator: \(plan.rawValue); features: \(features.joined(separator: ", "))"
+        )
+        for (place, name) in world.memberNames.enumerated() where composition.hasUnequalLimits && place % 2 == 1 {
             world.restart(name) { $0.flags.append("--max-request-bytes=\(UnequalLimitsWorkload.lowerLimit)") }
         }
         try await world.withRecoveredCluster { client in
             try await workloads.prepare(client)
-            if authenticates { try await enableAuthentication(client) }
+            if composition.authenticates { try await enableAuthentication(client) }
         }
         for number in 1...world.options.clients {
             world.addClient("c\(number)") { try await workloads.work(as: "c\(number)", $0) }
@@ -100,7 +70,7 @@ package final class WholeRun: WorkloadHost {
         world.user = .init("root", password: "secret")
     }
 
-    // MARK: WorkloadHost
+    // MARK: WorkloadSite
 
     package var isStopping: Bool { stopping.value }
 
@@ -122,7 +92,7 @@ package final class WholeRun: WorkloadHost {
 
     package var hasTinyStore: Bool { plan == .fullStore }
 
-    package let requestBytesMax: Int?
+    package var requestBytesMax: Int? { composition.requestBytesMax }
 
     package func healthyPhase(at time: Duration) -> ClosedRange<Duration>? {
         let phases = world.phases
@@ -132,7 +102,10 @@ package final class WholeRun: WorkloadHost {
         return phases[place].began...(place + 1 < phases.count ? phases[place + 1].began : now)
     }
 
-    package func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+    package func seed(named name: String) -> UInt64 {
+        var random = world.options.stream(named: name)
+        return random.next()
+    }
 
     package func violate(_ promise: Promise, _ finding: String) {
         world.violate(Invariant(rawValue: promise.rawValue) ?? .test, finding)

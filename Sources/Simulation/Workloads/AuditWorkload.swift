@@ -6,11 +6,11 @@ internal import Protobuf
 /// Writes keys of a prefix that is audited and has a quota, through every entrance that writes have.
 package final class AuditWorkload: Workload {
     private static let prefix: Key = "audited/"
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastKey = Guarded(0)
     private let (written, notApplied) = (Guarded<[Key]>([]), Guarded<Set<Key>>([]))
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         var (range, quota) = (AuditedRange(), TenantQuota())

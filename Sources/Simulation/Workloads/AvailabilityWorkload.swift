@@ -20,12 +20,12 @@ package final class AvailabilityWorkload: Workload {
     /// The default of the commands.
     private static let timeout = Duration.seconds(5)
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     /// By activity, and by the beginning of the phase. The first phase has no fault.
     private let latencies = Guarded([Activity: [Duration: [Duration]]]())
     private let lastRelease = Guarded(Duration.zero)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await together([

@@ -5,9 +5,9 @@ package final class BankWorkload: Workload {
     package static let survivesRecovery = true
     private static let total = 100
     private static let accounts = KeyRange.prefix("bank/")
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.put("bank/0", Value("\(Self.total)"))

@@ -2,13 +2,13 @@ package import Holdfast
 
 /// Service discovery below a prefix: each process registers itself, and keeps a cache of all registrations and some settings.
 package final class CacheWorkload: Workload {
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastNumber = Guarded(0)
     /// The caches of the processes that run.
     private let caches = Guarded<[Int: (name: String, cache: KeyCache)]>([:])
     private let writes = Guarded<[(at: Duration, revision: Revision)]>([])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         let client = worker.client.withPrefix("app/")

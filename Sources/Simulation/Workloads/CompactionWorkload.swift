@@ -3,10 +3,10 @@ package import Holdfast
 /// Keeps only a few revisions, so that the other workloads meet compactions. It waits at a barrier, which is one of the things that they end.
 package final class CompactionWorkload: Workload {
     package static let survivesRecovery = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let waiting = Guarded(0)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await together([{ try await self.compact(worker) }, { try await self.wait(worker) }])

@@ -3,9 +3,9 @@ internal import Holdfast
 /// Uses a few keys through a client with a prefix. Each transaction compares a property of a key, and reads the key in both branches.
 package final class ComparisonWorkload: Workload {
     private static let keys = ["a", "b", "c"]
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         let client = worker.client.withPrefix("compared/")

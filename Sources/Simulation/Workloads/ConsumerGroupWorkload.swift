@@ -5,12 +5,12 @@ package final class ConsumerGroupWorkload: Workload {
     private static let kept = 5
     /// Such a topic applies its limits every 16 messages.
     private static let storedMax = kept + 16
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     /// The keys of the acknowledged messages, by offset.
     private let published = Guarded<[Int64: Value]>([:])
     private let processed = Guarded<Set<Int64>>([])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.topic("jobs").configure()

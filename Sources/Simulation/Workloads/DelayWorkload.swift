@@ -16,13 +16,13 @@ package final class DelayWorkload: Workload {
     /// A mirror compares the clocks of both sites about once a second.
     private static let tolerance = Duration.seconds(2)
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let holds = Guarded<[String: [Hold]]>([:])
     private let (history, lastOwner) = (Guarded(0), Guarded(0))
     /// For each later history, from which it has which revisions.
     private let origins = Guarded<[Int: (history: Int, revision: Int64)]>([:])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         var policy = NamePolicy()

@@ -5,7 +5,7 @@ package final class ElectionWorkload: Workload {
     package static let survivesRecovery = true
     private let holders: Holders
 
-    package init(_ host: any WorkloadHost) { holders = Holders(host) }
+    package init(_ host: WorkloadHost) { holders = Holders(host) }
 
     package func work(_ worker: Worker) async throws {
         try await together([

@@ -8,12 +8,12 @@ package final class FeedWorkload: Workload {
     /// The revision of the source that the copy has.
     private static let position: Key = "copy/@"
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastValue = Guarded(0)
     private let extraOperations: Int
     private let hasMirror: Bool
 
-    package init(_ host: any WorkloadHost) {
+    package init(_ host: WorkloadHost) {
         (self.host, extraOperations, hasMirror) = (host, host.choose(below: 2) * 50, host.choose(below: 2) == 0)
     }
 

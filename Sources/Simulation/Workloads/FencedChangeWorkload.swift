@@ -5,10 +5,10 @@ internal import HoldfastAPI
 /// Changes roles, users, quotas and namespaces under a lock, and again with its token after the release.
 package final class FencedChangeWorkload: Workload {
     package static let needsNewestLevel = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastName = Guarded(0)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(1)) {

@@ -13,14 +13,14 @@ final class Holders: Sendable {
         var written: (token: Int64, revision: Revision)?
     }
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let resources = Guarded<[String: Resource]>([:])
 
     /// The tokens whose entries an operator has tried to delete, and whether they are certainly gone.
     private let evictions = Guarded<[Int64: Bool]>([:])
     private let hasOperator: Bool
 
-    init(_ host: any WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 2) == 0) }
+    init(_ host: WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 2) == 0) }
 
     func evictNowAndThen(_ worker: Worker, _ step: () async throws -> Void) async throws {
         if hasOperator { try await worker.takeTurns(every: .seconds(20), step) }

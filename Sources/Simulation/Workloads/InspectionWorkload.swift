@@ -5,10 +5,10 @@ internal import HoldfastAPI
 /// Does what an operator and the monitoring do beside the other workloads: reads metrics and listings, and empties shared tables.
 package final class InspectionWorkload: Workload {
     package static let needsNewestLevel = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let authRevision = Guarded<UInt64>(0)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         var configuration = worker.client.configuration

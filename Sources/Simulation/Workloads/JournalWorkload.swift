@@ -16,12 +16,12 @@ package final class JournalWorkload: Workload {
     }
 
     package static let survivesRecovery = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastRecord = Guarded(0)
     private let caches = Guarded<[String: KeyCache]>([:])
     private let histories = Guarded([History()])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     private static func keys(of number: Int) -> [Key] { ["a", "b", "c"].map { Key("journal/\($0)/\(number)") } }
 

@@ -2,9 +2,9 @@ internal import Holdfast
 
 /// Renews a lease by hand, as etcd's clients do, and goes on trying through an outage.
 package final class LeaseWorkload: Workload {
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {

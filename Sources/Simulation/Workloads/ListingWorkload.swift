@@ -11,10 +11,10 @@ package final class ListingWorkload: Workload {
     private static let queues = ["listed/open/a", "listed/open/a/b", "listed/closed"]
     private static let topic = "listed"
     private static let guest = HoldfastClient.Configuration.User("guest", password: "guest")
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastName = Guarded(0)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.topic(Self.topic).configure(keeping: .init(messages: host.hasTinyStore ? 10 : 150))

@@ -3,9 +3,9 @@ internal import HoldfastAPI
 
 /// Checks each table of a group that splits partitions, as a router sees it.
 struct LoadTableChecker {
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
 
-    init(_ host: any WorkloadHost) { self.host = host }
+    init(_ host: WorkloadHost) { self.host = host }
 
     func observe(_ group: PartitionGroup, _ keys: [Key]) async throws {
         let sample = keys.prefix(12)

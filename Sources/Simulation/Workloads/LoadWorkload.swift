@@ -19,7 +19,7 @@ package final class LoadWorkload: Workload {
         var isBalanced = false
     }
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let holders: Holders
     private let hasOperator: Bool
     private let usual: PartitionSettings
@@ -29,7 +29,7 @@ package final class LoadWorkload: Workload {
     /// When the faults had ended.
     private let endingBegan = Guarded(Duration?.none)
 
-    package init(_ host: any WorkloadHost) {
+    package init(_ host: WorkloadHost) {
         (self.host, holders, hasOperator) = (host, Holders(host), host.choose(below: 3) == 0)
         var settings = PartitionSettings(partitions: 24)
         if host.choose(below: 4) == 0 { settings.boundaries = (1..<24).map { Key("k\(100 + 10 * $0)") } }

@@ -10,7 +10,7 @@ package final class LockWorkload: Workload {
     private let lastUse = Guarded(Duration.zero)
     private static let handOverMax = Duration.seconds(3)
 
-    package init(_ host: any WorkloadHost) { holders = Holders(host) }
+    package init(_ host: WorkloadHost) { holders = Holders(host) }
 
     package func work(_ worker: Worker) async throws {
         try await together([

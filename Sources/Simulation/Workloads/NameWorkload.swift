@@ -12,10 +12,10 @@ package final class NameWorkload: Workload {
 
     private static let values = ["ann", "bob", "cy", "di"]
     package static let needsNewestLevel = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let names = Guarded<[String: Name]>([:])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         var policy = NamePolicy(comparing: ["ascii-lowercase"])

@@ -9,7 +9,7 @@ package final class PartitionWorkload: Workload {
     private let holders: Holders
     private let hasOperator: Bool
 
-    package init(_ host: any WorkloadHost) { (holders, hasOperator) = (Holders(host), host.choose(below: 3) == 0) }
+    package init(_ host: WorkloadHost) { (holders, hasOperator) = (Holders(host), host.choose(below: 3) == 0) }
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.partitions(of: "group").configure(partitions: Self.count)

@@ -9,9 +9,9 @@ package final class PermissionWorkload: Workload {
     package static let needsAuthentication = true
     private static let secret = "hunter2"
     package static let needsNewestLevel = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.uniqueNames(in: "secrets").define()

@@ -4,11 +4,11 @@ package import Holdfast
 /// Runs programs under a lock, as `holdfast lock` and `queue work` do. Some exit with code 0 at SIGTERM, and some ignore it. So do their children.
 package final class ProgramWorkload: Workload {
     package static let survivesRecovery = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     /// The highest token with which a program was started.
     private let latest = Guarded<Int64>(0)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(1)) {

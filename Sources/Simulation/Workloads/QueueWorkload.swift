@@ -11,7 +11,7 @@ package final class QueueWorkload: Workload {
     private static let queues: [(name: Key, attempts: Int)] = [("q/mail", 1_000), ("q/mail/urgent", 3)]
 
     package static let needsNewestLevel = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let hasOperator: Bool
     private let lastItem = Guarded(0)
     private let accepted = Guarded<[Value]>([])
@@ -20,7 +20,7 @@ package final class QueueWorkload: Workload {
     /// The keys of the items that stay taken until the end.
     private let parked = Guarded<[Key]>([])
 
-    package init(_ host: any WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 3) == 0) }
+    package init(_ host: WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 3) == 0) }
 
     package func prepare(_ client: HoldfastClient) async throws {
         var quota = TenantQuota()

@@ -4,11 +4,11 @@ internal import HoldfastAPI
 
 /// Uses a counter with limits, a sequence, double barriers, and a lease with keys.
 package final class RecipeWorkload: Workload {
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let arrivals = Guarded<[Key: Int]>([:])
     private let (numbers, requested, lastLease) = (Guarded<Set<UInt64>>([]), Guarded(0), Guarded(0))
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await together([

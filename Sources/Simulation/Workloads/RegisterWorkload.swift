@@ -16,10 +16,10 @@ package final class RegisterWorkload: Workload {
     }
 
     private static let keys: [Key] = ["r/a", "r/b", "r/c"]
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let state = Guarded(State())
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await together([

@@ -7,9 +7,9 @@ package final class RenameWorkload: Workload {
     private static let owners = ["ann", "bob", "cy", "di", "ed", "flo"]
     private static let values = ["a", "b", "c", "d", "e", "f", "A", "B", "C"]
     private static let count = 4
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     private static func policy(ignoringCase: Bool) -> NamePolicy {
         var policy = NamePolicy(comparing: ignoringCase ? ["ascii-lowercase"] : [], allowed: "a-zA-Z")

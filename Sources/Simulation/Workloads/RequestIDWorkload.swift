@@ -16,10 +16,10 @@ package final class RequestIDWorkload: Workload {
     package static let needsNewestLevel = true
     /// Too long for a stored result.
     private static let holder = Value(String(repeating: "x", count: 4_200))
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let state = Guarded(State())
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {

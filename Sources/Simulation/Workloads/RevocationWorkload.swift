@@ -7,10 +7,10 @@ package final class RevocationWorkload: Workload {
     private enum Way: CaseIterable { case permission, grant, role, user, password }
 
     package static let needsAuthentication = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastUser = Guarded(0)
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         // A change of users has no request ID, so its repetition may find it done.

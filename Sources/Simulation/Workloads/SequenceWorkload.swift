@@ -5,10 +5,10 @@ internal import HoldfastAPI
 /// Takes numbers from sequences, some of which begin late. No history may repeat a number of another.
 package final class SequenceWorkload: Workload {
     package static let survivesRecovery = true
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let taken = Guarded<[String: Set<UInt64>]>([:])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(1)) {

@@ -4,13 +4,13 @@ internal import Protobuf
 
 /// Takes the other kinds of locks: shared ones, semaphores, several at once, and those of etcd's clients. Old tokens go to fences.
 package final class SharedLockWorkload: Workload {
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let occupancy = Occupancy()
     private let (tokens, unfinishedTurns) = (Guarded<[FencingToken]>([]), Guarded(0))
     /// For each fence, the highest token that it has accepted.
     private let accepted = Guarded<[String: Int64]>([:])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(400), expecting: [.conflict]) {

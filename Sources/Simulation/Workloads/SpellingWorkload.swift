@@ -18,10 +18,10 @@ package final class SpellingWorkload: Workload {
     private static let spellings = same.flatMap { $0.names.joined() }
     private static let policies = [["trim"], ["unicode"], ["unicode", "lookalike"], ["unicode", "lookalike"]]
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let quarantine: Duration
 
-    package init(_ host: any WorkloadHost) { (self.host, quarantine) = (host, .seconds(host.choose(below: 2))) }
+    package init(_ host: WorkloadHost) { (self.host, quarantine) = (host, .seconds(host.choose(below: 2))) }
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.uniqueNames(in: "people").define(policy(Self.policies[0]))

@@ -5,12 +5,12 @@ internal import Holdfast
 package final class TableWorkload: Workload {
     private static let range = KeyRange.prefix("table/")
     private static let keys = (10..<34).map { Key("table/\($0)/" + String(repeating: "k", count: 700)) }
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastValue = Guarded(0)
     /// By revision and compacted revision.
     private let hashes = Guarded<[[Int64]: UInt32]>([:])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         try await together([

@@ -13,10 +13,10 @@ package final class TopicWorkload: Workload {
         var highestToken: Int64 = 0
     }
 
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let state = Guarded(State())
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws { try await client.topic("news").configure() }
 

@@ -4,11 +4,11 @@ internal import Holdfast
 package final class UnequalLimitsWorkload: Workload {
     /// The `--max-request-bytes` of the members that reject the values.
     package static let lowerLimit = 4_096
-    private let host: any WorkloadHost
+    private let host: WorkloadHost
     private let lastValue = Guarded(0)
     private let notApplied = Guarded<Set<Value>>([])
 
-    package init(_ host: any WorkloadHost) { self.host = host }
+    package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
         let key = Key("limits/\(worker.name)")

@@ -6,10 +6,10 @@ package struct Worker: Sendable {
     /// The same for each run of the process.
     package let name: String
     package let client: HoldfastClient
-    let host: any WorkloadHost
+    let host: WorkloadHost
     private let random: Guarded<SplitMix64>
 
-    package init(_ name: String, _ client: HoldfastClient, seed: UInt64, host: any WorkloadHost) {
+    package init(_ name: String, _ client: HoldfastClient, seed: UInt64, host: WorkloadHost) {
         (self.name, self.client, self.host, random) = (name, client, host, Guarded(SplitMix64(seed: seed)))
     }
 

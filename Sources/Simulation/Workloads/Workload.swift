@@ -2,7 +2,7 @@ package import Holdfast
 
 /// Clients of one feature, and the checks of its promises. All clients of a run share one object.
 package protocol Workload: Sendable {
-    init(_ host: any WorkloadHost)
+    init(_ host: WorkloadHost)
 
     /// Whether its checks hold although writes are lost by a restore or a takeover.
     static var survivesRecovery: Bool { get }
@@ -58,42 +58,6 @@ extension Workload {
     package func prepare(_ client: HoldfastClient) async throws {}
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? { nil }
-}
-
-/// Where workloads run.
-package protocol WorkloadHost: Sendable {
-    /// Whether the faults are over. Clients then finish what there is, and add nothing.
-    var isStopping: Bool { get }
-    /// Whether the caller's process has been killed. What it still does has no effect.
-    var isCallerDead: Bool { get }
-    /// How often the caller's process has been paused.
-    var pausesOfCaller: Int { get }
-    /// Whether an operator is replacing the cluster. Requests from before have ended when it goes on.
-    var isRecovering: Bool { get }
-    /// The true time since the start of the run.
-    var now: Duration { get }
-    /// When the last fault ended; nil during a fault.
-    var calmSince: Duration? { get }
-    /// A lower bound for the time so far in which the cluster had no quorum, and knew it.
-    var timeWithoutQuorum: Duration { get }
-    /// Whether old revisions may be deleted.
-    var allowsCompaction: Bool { get }
-    /// Whether each client has a machine of its own, in whose root directory it may write files.
-    var hasFiles: Bool { get }
-    /// Whether the store holds only a few kilobytes at first.
-    var hasTinyStore: Bool { get }
-    /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
-    var requestBytesMax: Int? { get }
-
-    /// The phase so far, between beginnings and ends of faults, that contains this time. Nil unless a quorum is known to be healthy in it.
-    func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
-    /// Draws a setting of a workload.
-    func choose(below bound: Int) -> Int
-    func violate(_ promise: Promise, _ finding: String)
-    /// Notes an operation that has completed.
-    func log(_ text: @autoclosure () -> String)
-    /// Notes one that has failed, as faults may make it.
-    func logFailure(_ error: any Error)
 }
 
 /// What a workload checks, by the identifier of its invariant.

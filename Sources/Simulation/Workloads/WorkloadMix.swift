@@ -2,36 +2,18 @@ package import Holdfast
 
 /// Workloads that run beside each other in all client processes.
 package struct WorkloadMix: Sendable {
-    /// All but the journal and the sequences, which are for runs that lose their cluster, and those for unequal limits, listings and fenced changes.
-    package static let kinds: [any Workload.Type] = [
-        RegisterWorkload.self, LockWorkload.self, ElectionWorkload.self, PartitionWorkload.self, QueueWorkload.self,
-        BankWorkload.self, TopicWorkload.self, NameWorkload.self, RequestIDWorkload.self, PermissionWorkload.self,
-        LeaseWorkload.self, DelayWorkload.self, FeedWorkload.self, AuditWorkload.self, CompactionWorkload.self,
-        ProgramWorkload.self, SharedLockWorkload.self, CacheWorkload.self, RecipeWorkload.self,
-        ConsumerGroupWorkload.self, RenameWorkload.self, RevocationWorkload.self, TableWorkload.self,
-    ]
-
-    /// These make few requests, and can run beside any number of others.
-    package static let lightKinds: [any Workload.Type] = [
-        ComparisonWorkload.self, RemovalWorkload.self, InspectionWorkload.self,
-    ]
-
-    /// These change their settings while they run, and so wait for their feature level.
-    package static let registryKinds: [any Workload.Type] = [SpellingWorkload.self, LoadWorkload.self]
-
-    private let host: any WorkloadHost
+    private let site: any WorkloadSite
+    private let hosts: [WorkloadHost]
     private let workloads: [any Workload]
 
-    package init(of kinds: [any Workload.Type], _ host: any WorkloadHost) {
-        (self.host, workloads) = (host, kinds.map { $0.init(host) })
+    package init(of kinds: [WorkloadKind], _ site: any WorkloadSite) {
+        self.site = site
+        hosts = kinds.map { WorkloadHost(site, name: "workload \($0.name)") }
+        workloads = zip(kinds, hosts).map { $0.type.init($1) }
     }
 
-    /// Those that leave the data readable for a checker from outside, and need no simulated program.
-    package init(forRealProcesses host: any WorkloadHost) {
-        self.init(
-            of: (Self.kinds + Self.lightKinds).filter {
-                !$0.needsAuthentication && $0 != CompactionWorkload.self && $0 != ProgramWorkload.self
-            }, host)
+    package init(forRealProcesses site: any WorkloadSite) {
+        self.init(of: WorkloadKind.all.filter { !$0.isSimulatedOnly && !$0.type.needsAuthentication }, site)
     }
 
     package func prepare(_ client: HoldfastClient) async throws {
@@ -41,7 +23,7 @@ package struct WorkloadMix: Sendable {
     /// The program of one client process. It runs until it is cancelled.
     package func work(as name: String, _ client: HoldfastClient) async throws {
         try await together(
-            workloads.map { workload in
+            zip(workloads, hosts).map { workload, host in
                 let worker = Worker(name, client, seed: UInt64(host.choose(below: .max)), host: host)
                 return { try await workload.work(worker) }
             })
@@ -49,7 +31,7 @@ package struct WorkloadMix: Sendable {
 
     /// Waits until the clients have finished their work. It is a violation if they take longer than this.
     package func finish(within time: Duration, _ client: HoldfastClient) async throws {
-        let end = host.now + time
+        let end = site.now + time
         for workload in workloads {
             while try await isWaiting(for: workload, by: end, time, client) {
                 try await client.clock.sleep(for: .milliseconds(500))
@@ -62,11 +44,11 @@ package struct WorkloadMix: Sendable {
     {
         do {
             guard let (promise, finding) = try await workload.unfinished(client) else { return false }
-            guard host.now > end else { return true }
-            host.violate(promise, "\(time) after the faults: \(finding)")
+            guard site.now > end else { return true }
+            site.violate(promise, "\(time) after the faults: \(finding)")
             return false
-        } catch let error as HoldfastError where error.isExplainedByFaults && host.now < end {
-            host.logFailure(error)
+        } catch let error as HoldfastError where error.isExplainedByFaults && site.now < end {
+            site.logFailure(error)
             return true
         }
     }

@@ -3,7 +3,7 @@ import Mutations
 
 /// One serialized suite, because a mutation applies to the whole process.
 @Suite(.serialized) struct MutationTests {
-    @Test("every mutation has a unique name and description, and is found by name")
+    @Test("every mutation has a unique name, and is found by name")
     func names() {
         let rows = Mutation.allCases
         #expect(rows.map(\.id) == rows.map(\.id).sorted { ($0.count, $0) < ($1.count, $1) })
@@ -11,8 +11,6 @@ import Mutations
         #expect(
             Mutation(id: "Z01") == .repliesToVoteBeforeDurable && Mutation(id: "Z147") == .appliesConfigurationOnCommit)
         #expect(Mutation(id: "Z1") == nil && Mutation(id: "z21") == nil && Mutation(id: "Z999") == nil)
-        #expect(Set(rows.map(\.text)).count == rows.count)
-        #expect(rows.allSatisfy { !$0.text.contains("\n") })
     }
 
     @Test("only the chosen mutation is active, and its hits are counted")
@@ -49,9 +47,12 @@ import Mutations
         for mutation in Mutation.allCases {
             MutationChoice.choose(mutation)
             #expect(!mutationIgnoresInvariants())
-            MutationChoice.choose(mutation, withoutMask: true)
-            if mutation.mask == nil { #expect(!mutationIgnoresInvariants()) }
         }
+        let masked = Mutation.allCases.filter { mutation in
+            MutationChoice.choose(mutation, withoutMask: true)
+            return mutationIgnoresInvariants()
+        }
+        #expect(masked.map(\.id) == ["Z03", "Z30", "Z34", "Z64"])
         MutationChoice.choose(.forgetsVoteOnStepDown, withoutMask: true)
         #expect(mutationIgnoresInvariants())
         MutationChoice.choose(.preVotesDespiteLeader, withoutMask: true)

@@ -35,6 +35,12 @@ import Workloads
         #expect(!short.schedule.isEmpty && long.schedule.starts(with: short.schedule))
     }
 
+    @Test("every name that a focus can have means one thing")
+    func focusNames() {
+        let names = WholeRun.focusNames.flatMap(\.names)
+        #expect(Set(names).count == names.count)
+    }
+
     @Test("each promise of a workload is an invariant", arguments: Promise.allCases)
     func promises(_ promise: Promise) { #expect(Invariant(rawValue: promise.rawValue) != nil) }
 }

@@ -1,19 +1,17 @@
 internal import ChaosCore
-internal import Determinism
 internal import Holdfast
 internal import Workloads
 
 /// Runs the workloads of whole simulations against real members, and records what their checks report.
-final class FeatureClients: WorkloadHost {
+final class FeatureClients: WorkloadSite {
     /// The number of the client whose task runs.
     @TaskLocal private static var caller = 1
     /// Less than ``LibraryClients`` waits.
     private static let finishingTimeMax = Duration.seconds(50)
 
     private let context: WorkloadContext
-    private let random: Guarded<SplitMix64>
 
-    init(_ context: WorkloadContext) { (self.context, random) = (context, Guarded(SplitMix64(seed: context.seed))) }
+    init(_ context: WorkloadContext) { self.context = context }
 
     func run() async throws {
         let mix = WorkloadMix(forRealProcesses: self)
@@ -39,7 +37,7 @@ final class FeatureClients: WorkloadHost {
         context.recorder.note(Self.caller, since: context.recorder.now, kind)
     }
 
-    // MARK: WorkloadHost
+    // MARK: WorkloadSite
 
     var isStopping: Bool { context.recorder.isStopping }
     var now: Duration { .nanoseconds(context.recorder.now) }
@@ -60,7 +58,7 @@ final class FeatureClients: WorkloadHost {
     /// The members' histories are compared at the end.
     var allowsCompaction: Bool { false }
 
-    func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+    func seed(named name: String) -> UInt64 { name.utf8.reduce(context.seed) { $0 &* 31 &+ UInt64($1) } }
 
     func violate(_ promise: Promise, _ finding: String) {
         record(.violated(invariant: promise.rawValue, finding: finding))

@@ -5,6 +5,7 @@ public struct CampaignOptions: Hashable, Sendable {
 
     public var seeds: Range<UInt64>
     public var profile = Profile.full
+    public var focus = Focus()
     /// Number of parallel workers; nil for one per processor.
     public var jobs: Int?
     public var twice = Twice.hundredth
@@ -32,6 +33,6 @@ public struct CampaignOptions: Hashable, Sendable {
 
     /// The command that repeats the run of one seed.
     func replay(_ seed: UInt64) -> String {
-        RunRequest(seed: seed, profile: profile, mutation: mutation, isTraced: true).command
+        RunRequest(seed: seed, profile: profile, focus: focus, mutation: mutation, isTraced: true).command
     }
 }

@@ -2,6 +2,7 @@
 public struct WorkerOrder: Hashable, Sendable {
     public var seeds: SeedSlice
     public var profile: Profile
+    public var focus = Focus()
     public var mutation: ChosenMutation?
     /// Stops after the first run with a violation.
     public var stopsAtViolation = false
@@ -14,6 +15,8 @@ public struct WorkerOrder: Hashable, Sendable {
     public var records = false
     /// The part of each run that is kept.
     public var cut = Cut()
+    /// The place in the ``MutationTable`` that has given the order.
+    var row: Int?
 
     public init(_ seeds: SeedSlice, profile: Profile) {
         self.seeds = seeds
@@ -26,6 +29,7 @@ public struct WorkerOrder: Hashable, Sendable {
             "--from", "\(seeds.first ?? seeds.below)", "--below", "\(seeds.below)", "--stride", "\(seeds.stride)",
             "--profile", profile.rawValue,
         ]
+        words += focus.words
         if let mutation { words += mutation.words }
         if stopsAtViolation { words.append("--stop") }
         words += cut.words

@@ -2,6 +2,7 @@
 public struct RunRequest: Hashable, Sendable {
     public var seed: UInt64
     public var profile = Profile.full
+    public var focus = Focus()
     public var mutation: ChosenMutation?
     /// The part of the run that is kept.
     public var cut = Cut()
@@ -10,7 +11,7 @@ public struct RunRequest: Hashable, Sendable {
 
     /// The options of the simulation.
     public var options: RunOptions {
-        var options = RunOptions(seed: seed, profile: profile)
+        var options = RunOptions(seed: seed, profile: profile, focus: focus)
         options.apply(cut)
         return options
     }
@@ -25,6 +26,7 @@ public struct RunRequest: Hashable, Sendable {
     public var words: [String] {
         var words = ["--seed", "\(seed)"]
         if profile != .full { words += ["--profile", profile.rawValue] }
+        words += focus.words
         if let mutation { words += mutation.words }
         words += cut.words
         if isTraced { words.append("--trace") }

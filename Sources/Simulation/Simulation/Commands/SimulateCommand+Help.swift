@@ -21,6 +21,8 @@ extension SimulateCommand {
           --profile NAME    light: 3 members, few faults; full: everything, drawn from the seed; long: full, for minutes;
                             whole: whole members, and clients of the library; minority: whole, with faults of a
                             minority, which clients must not notice (default: full)
+          --focus NAMES     whole, minority: run only these workloads, with this plan of the operator and these features,
+                            such as queue,backup,outage; an unknown name prints the list
           --mutation ID     inject the known bug ID, such as Z21; only in builds with --traits Mutations
           --unmasked        with --mutation: also remove the second defence that hides the bug
 
@@ -41,8 +43,9 @@ extension SimulateCommand {
 
         Flags for mutations
           --row ID          test only this mutation
-          --most N          maximum number of seeds for each mutation, 1 to 100000 (default: 2000)
-          --fast            run each mutation with one seed that is known to detect it
+          --most N          maximum number of seeds for each mutation, 1 to 100000 (default: the budget of its row)
+          --fast            first try the seed that detected the mutation last time, and store new ones in
+                            \(MutationSeeds.path)
           --profile NAME, --jobs N
 
         Flags for model-check

@@ -64,6 +64,7 @@ public enum SimulateCommand: Hashable, Sendable {
         }
         var request = RunRequest(seed: seed)
         request.profile = try given.value(of: Flags.profile) ?? .full
+        request.focus = try focus(given, request.profile)
         request.isTraced = try given.has(Flags.isTraced)
         request.cut = try cut(given)
         request.mutation = try mutation(given)
@@ -76,6 +77,7 @@ public enum SimulateCommand: Hashable, Sendable {
         }
         var options = CampaignOptions(seeds: try range(seeds))
         options.profile = try given.value(of: Flags.profile) ?? .full
+        options.focus = try focus(given, options.profile)
         options.jobs = try given.value(of: Flags.jobs)
         options.minutes = try given.value(of: Flags.minutes)
         options.twice = try given.value(of: Flags.twice) ?? .hundredth
@@ -91,6 +93,12 @@ public enum SimulateCommand: Hashable, Sendable {
             return nil
         }
         return ChosenMutation(id, isUnmasked: isUnmasked)
+    }
+
+    private static func focus(_ given: GivenArguments, _ profile: Profile) throws(UsageError) -> Focus {
+        guard let focus = try given.value(of: Flags.focus) else { return Focus() }
+        guard profile.isWhole else { throw UsageError("--focus requires --profile whole or minority") }
+        return focus
     }
 
     private static func range(_ text: String) throws(UsageError) -> Range<UInt64> {
@@ -137,7 +145,7 @@ public enum SimulateCommand: Hashable, Sendable {
         if options.isFast, given.contains(Flags.most) || given.contains(Flags.profile) {
             throw UsageError("--fast selects the seeds and the profile; remove --most and --profile")
         }
-        options.most = try given.value(of: Flags.most) ?? options.most
+        options.most = try given.value(of: Flags.most)
         options.profile = try given.value(of: Flags.profile) ?? .full
         options.jobs = try given.value(of: Flags.jobs)
         return options
@@ -153,6 +161,7 @@ public enum SimulateCommand: Hashable, Sendable {
         else { throw UsageError("\(workName) is an internal command") }
         var order = WorkerOrder(SeedSlice(from: first, below: end, stride: stride), profile: profile)
         order.mutation = try mutation(given)
+        order.focus = try focus(given, profile)
         order.stopsAtViolation = try given.has(Flags.stops)
         order.records = try given.has(Flags.records)
         order.cut = try cut(given)

@@ -5,6 +5,8 @@ enum SimulateFlags {
     static let seed = number("seed")
     static let seeds = Flag("seeds", .text("A..<B"))
     static let profile = Flag<Profile>("profile", .choice())
+    static let focus = Flag(
+        "focus", FlagValueType(placeholder: "NAMES", allowed: "names such as queue,outage") { Focus(parsing: $0) })
     static let jobs = Flag<Int>("jobs", .number(in: 1...256))
     static let minutes = Flag<Int>("minutes", .time(.minutes, in: 1...10_000))
     static let twice = Flag<CampaignOptions.Twice>("twice", .choice())
@@ -55,15 +57,15 @@ enum SimulateFlags {
     /// The flags that select a part of a run.
     static let ofCut: [any FlagDescription] = [only, clients, watchers, holders, milliseconds]
     static let ofRuns: [any FlagDescription] =
-        [seed, seeds, profile, jobs, minutes, twice, mutation, isTraced, hasCanary, isUnmasked] + ofCut
-    static let ofShrink: [any FlagDescription] = [seed, profile, mutation, svg, isUnmasked] + ofCut
+        [seed, seeds, profile, focus, jobs, minutes, twice, mutation, isTraced, hasCanary, isUnmasked] + ofCut
+    static let ofShrink: [any FlagDescription] = [seed, profile, focus, mutation, svg, isUnmasked] + ofCut
     static let ofMutations: [any FlagDescription] = [row, most, profile, jobs, isFast]
     static let ofModelCheck: [any FlagDescription] = [states, mutation, isAll, seeksConsequences, isUnmasked]
     static let ofLeases: [any FlagDescription] = [
         seed, leases, seconds, killInterval, downTime, electionTimeout, drift,
     ]
     static let ofWorker: [any FlagDescription] =
-        [parent, first, end, stride, profile, mutation, stops, records, hasCanary, isUnmasked] + ofCut
+        [parent, first, end, stride, profile, focus, mutation, stops, records, hasCanary, isUnmasked] + ofCut
 
     /// Splits the arguments of a command. If a flag is repeated, the last value counts.
     static func split(

@@ -2,15 +2,13 @@
 public struct MutationOptions: Hashable, Sendable {
     public static let seedsMostAllowed: ClosedRange<UInt64> = 1...100_000
 
-    /// Number of seeds to try if the recorded one no longer detects a mutation.
-    public static let otherSeeds: UInt64 = 300
-
     /// The only mutation to test; nil for all.
     public var id: String?
-    /// Maximum number of seeds for each mutation.
-    public var most: UInt64 = 2_000
+    /// Maximum number of seeds for each mutation; nil for the budget of its row.
+    public var most: UInt64?
+    /// For the mutations that runs of the cores detect.
     public var profile = Profile.full
-    /// Tests only mutations with a recorded seed, each with that seed.
+    /// Whether to use and update the ``MutationSeeds``.
     public var isFast = false
     public var jobs: Int?
 

@@ -10,34 +10,61 @@ extension RunOptions {
         members = random.pick([3, 3, 3, 5])
         electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
         (baseline, faultNanoseconds, clients) = (.fair, 40_000_000_000, 3)
-        plan = Self.minorityFaultSeconds.flatMap { seconds -> [PlannedFault] in
+        let named = focus.named(MinorityFault.self)
+        // Partitions have many shapes.
+        let usual = MinorityFault.allCases + [.slowDisk] + Array(repeating: .partition, count: 5)
+        for seconds in Self.minorityFaultSeconds {
+            let choice = random.pick(named.isEmpty ? usual : named)
             let offset = FaultPlan.firstNanoseconds + random.draw(below: 1_000_000_000)
-            let fault = PlannedFault(
-                kind: minorityKind(&random), begins: offset + seconds.lowerBound * 1_000_000_000,
-                ends: offset + seconds.upperBound * 1_000_000_000, seed: random.next())
-            guard fault.kind == .losePower(.leader) || fault.kind == .stop(.leader) else { return [fault] }
-            // A leader that has just lost a link leaves followers with different logs.
-            let cut = PlannedFault(
-                kind: .cut(.pair), begins: fault.begins - 200_000_000, ends: fault.begins + 1_000_000,
-                seed: random.next())
-            return random.draw(below: 2) == 0 ? [cut, fault] : [fault]
+            let (begins, ends) = (
+                offset + seconds.lowerBound * 1_000_000_000, offset + seconds.upperBound * 1_000_000_000
+            )
+            if choice == .linkThenLeader {
+                plan.append(
+                    PlannedFault(
+                        kind: .cut(.pair), begins: begins - 200_000_000, ends: begins + 1_000_000, seed: random.next()))
+            }
+            plan.append(PlannedFault(kind: kind(of: choice, &random), begins: begins, ends: ends, seed: random.next()))
         }
         for number in plan.indices { plan[number].number = number }
     }
 
-    private func minorityKind(_ random: inout SplitMix64) -> FaultKind {
+    private func kind(of fault: MinorityFault, _ random: inout SplitMix64) -> FaultKind {
         let target: Target = random.pick([.leader, .leader, .follower, .minority])
         // A flush then takes about 360 ms.
         let factor = 3_000
         // A chain of three members has one link cut.
         let shapes: [NetworkPartitionShape] = [.leader, .minority, .deaf, .mute, .pair, members == 3 ? .chain : .one]
-        return random.pick(
-            [
-                .stop(target), .losePower(target), .pause(target), .slow(target, nanoseconds: 200_000_000),
-                .slowDisk(target, factor: factor), .slowDisk(target, factor: factor), .stall(target), .full(target),
-                .cutClients(target), .slowDisk(.all, factor: factor),
-            ] + shapes.map(FaultKind.cut))
+        return switch fault {
+        case .stop: .stop(target)
+        case .powerLoss: .losePower(target)
+        case .pause: .pause(target)
+        case .slow: .slow(target, nanoseconds: 200_000_000)
+        case .slowDisk: .slowDisk(target, factor: factor)
+        case .stalledDisk: .stall(target)
+        case .fullDisk: .full(target)
+        case .cutClients: .cutClients(target)
+        case .partition: .cut(random.pick(shapes))
+        case .linkThenLeader: .losePower(.leader)
+        case .allDisksSlow: .slowDisk(.all, factor: factor)
+        }
     }
+}
+
+/// The faults of minority runs, by their names in a ``Focus``.
+package enum MinorityFault: String, CaseIterable, Sendable {
+    case stop
+    case powerLoss = "power-loss"
+    case pause
+    case slow
+    case slowDisk = "slow-disk"
+    case stalledDisk = "stalled-disk"
+    case fullDisk = "full-disk"
+    case cutClients = "cut-clients"
+    case partition = "cut-links"
+    /// The leader loses a link just before it dies, so its followers have different logs.
+    case linkThenLeader = "link-then-leader"
+    case allDisksSlow = "all-disks-slow"
 }
 
 extension FaultKind {

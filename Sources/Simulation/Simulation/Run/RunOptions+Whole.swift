@@ -21,8 +21,8 @@ extension RunOptions {
         electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
         planWholeRun(lasting: 2 * Self.partNanoseconds)
         // The other faults seldom take the quorum for longer than a TTL.
-        if random.draw(below: 3) == 0 {
-            add([.stop(.majority), .stop(.follower), .stop(.all)], seconds: 8...18, &random)
+        if has(.outage) {
+            add([.stop(.majority), .stop(.follower), .stop(.all)], seconds: 8...18, for: .outage)
             // The leader loses its majority, and stays up.
             if let outage = plan.last, outage.kind == .stop(.follower) {
                 plan += (0..<members / 2).map {
@@ -39,7 +39,10 @@ extension RunOptions {
             let shortage = FaultKind.memoryShortage(random.pick([.leader, .all]), percent: random.pick([82, 87, 97]))
             add([.burst(requests: random.within(10...300)), shortage, .missedElection], seconds: 1...6, &random)
         }
-        if random.draw(below: 3) == 0 { add([.delayClients(.anyone), .delayClients(.half)], seconds: 8...10, &random) }
+        if has(.slowResponses) {
+            add([.delayClients(.anyone), .delayClients(.half)], seconds: 8...10, for: .slowResponses)
+        }
+        if has(.replacedMember) { add([.replaceMember], seconds: 1...5, for: .replacedMember) }
         // TCP repeats no request.
         let scenarios = LeaderLeaseScenario.allCases.filter { $0 != .oldRequest }.map(FaultKind.leaseScenario)
         if replica.pledgesVote { for _ in 0..<2 { add(scenarios, seconds: 4...6, &random) } }
@@ -50,6 +53,11 @@ extension RunOptions {
         let begins = FaultPlan.firstNanoseconds + random.draw(below: Self.partNanoseconds)
         let ends = begins + random.within(seconds) * 1_000_000_000
         plan.append(PlannedFault(kind: random.pick(kinds), begins: begins, ends: ends, seed: random.next()))
+    }
+
+    private mutating func add(_ kinds: [FaultKind], seconds: ClosedRange<UInt64>, for feature: RunFeature) {
+        var random = stream(named: "\(feature.rawValue) fault")
+        add(kinds, seconds: seconds, &random)
     }
 
     private mutating func numberPlan() {

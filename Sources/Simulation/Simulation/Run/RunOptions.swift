@@ -8,6 +8,7 @@ public import Storage
 public struct RunOptions: Sendable {
     public var seed: UInt64
     public var profile: Profile
+    public var focus: Focus
     /// Number of initial voters.
     public var members: Int
     /// The minimum election timeout in nanoseconds. The duration of faults is a multiple of it.
@@ -41,10 +42,10 @@ public struct RunOptions: Sendable {
     package var plan: [PlannedFault]
 
     /// The run of a seed.
-    public init(seed: UInt64, profile: Profile) {
+    public init(seed: UInt64, profile: Profile, focus: Focus = Focus()) {
         var random = SplitMix64.stream(.options, of: seed)
         self.seed = seed
-        self.profile = profile
+        (self.profile, self.focus) = (profile, focus)
         members = profile == .light ? 3 : random.pick([1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7])
         electionNanoseconds = 1_000_000 * random.within(50...200)
         faultNanoseconds = profile == .long ? 240_000_000_000 : 20_000_000_000

@@ -27,8 +27,10 @@ package struct MemberFeatures: Sendable {
         if random.draw(below: 4) == 0 { flags.append("--log-verify-interval=20s") }
         if options.replica.pledgesVote { flags.append("--leader-lease-reads") }
         drawSnapshotLimits(&random)
-        if random.draw(below: 2) == 0 { flags.append("--auth-token-ttl=\(random.pick([2, 5]))") }
-        priorities = random.shuffled(random.pick([[], [], [], [5, 1, 1], [0, 1, 1], [5, 1, 0]]))
+        let tokenSeconds = random.pick([2, 5])
+        if options.has(.shortTokens) { flags.append("--auth-token-ttl=\(tokenSeconds)") }
+        priorities = random.shuffled(
+            random.pick(options.has(.lastResort) ? [[0, 1, 1], [5, 1, 0]] : [[], [], [], [5, 1, 1]]))
     }
 
     mutating func drawSnapshotLimits(_ random: inout SplitMix64) {

@@ -46,6 +46,18 @@ import Testing
         #expect(try SimulateCommand(SimulateCommand.arguments(for: order, parent: 12)) == .work(order, parent: 12))
     }
 
+    @Test("a focus reaches the workers and the command that repeats a run")
+    func focus() throws {
+        guard case .run(let request) = try parse("--seed 3 --profile whole --focus queue,outage") else {
+            Issue.record("not a run")
+            return
+        }
+        #expect(request.options.has(.outage) && request.command.hasSuffix("--profile whole --focus queue,outage"))
+        var order = WorkerOrder(SeedSlice(from: 0, below: 2), profile: .whole)
+        order.focus = request.focus
+        #expect(try SimulateCommand(SimulateCommand.arguments(for: order, parent: 7)) == .work(order, parent: 7))
+    }
+
     @Test("the table of known bugs, whole, one row of it, or its fast part")
     func mutations() throws {
         var options = MutationOptions()
@@ -127,6 +139,8 @@ import Testing
             ("--seed 1 --trace=yes", "--trace takes no value"),
             ("--seed 1 --unmasked", "--unmasked requires --mutation"),
             ("shrink", "simulate shrink requires --seed"), ("mutations --fast --most 3", "--fast selects the seeds"),
+            ("--seed 1 --focus queue", "--focus requires --profile whole"),
+            ("--seed 1 --profile whole --focus a;b", "--focus a;b: use names"),
             ("mutations --most 0", "--most 0: use a number from 1"),
             ("--seed 1 --only x", "--only x: use fault numbers"),
             ("--seeds 0..<2 --only 1", "--only requires --seed"),

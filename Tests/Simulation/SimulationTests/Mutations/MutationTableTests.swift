@@ -12,23 +12,24 @@ import Testing
         #expect(receive(&table, order, seed: 1, hits: 5))
         #expect(!receive(&table, order, seed: 2, hits: 7, violation: .s5))
         table.ended(order, lost: nil, rest: nil)
+        let control = try takeOrder(of: &table)
+        #expect(control.mutation == nil && Array(control.seeds) == [2] && !table.isComplete)
+        #expect(!receive(&table, control, seed: 2, hits: 0))
         #expect(table.rows[0].result == .caught(seed: 2, Violation(.s5, at: 0, "found"), hits: 7))
-        #expect(table.rows[0].seedsNeeded == 3)
         #expect(table.isComplete && table.nextOrder() == nil)
         #expect(table.summary == "1 of 1 detected; seeds needed: median 3, maximum 3 (Z01)")
         #expect(table.rows[0].line.contains("detected by S5 at seed 2, mutated line executed 7 times: found"))
     }
 
-    @Test("a failure of a run in which the mutated line did not run is no catch, and the row continues")
-    func withoutHits() throws {
+    @Test("a seed that fails without the mutation is no catch", arguments: [0, 4] as [UInt64])
+    func failsAnyway(hits: UInt64) throws {
         var table = table(["Z01"])
         let order = try takeOrder(of: &table)
-        #expect(receive(&table, order, seed: 0, hits: 0, violation: .s1))
-        var rest = order
-        rest.seeds = order.seeds.after(0)
-        table.ended(order, lost: nil, rest: rest)
-        #expect(table.rows[0].result == .open)
-        #expect(try takeOrder(of: &table) == rest)
+        #expect(!receive(&table, order, seed: 0, hits: hits, violation: .s1))
+        table.ended(order, lost: nil, rest: order)
+        if let control = table.nextOrder() { _ = receive(&table, control, seed: 0, hits: 0, violation: .s1) }
+        #expect(table.rows[0].result == .failsAnyway(seed: 0, Violation(.s1, at: 0, "found")))
+        #expect(!table.isComplete && table.nextOrder() == nil)
     }
 
     @Test("a row whose line never ran was not reached, one whose line ran was missed")
@@ -54,27 +55,35 @@ import Testing
         #expect(!table.isComplete && table.nextOrder() == nil)
     }
 
-    @Test("a bug with a mask counts when it is caught with it or without")
-    func masked() throws {
-        var table = MutationTable(
-            [row(ChosenMutation("Z03")), row(ChosenMutation("Z03", isUnmasked: true))]
-        ) { _ in .full }
-        let masked = try takeOrder(of: &table)
-        let unmasked = try takeOrder(of: &table)
-        table.ended(masked, lost: nil, rest: nil)
-        #expect(!table.isComplete)
-        _ = receive(&table, unmasked, seed: 0, hits: 1, violation: .s7)
-        #expect(table.isComplete && table.summary.hasPrefix("1 of 1 detected"))
+    @Test("the budget is searched if the cached seed no longer detects the mutation")
+    func outdatedSeed() throws {
+        var cached = row(ChosenMutation("Z01"))
+        cached.cachedSeed = 77
+        var table = MutationTable([cached])
+        let first = try takeOrder(of: &table)
+        #expect(Array(first.seeds) == [77] && receive(&table, first, seed: 77, hits: 1))
+        table.ended(first, lost: nil, rest: nil)
+        let search = try takeOrder(of: &table)
+        #expect(Array(search.seeds) == Array(0..<10))
+        table.ended(search, lost: nil, rest: nil)
+        #expect(table.rows[0].result == .missed(hits: 1))
+    }
+
+    @Test("the cache of seeds is read as it was written, also after an editor has changed it")
+    func cache() {
+        let seeds = MutationSeeds(parsing: "# a comment 5\r\nZ101 9\r\n\r\nZ03 --unmasked\t1\r\n<<<<<<< HEAD\r\nZ03 2")
+        #expect(seeds.text.hasSuffix("\nZ03 2\nZ03 --unmasked 1\nZ101 9\n"))
+        #expect(MutationSeeds(parsing: seeds.text) == seeds)
     }
 
     // MARK: Helpers
 
     private func row(_ mutation: ChosenMutation) -> MutationRow {
-        MutationRow(mutation, text: "does wrong", seeds: 0..<10)
+        MutationRow(mutation, text: "does wrong", budget: 10)
     }
 
     private func table(_ ids: [String]) -> MutationTable {
-        MutationTable(ids.map { row(ChosenMutation($0)) }) { _ in .full }
+        MutationTable(ids.map { row(ChosenMutation($0)) })
     }
 
     private func takeOrder(of table: inout MutationTable) throws -> WorkerOrder {

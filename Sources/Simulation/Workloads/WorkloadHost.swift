@@ -1,0 +1,61 @@
+internal import Determinism
+
+/// Where workloads run.
+package protocol WorkloadSite: Sendable {
+    /// Whether the faults are over. Clients then finish what there is, and add nothing.
+    var isStopping: Bool { get }
+    /// Whether the caller's process has been killed. What it still does has no effect.
+    var isCallerDead: Bool { get }
+    /// How often the caller's process has been paused.
+    var pausesOfCaller: Int { get }
+    /// Whether an operator is replacing the cluster. Requests from before have ended when it goes on.
+    var isRecovering: Bool { get }
+    /// The true time since the start of the run.
+    var now: Duration { get }
+    /// When the last fault ended; nil during a fault.
+    var calmSince: Duration? { get }
+    /// A lower bound for the time so far in which the cluster had no quorum, and knew it.
+    var timeWithoutQuorum: Duration { get }
+    /// Whether old revisions may be deleted.
+    var allowsCompaction: Bool { get }
+    /// Whether each client has a machine of its own, in whose root directory it may write files.
+    var hasFiles: Bool { get }
+    /// Whether the store holds only a few kilobytes at first.
+    var hasTinyStore: Bool { get }
+    /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
+    var requestBytesMax: Int? { get }
+
+    /// The phase so far, between beginnings and ends of faults, that contains this time. Nil unless a quorum is known to be healthy in it.
+    func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
+    /// The seed of the random stream with this name.
+    func seed(named name: String) -> UInt64
+    func violate(_ promise: Promise, _ finding: String)
+    /// Notes an operation that has completed.
+    func log(_ text: @autoclosure () -> String)
+    /// Notes one that has failed, as faults may make it.
+    func logFailure(_ error: any Error)
+}
+
+/// The site as one workload sees it, with a random stream of its own.
+@dynamicMemberLookup
+package struct WorkloadHost: Sendable {
+    private let site: any WorkloadSite
+    private let random: Guarded<SplitMix64>
+
+    init(_ site: any WorkloadSite, name: String) {
+        (self.site, random) = (site, Guarded(SplitMix64(seed: site.seed(named: name))))
+    }
+
+    package subscript<Value>(dynamicMember path: KeyPath<any WorkloadSite, Value>) -> Value { site[keyPath: path] }
+
+    /// Draws a setting of the workload.
+    func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+
+    func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { site.healthyPhase(at: time) }
+
+    func violate(_ promise: Promise, _ finding: String) { site.violate(promise, finding) }
+
+    func log(_ text: @autoclosure () -> String) { site.log(text()) }
+
+    func logFailure(_ error: any Error) { site.logFailure(error) }
+}
