@@ -19,21 +19,32 @@ import Testing
                 .rejected(Reading(value: "b", modRevision: 3), revision: 3)
             ),
             (.get(key: "r1"), .read(Reading(value: "\"", modRevision: 4), revision: 4)),
+            (.get(key: "r1"), .read(nil, revision: 4)),
+            (.put(key: "r1", value: "unseen"), .unknown("timeout")),
         ]
         history.operations = zip(steps, stride(from: UInt64(10), to: 90, by: 10)).map { step, time in
             Operation(client: 1, member: 1, start: time, end: time + 5, request: step.0, outcome: step.1)
         }
         #expect(
             try lines(history, key: "r0") == [
-                #"{:index 0, :time 10, :type :invoke, :process 0, :f :write, :value "a"}"#,
-                #"{:index 1, :time 15, :type :ok, :process 0, :f :write, :value "a"}"#,
-                #"{:index 2, :time 20, :type :invoke, :process 0, :f :cas, :value ["a" "b"]}"#,
-                #"{:index 3, :time 25, :type :info, :process 0, :f :cas, :value ["a" "b"]}"#,
-                #"{:index 4, :time 30, :type :invoke, :process 1, :f :cas, :value [nil "c"]}"#,
-                #"{:index 5, :time 35, :type :fail, :process 1, :f :cas, :value [nil "c"]}"#,
+                #"{:index 0, :time 0, :type :invoke, :process 0, :f :write, :value :absent}"#,
+                #"{:index 1, :time 0, :type :ok, :process 0, :f :write, :value :absent}"#,
+                #"{:index 2, :time 11, :type :invoke, :process 1, :f :write, :value "a"}"#,
+                #"{:index 3, :time 16, :type :ok, :process 1, :f :write, :value "a"}"#,
+                #"{:index 4, :time 21, :type :invoke, :process 1, :f :cas, :value ["a" "b"]}"#,
+                #"{:index 5, :time 26, :type :info, :process 1, :f :cas, :value ["a" "b"]}"#,
+                #"{:index 6, :time 31, :type :invoke, :process 2, :f :cas, :value [:absent "c"]}"#,
+                #"{:index 7, :time 31, :type :invoke, :process 3, :f :read, :value nil}"#,
+                #"{:index 8, :time 36, :type :fail, :process 2, :f :cas, :value [:absent "c"]}"#,
+                #"{:index 9, :time 36, :type :ok, :process 3, :f :read, :value "b"}"#,
             ])
+        let values = try lines(history).filter { $0.contains(":type :ok") }.map { $0.split(separator: ":f ")[1] }
         #expect(
-            try lines(history).last == #"{:index 7, :time 45, :type :ok, :process 1, :f :read, :value ["r1" "%22"]}"#)
+            values == [
+                #":write, :value ["r0" :absent]}"#, #":write, :value ["r0" "a"]}"#, #":read, :value ["r0" "b"]}"#,
+                #":write, :value ["r1" :absent]}"#, #":read, :value ["r1" "%22"]}"#, #":read, :value ["r1" :absent]}"#,
+            ])
+        #expect(try !lines(history).contains { $0.contains("unseen") })
         #expect(throws: CommandError.self) { try lines(history, key: "r2") }
     }
 

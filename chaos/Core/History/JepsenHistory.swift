@@ -3,6 +3,9 @@ public import LocalCluster
 /// A history as Jepsen's checkers read it: one EDN map in each line, for the start and for the end of each operation.
 ///
 /// Registers have the operations of Knossos's model `cas-register`, and lists those of Elle's `list-append`.
+///
+/// That model has one register, and accepts a read of `nil` in every state. So the registers follow each other in time, each begins with a
+/// write of `:absent`, and each value names its key. `jepsen.independent` cannot split them, because it needs map entries, which EDN lacks.
 public struct JepsenHistory {
     private struct Call {
         var client: Int
@@ -18,7 +21,7 @@ public struct JepsenHistory {
 
     private let calls: [Call]
 
-    /// - Parameter key: one register, whose values are plain. Otherwise they are `[KEY VALUE]`, as in `jepsen.independent`.
+    /// - Parameter key: one register, whose values are plain. Otherwise they are `[KEY VALUE]`.
     public init(_ history: History, key: String?) throws(CommandError) {
         switch (history.options.workload, key) {
         case (.register, _):
@@ -62,36 +65,73 @@ public struct JepsenHistory {
 
     // MARK: Registers
 
+    private static let absent = ":absent"
+
     private static func calls(ofRegisters history: History, key: String?) -> [Call] {
+        let registers = Dictionary(grouping: history.operations, by: \.request.key).filter {
+            key == nil || $0.key == key
+        }
+        var (all, offset) = ([Call](), UInt64(0))
+        for (name, operations) in registers.sorted(by: { $0.key < $1.key }) {
+            func keyed(_ value: String) -> String { key == nil ? "[\(text(name)) \(value)]" : value }
+            all.append(
+                Call(client: 0, start: offset, end: offset, function: "write", type: "ok", request: keyed(absent)))
+            let shift = offset + 1
+            for var call in calls(of: operations, keyed) {
+                (call.start, call.end) = (call.start &+ shift, call.end &+ shift)
+                offset = max(offset, call.end &+ 1)
+                all.append(call)
+            }
+            offset = max(offset, shift)
+        }
+        return all
+    }
+
+    private static func calls(of operations: [Operation], _ keyed: (String) -> String) -> [Call] {
         // A compare-and-set expects a revision that its client has seen. Each value is written once, so it stands for its revision.
-        var values: [Int64: String] = [0: "nil"]
-        for operation in history.operations {
+        var values: [Int64: String] = [0: absent]
+        var seen: Set<String> = []
+        for operation in operations {
             switch operation.outcome {
             case .written(let revision): values[revision] = operation.request.value.map(text)
-            case .read(let reading?, _), .rejected(let reading?, _): values[reading.modRevision] = text(reading.value)
+            case .read(let reading?, _), .rejected(let reading?, _):
+                values[reading.modRevision] = text(reading.value)
+                seen.insert(reading.value)
             default: break
             }
         }
-        return history.operations.filter { key == nil || $0.request.key == key }.map { operation in
-            func keyed(_ value: String) -> String { key == nil ? "[\(text(operation.request.key)) \(value)]" : value }
+        return operations.flatMap { operation -> [Call] in
             let (function, request) =
                 switch operation.request {
                 case .get: ("read", "nil")
-                case .put(_, let value): ("write", text(value))
+                case .put(_, let value): ("write", keyed(text(value)))
                 case .compareAndSet(_, let expected, let value):
-                    ("cas", "[\(values[expected] ?? "\(expected)") \(text(value))]")
+                    ("cas", "[\(keyed(values[expected] ?? "\(expected)")) \(keyed(text(value)))]")
                 }
             var call = Call(
                 client: operation.client, start: operation.start, end: max(operation.start, operation.end),
-                function: function, type: "ok", request: keyed(request))
+                function: function, type: "ok", request: request)
+            func read(_ reading: Reading?) -> Call {
+                var read = call
+                (read.function, read.request) = ("read", "nil")
+                read.result = keyed(reading.map { text($0.value) } ?? absent)
+                return read
+            }
             switch operation.outcome {
             case .written: break
-            case .read(let reading, _): call.result = keyed(reading.map { text($0.value) } ?? "nil")
-            case .rejected, .failed: call.type = "fail"
-            // A read changes nothing.
-            case .unknown: call.type = operation.request.value == nil ? "fail" : "info"
+            case .read(let reading, _): call = read(reading)
+            // Knossos ignores what has failed, but the response has a value that must be current.
+            case .rejected(let reading, _):
+                let observed = read(reading)
+                call.type = "fail"
+                return [call, observed]
+            case .failed: call.type = "fail"
+            case .unknown:
+                // Nothing depends on a write that nobody has seen, and each one that stays open doubles Knossos's search.
+                guard let value = operation.request.value, seen.contains(value) else { return [] }
+                call.type = "info"
             }
-            return call
+            return [call]
         }
     }
 
