@@ -12,6 +12,7 @@ final class ClusterMonitor {
         var term: UInt64
         var committed: UInt64
         var applied: UInt64
+        var version: String
     }
 
     private final class Shared: Sendable {
@@ -42,7 +43,8 @@ final class ClusterMonitor {
                         let sight = status.map {
                             Sight(
                                 at: Clocks.monotonic(), memberID: $0.header?.memberID ?? 0, leaderID: $0.leader,
-                                term: $0.raftTerm, committed: $0.raftIndex, applied: $0.raftAppliedIndex)
+                                term: $0.raftTerm, committed: $0.raftIndex, applied: $0.raftAppliedIndex,
+                                version: $0.version)
                         }
                         shared.state.withLock { $0.sights[member.number] = sight }
                         Clocks.sleep(Self.pause)
@@ -50,6 +52,9 @@ final class ClusterMonitor {
                 })
         }
     }
+
+    /// The version of etcd that a member reports.
+    var version: String? { fresh.values.first?.version }
 
     /// Returns the reported leader with the highest term, if it is one of these members.
     func leader(among members: Set<Int>) -> Int? {

@@ -54,6 +54,7 @@ final class ChaosRun {
             history.remarks += cluster.remarks
             return !isInterrupted
         }
+        if options.etcd != nil, let version = monitor.version { history.subject = "etcd \(version)" }
         let origin = Clocks.monotonic()
         progress.restart(at: origin)
         let runner = try runner(origin)

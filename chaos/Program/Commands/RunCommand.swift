@@ -35,7 +35,7 @@ enum RunCommand {
                 + " \(options.seed ?? 0), data in \(directory.path)")
 
         var history = History(options: options)
-        history.subject = TestedVersion.text
+        history.subject = options.etcd == nil ? TestedVersion.text : "etcd"
         let cluster = ChaosCluster(
             layout, options, in: directory, environment: environment, network: choice.network,
             kernels: options.lies ? try FaultyKernel.all(options, in: directory.path) : [],
