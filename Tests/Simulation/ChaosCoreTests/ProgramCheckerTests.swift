@@ -53,6 +53,26 @@ import Testing
         #expect(try History(text) == history)
     }
 
+    @Test func `a proof has the faults before the overlap, and none after it`() throws {
+        var run = try history(
+            "21 1 cut, 28 1 connect, 29 1 enter r 5, 31 2 enter r 6, 36 1 pause, 37 1 resume, 45 1 exit r, 46 2 exit r")
+        run.faults = [(2, 3), (25, 30), (40, 41)].map { (start: UInt64, end: UInt64) in
+            FaultRecord(
+                nemesis: .kill, target: .leader, members: [2], start: start * 1_000_000_000, end: end * 1_000_000_000)
+        }
+        let proof = try #require(RunResult(run).anomalies.first).lines.joined(separator: "\n")
+        #expect(proof.contains("copy 1 was cut off") && !proof.contains("was paused"))
+        #expect(proof.contains("25.000 s to 30.000 s: kill of m2") && proof.ranges(of: "kill of").count == 1)
+    }
+
+    @Test(arguments: [("1 1 enter r 5, 2 1 child, 9 1 end", true), ("1 1 enter r 5, 2 1 child, 9 1 exit r", false)])
+    func `a copy whose child ends is not drawn as leaving`(steps: String, isUnsure: Bool) throws {
+        let run = try history(steps)
+        let page = Report(run, RunResult(run)).html
+        #expect(page.contains("perhaps inside, 2.0 s to 9.0 s") == isUnsure)
+        #expect(page.contains("with token 5, 1.5 s to \(isUnsure ? 2 : 9).0 s"))
+    }
+
     @Test func `only the lines of the protocol count`() {
         #expect(ProgramEvent.Kind(printed: " enter\tr 7\r".utf8) == .entered(resource: "r", token: 7))
         let long = "enter " + String(repeating: "r", count: ProgramEvent.lineBytesMax)

@@ -97,6 +97,8 @@ public struct Anomaly: Hashable, Sendable {
     public var workloadEvents: [WorkloadEvent]
     /// The same for the workload `program`.
     public var programEvents: [ProgramEvent]
+    /// The faults of members that may have caused it.
+    public var faults: [FaultRecord] = []
 
     public init(
         _ kind: Kind, _ explanation: String, _ operations: [Operation] = [], events: [LockEvent] = [],
@@ -114,7 +116,7 @@ public struct Anomaly: Hashable, Sendable {
     public var lines: [String] {
         let proof = [
             operations.map(\.description), events.map(\.description), workloadEvents.map(\.description),
-            programEvents.map(\.description),
+            faults.map(\.description), programEvents.map(\.description),
         ]
         return ["\(kind.name): \(explanation)"] + proof.joined().map { "    \($0)" }
     }

@@ -34,7 +34,7 @@ public struct CorruptionPage: Sendable {
 
     private func addMatrix(to page: inout Markup) {
         page.element("h2", "Results")
-        page.element("table", ["class": "runs"]) { page in
+        page.table(style: "runs") { page in
             page.element("tr") { page in
                 page.element("th", "")
                 for corruption in FileCorruption.allCases { page.element("th", corruption.rawValue) }
@@ -52,7 +52,7 @@ public struct CorruptionPage: Sendable {
 
     private func addCases(to page: inout Markup) {
         page.element("h2", "Cases")
-        page.element("table", ["class": "runs"]) { page in
+        page.table(style: "runs") { page in
             page.element("tr") { page in
                 for name in ["", "member", "corruption", "result", "recovered after", "unavailable for"] {
                     page.element("th", name)

@@ -16,3 +16,10 @@ public struct FaultRecord: Hashable, Sendable {
         self.end = end
     }
 }
+
+extension FaultRecord: CustomStringConvertible {
+    public var description: String {
+        "\(Seconds.text(start, digits: 3)) to \(Seconds.text(end, digits: 3)): \(nemesis.rawValue) of"
+            + members.map { " m\($0)" }.joined()
+    }
+}

@@ -25,7 +25,7 @@ public struct MatrixPage: Sendable {
             verdict == .fail ? "\(results.count { $0.verdict == .fail }) failed" : verdict.title, verdict,
             about: "\(results.count) of \(plannedCount) runs: \(Totals(results))"
         ) { page in
-            page.element("table", ["class": "runs"]) { page in
+            page.table(style: "runs") { page in
                 // Failed runs come first.
                 for result in bad + results.filter(\.isGood) { addRow(result, to: &page) }
             }

@@ -11,11 +11,15 @@ public struct ProgramChecker {
     /// In nanoseconds.
     public static let grace: UInt64 = 3_000_000_000
 
+    /// A fault that has ended this long before a copy entered may still have cost it its session.
+    private static let aftermath: UInt64 = 10_000_000_000
+
     private let faults: [ProgramTimeline.Fault]
+    private let memberFaults: [FaultRecord]
     private var anomalies: [Anomaly] = []
 
     static func anomalies(in history: History, _ timeline: ProgramTimeline) -> [Anomaly] {
-        var checker = ProgramChecker(faults: timeline.faults)
+        var checker = ProgramChecker(faults: timeline.faults, memberFaults: history.faults)
         for (_, periods) in timeline.byResource {
             checker.checkOverlaps(periods)
             checker.checkTokens(periods)
@@ -85,15 +89,23 @@ public struct ProgramChecker {
         return total + time.upperBound - position
     }
 
-    /// The proof also has the faults that the two copies had meanwhile.
+    /// The proof also has the faults that may have caused the anomaly: those that began before the later of the two copies entered.
     private mutating func report(_ kind: Anomaly.Kind, _ text: String, _ periods: [Period]) {
         guard anomalies.count < RegisterChecker.anomaliesMax else { return }
-        let events = periods.flatMap { period in
-            let own = faults.filter {
-                $0.began.copy == period.copy && $0.began.earliest <= period.end && $0.end >= period.start
-            }
-            return [period.entry] + own.map(\.began) + (kind == .twoHolders ? [period.last] : [])
+        let moment = periods.map(\.start).max() ?? 0
+        func mayCause(_ start: UInt64, _ end: UInt64, _ period: Period) -> Bool {
+            start <= moment && end >= period.start - min(period.start, Self.aftermath)
         }
-        anomalies.append(Anomaly(kind, text, programEvents: events))
+        let events = periods.flatMap { period in
+            let own = faults.filter { $0.began.copy == period.copy && mayCause($0.began.earliest, $0.end, period) }
+            return [period.entry] + own.suffix(Self.causesMax).map(\.began) + (kind == .twoHolders ? [period.last] : [])
+        }
+        var anomaly = Anomaly(kind, text, programEvents: events)
+        anomaly.faults = memberFaults.filter { fault in periods.contains { mayCause(fault.start, fault.end, $0) } }
+            .suffix(Self.causesMax)
+        anomalies.append(anomaly)
     }
+
+    /// The latest ones, for each copy and for the members.
+    private static let causesMax = 3
 }

@@ -49,7 +49,7 @@ extension ProgramEvent: CustomStringConvertible {
         switch kind {
         case .entered(let resource, let token): "entered \(resource)\(token.map { " with token \($0)" } ?? "")"
         case .exited(let resource): "left \(resource)"
-        case .processEnded: "had a process that ended"
+        case .processEnded: "lost a process, and may have been inside for longer"
         case .ended(let code): code.map { "exited with code \($0)" } ?? "was ended"
         case .faultBegan(let nemesis):
             nemesis == .kill ? "was killed" : nemesis == .pause ? "was paused" : "was cut off"

@@ -7,6 +7,8 @@ struct ProgramTimeline {
         var entry: ProgramEvent
         /// The event that has ended it.
         var last: ProgramEvent
+        /// Without an `exit` line: until when the copy may have been inside, although one of its processes has ended before.
+        var possibleEnd: UInt64?
 
         var copy: Int { entry.copy }
         var start: UInt64 { entry.latest }
@@ -30,8 +32,9 @@ struct ProgramTimeline {
         for event in events {
             switch event.kind {
             case .entered(let resource, let token):
-                if let earlier = open[event.copy]?[resource], !earlier.hasLostProcess {
-                    periods[earlier.index].last = event
+                if let earlier = open[event.copy]?[resource] {
+                    periods[earlier.index].possibleEnd = event.earliest
+                    if !earlier.hasLostProcess { periods[earlier.index].last = event }
                 }
                 open[event.copy, default: [:]][resource] = (periods.count, false)
                 periods.append(Period(resource: resource, token: token, entry: event, last: event))
@@ -43,7 +46,10 @@ struct ProgramTimeline {
                     periods[period.index].last = event
                     open[event.copy]?[resource]?.hasLostProcess = true
                 }
-                if event.kind != .processEnded { open[event.copy] = nil }
+                guard event.kind != .processEnded else { continue }
+                for (_, period) in open.removeValue(forKey: event.copy) ?? [:] {
+                    periods[period.index].possibleEnd = event.earliest
+                }
             case .faultBegan(let nemesis): faults.append(Fault(nemesis: nemesis, began: event, end: event.latest))
             case .faultEnded:
                 if let index = faults.lastIndex(where: { $0.began.copy == event.copy }) {

@@ -18,6 +18,11 @@ struct Markup {
 
     mutating func element(_ name: String, _ words: String) { element(name, [:], words) }
 
+    /// A table that is wider than the window scrolls by itself.
+    mutating func table(style: String = "", _ rows: (inout Markup) -> Void) {
+        element("div", ["class": "scrolls"]) { $0.element("table", ["class": style], rows) }
+    }
+
     mutating func emit(_ words: String) { text += Self.escaped(words) }
 
     /// Adds a tag without an end tag, such as `!doctype html`.

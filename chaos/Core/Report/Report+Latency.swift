@@ -10,8 +10,8 @@ extension Report {
 
     func addLatencies(to page: inout Markup) {
         page.element("h2", history.options.workload == .lock ? "Time that the lock was held" : "Latency")
-        page.element("svg", ["viewBox": "0 0 \(TimeAxis.right + 16) \(Self.bottom + 24)", "role": "img"]) { page in
-            addPhases(to: &page, from: Self.top, to: Self.bottom)
+        addChart(height: Self.bottom + 24, to: &page) { chart, page in
+            chart.addPhases(to: &page, from: Self.top, to: Self.bottom)
             for (text, nanoseconds) in [
                 ("100 µs", 1e5), ("1 ms", 1e6), ("10 ms", 1e7), ("100 ms", 1e8), ("1 s", 1e9), ("10 s", 1e10),
             ] {
@@ -19,10 +19,13 @@ extension Report {
                 page.element("text", ["x": "\(TimeAxis.left - 8)", "y": "\(y + 4)", "class": "number"], text)
                 page.element(
                     "line",
-                    ["x1": "\(TimeAxis.left)", "x2": "\(TimeAxis.right)", "y1": "\(y)", "y2": "\(y)", "class": "rule"])
+                    [
+                        "x1": "\(TimeAxis.left)", "x2": "\(chart.axis.right)", "y1": "\(y)", "y2": "\(y)",
+                        "class": "rule",
+                    ])
             }
-            for ending in Span.Ending.allCases { addDots(ending, to: &page) }
-            addTicks(to: &page, at: Self.bottom)
+            for ending in Span.Ending.allCases { chart.addDots(ending, to: &page) }
+            chart.addTicks(to: &page, at: Self.bottom)
         }
         addTable(to: &page)
     }
@@ -49,7 +52,7 @@ extension Report {
 
     /// Adds a table of the latencies of successful operations, by the phase in which they started.
     private func addTable(to page: inout Markup) {
-        page.element("table") { page in
+        page.table { page in
             page.element("tr") { page in
                 page.element("th", "")
                 page.element("th", "answered")

@@ -14,8 +14,8 @@ extension Report {
         let (copies, faultPeriods) = (history.options.copies, history.faultPeriods)
         let bottom = Self.top + (shown.count * (copies + 1) + faultPeriods.count + 1) * Self.laneHeight
         page.element("h2", "Copies and resources")
-        page.element("svg", ["viewBox": "0 0 \(TimeAxis.right + 16) \(bottom + 24)", "role": "img"]) { page in
-            addPhases(to: &page, from: Self.top, to: bottom)
+        addChart(height: bottom + 24, to: &page) { chart, page in
+            chart.addPhases(to: &page, from: Self.top, to: bottom)
             var y = Self.top
             func addLane(_ name: String, _ style: String, _ page: inout Markup, _ bars: (Int, inout Markup) -> Void) {
                 page.element("text", ["x": "4", "y": "\(y + 14)", "class": style], String(name.prefix(100)))
@@ -26,21 +26,22 @@ extension Report {
                 addLane(resource, "", &page) { _, _ in }
                 for copy in 1...copies {
                     addLane("copy \(copy)", "label", &page) { y, page in
-                        addFaults(timeline.faults.filter { $0.began.copy == copy }, y: y, &page)
-                        addPeriods(periods.filter { $0.copy == copy }, wrong, y: y, &page)
+                        chart.addFaults(timeline.faults.filter { $0.began.copy == copy }, y: y, &page)
+                        chart.addPeriods(periods.filter { $0.copy == copy }, wrong, y: y, &page)
                     }
                 }
             }
             addLane(faultPeriods.isEmpty ? "" : "faults of members", "", &page) { _, _ in }
             for (name, times) in faultPeriods {
                 addLane(name, "label", &page) { y, page in
-                    for time in times { addBar(time.range, y: y + 4, height: 12, "fault", time.text, &page) }
+                    for time in times { chart.addBar(time.range, y: y + 4, height: 12, "fault", time.text, &page) }
                 }
             }
-            addTicks(to: &page, at: bottom)
+            chart.addTicks(to: &page, at: bottom)
         }
         page.element("p", ["class": "legend"]) { page in
             page.element("span", ["class": "responded"], "inside the resource")
+            page.element("span", ["class": "perhaps"], "perhaps inside: a process of the copy has ended")
             page.element("span", ["class": "witness"], "part of an anomaly")
             page.element("span", ["class": "unknown"], "copy paused, cut off or killed")
         }
@@ -64,6 +65,9 @@ extension Report {
         var covered = 0
         for period in periods {
             let isWrong = wrong.contains(period.entry)
+            if let end = period.possibleEnd, end > period.end, axis.x(end) > covered {
+                addBar(period.end..<end, y: y + 5, height: 10, "perhaps", "perhaps inside", &page)
+            }
             guard isWrong || axis.x(period.end) > covered else { continue }
             covered = max(axis.x(period.end), axis.x(period.start) + 2)
             addBar(

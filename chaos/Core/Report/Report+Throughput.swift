@@ -1,6 +1,5 @@
 /// The throughput chart with the faults of the run.
 extension Report {
-    private static let binCount = 234
     private static let top = 24
     private static let bottom = 224
     private static let laneHeight = 20
@@ -9,19 +8,19 @@ extension Report {
         let faultPeriods = history.faultPeriods
         let height = Self.bottom + 28 + faultPeriods.count * Self.laneHeight
         page.element("h2", history.options.workload == .lock ? "Lock acquisitions per second" : "Operations per second")
-        page.element("svg", ["viewBox": "0 0 \(TimeAxis.right + 16) \(height)", "role": "img"]) { page in
-            addPhases(to: &page, from: Self.top, to: Self.bottom)
+        addChart(height: height, to: &page) { chart, page in
+            chart.addPhases(to: &page, from: Self.top, to: Self.bottom)
             for damage in faultPeriods {
                 for time in damage.times {
-                    addBar(time.range, y: Self.top, height: Self.bottom - Self.top, "band", "", &page)
+                    chart.addBar(time.range, y: Self.top, height: Self.bottom - Self.top, "band", "", &page)
                 }
             }
-            addBins(to: &page)
-            addTicks(to: &page, at: Self.bottom)
+            chart.addBins(to: &page)
+            chart.addTicks(to: &page, at: Self.bottom)
             for (lane, damage) in faultPeriods.enumerated() {
                 let y = Self.bottom + 26 + lane * Self.laneHeight
                 page.element("text", ["x": "4", "y": "\(y + 10)", "class": "label"], damage.name)
-                for time in damage.times { addBar(time.range, y: y, height: 12, "fault", time.text, &page) }
+                for time in damage.times { chart.addBar(time.range, y: y, height: 12, "fault", time.text, &page) }
             }
         }
         page.element("p", ["class": "legend"]) { page in
@@ -32,10 +31,11 @@ extension Report {
 
     /// Adds a bar for the successful operations in each interval, with the failed and unknown ones on top.
     private func addBins(to page: inout Markup) {
-        let width = Double(axis.end - axis.start) / Double(Self.binCount)
-        var bins = [[Int]](repeating: [0, 0, 0], count: Self.binCount)
+        let binCount = (axis.right - TimeAxis.left) / 4
+        let width = Double(axis.end - axis.start) / Double(binCount)
+        var bins = [[Int]](repeating: [0, 0, 0], count: binCount)
         for span in spans {
-            let bin = min(Self.binCount - 1, Int(Double(span.end - min(span.end, axis.start)) / width))
+            let bin = min(binCount - 1, Int(Double(span.end - min(span.end, axis.start)) / width))
             bins[bin][Span.Ending.allCases.firstIndex(of: span.ending) ?? 0] += 1
         }
         let most = max(1, bins.map { $0.reduce(0, +) }.max() ?? 1)
@@ -49,10 +49,10 @@ extension Report {
                 "text", ["x": "\(TimeAxis.left - 8)", "y": "\(y + 4)", "class": "number"], Self.grouped(Int(level)))
             page.element(
                 "line",
-                ["x1": "\(TimeAxis.left)", "x2": "\(TimeAxis.right)", "y1": "\(y)", "y2": "\(y)", "class": "rule"])
+                ["x1": "\(TimeAxis.left)", "x2": "\(axis.right)", "y1": "\(y)", "y2": "\(y)", "class": "rule"])
             level += step
         }
-        var floors = [Int](repeating: 0, count: Self.binCount)
+        var floors = [Int](repeating: 0, count: binCount)
         for (index, ending) in Span.Ending.allCases.enumerated() {
             var path = ""
             for bin in bins.indices where bins[bin][index] > 0 {
@@ -69,13 +69,24 @@ extension Report {
 
     // MARK: Shared by all charts
 
+    /// Draws a chart in two widths, of which the style shows one. Scaling a wide one down would make its text too small.
+    func addChart(height: Int, to page: inout Markup, _ draw: (Report, inout Markup) -> Void) {
+        for (style, right) in [("wide", TimeAxis.wide), ("narrow", TimeAxis.narrow)] {
+            var chart = self
+            chart.axis.right = right
+            page.element("svg", ["viewBox": "0 0 \(right + 16) \(height)", "role": "img", "class": style]) {
+                draw(chart, &$0)
+            }
+        }
+    }
+
     func addPhases(to page: inout Markup, from top: Int, to bottom: Int) {
         for phase in history.phases {
             let x = axis.x(phase.start)
             page.element(
                 "line", ["x1": "\(x)", "x2": "\(x)", "y1": "\(top - 16)", "y2": "\(bottom)", "class": "phase"])
             // The final reads are short, and their name would not fit.
-            if phase.phase != .finalReads, phase.phase != .heal {
+            if phase.phase != .finalReads, phase.phase != .heal, axis.right == TimeAxis.wide || phase.phase == .faults {
                 page.element("text", ["x": "\(x + 5)", "y": "\(top - 6)", "class": "label"], phase.phase.rawValue)
             }
         }
@@ -83,7 +94,7 @@ extension Report {
 
     func addTicks(to page: inout Markup, at y: Int) {
         page.element(
-            "line", ["x1": "\(TimeAxis.left)", "x2": "\(TimeAxis.right)", "y1": "\(y)", "y2": "\(y)", "class": "axis"])
+            "line", ["x1": "\(TimeAxis.left)", "x2": "\(axis.right)", "y1": "\(y)", "y2": "\(y)", "class": "axis"])
         for tick in axis.ticks {
             let text = "\(tick / 1_000_000_000) s"
             page.element("text", ["x": "\(axis.x(tick))", "y": "\(y + 16)", "class": "tick"], text)

@@ -6,7 +6,7 @@ public struct Report: Sendable {
     let history: History
     let runResult: RunResult
     let spans: [Span]
-    let axis: TimeAxis
+    var axis: TimeAxis
 
     public init(_ history: History, _ runResult: RunResult) {
         self.history = history
@@ -122,7 +122,12 @@ extension Report {
         th { color: var(--soft); font-size: 13px; } th:first-child { text-align: left; }
         .runs th, .runs td { text-align: left; } header + .note { margin-top: 16px; } a { color: inherit; }
         pre { margin: 0 0 8px; padding: 12px; white-space: pre-wrap; background: var(--rule); border-radius: 6px; }
-        ul { margin: 0; padding-left: 20px; }
+        ul { margin: 0; padding-left: 20px; } body { overflow-wrap: anywhere; } .scrolls { overflow-x: auto; overflow-wrap: normal; }
+        td { white-space: nowrap; } .runs td { white-space: normal; } .legend span { display: inline-block; }
+        rect.perhaps { fill: var(--responded); opacity: 0.4; } .legend .perhaps::before { color: var(--responded); opacity: 0.4; }
+        .proof p { margin-top: 6px; font-size: 13px; color: var(--soft); } .proof svg { height: 12px; }
+        svg.narrow { display: none; max-width: 440px; }
+        @media (max-width: 820px) { svg.wide { display: none; } svg.narrow { display: block; } }
 
         """
 }
@@ -130,7 +135,6 @@ extension Report {
 /// The anomalies and errors of a run. The smallest proof is drawn as a timeline.
 extension Report {
     private static let anomaliesShown = 10
-    private static let rowHeight = 40
 
     func addFindings(to page: inout Markup) {
         guard !runResult.isGood else { return }
@@ -152,28 +156,28 @@ extension Report {
         var rows = anomaly.operations.map { (start: $0.start, end: $0.end, text: $0.description) }
         rows += anomaly.events.map { (start: $0.time, end: $0.time, text: $0.description) }
         rows += anomaly.workloadEvents.map { (start: $0.start, end: $0.end, text: $0.description) }
+        rows += anomaly.faults.map { (start: $0.start, end: $0.end, text: $0.description) }
         rows += anomaly.programEvents.map { (start: $0.latest, end: $0.latest, text: $0.description) }
         guard let start = rows.map(\.start).min(), let end = rows.map(\.end).max() else { return }
         let margin = max(1, (end - start) / 20)
         let axis = TimeAxis(start - min(start, margin), end + margin)
-        let height = rows.count * Self.rowHeight + 8
-        page.element("svg", ["viewBox": "0 0 \(TimeAxis.right + 16) \(height)", "role": "img"]) { page in
-            for (number, row) in rows.enumerated() {
-                let y = number * Self.rowHeight
-                page.element("text", ["x": "4", "y": "\(y + 16)", "class": "label"], row.text)
+        // The texts are not in the picture, so that they wrap.
+        let box = "\(TimeAxis.left) 0 \(axis.right - TimeAxis.left) 12"
+        page.element("div", ["class": "proof"]) { page in
+            for row in rows.sorted(by: { $0.start < $1.start }) {
+                page.element("p", row.text)
                 let (left, right) = (axis.x(row.start), axis.x(row.end))
-                page.element(
-                    "line",
-                    [
-                        "x1": "\(TimeAxis.left)", "x2": "\(TimeAxis.right)", "y1": "\(y + 28)", "y2": "\(y + 28)",
-                        "class": "rule",
-                    ])
-                page.element(
-                    "rect",
-                    [
-                        "x": "\(left - 3)", "y": "\(y + 23)", "width": "\(max(6, right - left + 6))", "height": "10",
-                        "rx": "5", "class": "witness",
-                    ])
+                page.element("svg", ["viewBox": box, "preserveAspectRatio": "none", "aria-hidden": "true"]) { page in
+                    page.element(
+                        "line",
+                        ["x1": "\(TimeAxis.left)", "x2": "\(axis.right)", "y1": "6", "y2": "6", "class": "rule"])
+                    page.element(
+                        "rect",
+                        [
+                            "x": "\(left - 5)", "y": "1", "width": "\(right - left + 10)", "height": "10",
+                            "class": "witness",
+                        ])
+                }
             }
         }
     }

@@ -1,7 +1,11 @@
 /// Maps times of a run to the x coordinates of a chart, in pixels.
 struct TimeAxis: Hashable, Sendable {
     static let left = 72
-    static let right = 1_000
+    static let wide = 1_000
+    /// For a phone.
+    static let narrow = 304
+
+    var right = wide
 
     /// Nanoseconds since the start of the run.
     var start: UInt64
@@ -11,12 +15,12 @@ struct TimeAxis: Hashable, Sendable {
 
     func x(_ time: UInt64) -> Int {
         let part = Double(min(max(time, start), end) - start) / Double(end - start)
-        return Self.left + Int((part * Double(Self.right - Self.left)).rounded())
+        return Self.left + Int((part * Double(right - Self.left)).rounded())
     }
 
-    /// At most ten round times.
+    /// Round times, as many as have room.
     var ticks: [UInt64] {
-        let step = Self.roundStep(Double(end - start) / 10)
+        let step = Self.roundStep(Double(end - start) / Double(right == Self.wide ? 10 : 4))
         var ticks: [UInt64] = []
         var tick = (Double(start) / step).rounded(.up) * step
         while tick <= Double(end) {

@@ -6,6 +6,7 @@ internal import LocalCluster
 final class ProgramCopy {
     /// Nanoseconds until a copy that has exited is started again.
     private static let restartDelay: UInt64 = 500_000_000
+    private static let countInterval: UInt64 = 100_000_000
 
     let number: Int
     private let launch: ChildProgram.Launch
@@ -22,6 +23,8 @@ final class ProgramCopy {
     private var lastLook: UInt64 = 0
     /// The processes that it had when it last entered a resource, and that may have printed that.
     private var witnesses: [ProcessIdentity] = []
+    /// How many bytes each process had written before the lines that have not been read yet, and when to count them again.
+    private var written: (bytes: [ProcessIdentity: Int], nextCount: UInt64) = ([:], 0)
 
     init(_ number: Int, _ launch: ChildProgram.Launch, origin: UInt64) {
         (self.number, self.launch, self.origin) = (number, launch, origin)
@@ -44,6 +47,7 @@ final class ProgramCopy {
         let began = now
         let code = try process.poll()
         let hasLostProcess = witnesses.contains { !$0.isAlive }
+        let counts = began >= written.nextCount ? Self.bytesWritten(by: process) : nil
         let (bytes, isAll) = try process.read()
         var lines = (partial + bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         partial = Array(lines.removeLast().prefix(ProgramEvent.lineBytesMax + 1))
@@ -56,6 +60,7 @@ final class ProgramCopy {
             witnesses = []
         }
         track(kinds, process)
+        if let counts, isAll, partial.isEmpty { written = (counts, began + Self.countInterval) }
         if let code {
             kinds.append(.ended(code: restarts ? code : nil))
             (self.process, inside, witnesses, partial, restartAt) = (nil, [], [], [], now + Self.restartDelay)
@@ -83,16 +88,22 @@ final class ProgramCopy {
         if inside.isEmpty {
             witnesses = []
         } else if hasEntered {
-            witnesses = ProcessFamily.descendants(of: process.child.pid).filter {
-                $0.value.isRunning && Self.hasWritten($0.key)
-            }
-            .map { ProcessIdentity(pid: $0.key, startedAt: $0.value.startedAt) }
+            // A worker that has been silent lately, or a `sleep`, has not printed the line.
+            witnesses = Self.bytesWritten(by: process)
+                .filter { $0.value == .max || $0.value - (written.bytes[$0.key] ?? 0) >= "enter r\n".utf8.count }.map(
+                    \.key)
         }
     }
 
-    /// False for a process such as `sleep`, which has never called write(2). See proc_pid_io(5).
-    private static func hasWritten(_ pid: Int32) -> Bool {
-        let counts = (try? File.open("/proc/\(pid)/io", .read).readAll(bytesMax: 4_096)) ?? []
-        return !counts.contains("\nsyscw: 0\n".utf8)
+    /// See proc_pid_io(5). A process whose count cannot be read may have written anything.
+    private static func bytesWritten(by process: UserProcess) -> [ProcessIdentity: Int] {
+        var counts: [ProcessIdentity: Int] = [:]
+        for (pid, statistics) in ProcessFamily.descendants(of: process.child.pid) where statistics.isRunning {
+            let bytes = (try? File.open("/proc/\(pid)/io", .read).readAll(bytesMax: 4_096)) ?? []
+            let words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+            let count = words.drop { $0 != "wchar:" }.dropFirst().first.flatMap { Int($0) }
+            counts[ProcessIdentity(pid: pid, startedAt: statistics.startedAt)] = count ?? .max
+        }
+        return counts
     }
 }
