@@ -13,6 +13,8 @@ package final class AvailabilityWorkload: Workload {
 
     /// After this part of a phase, latency must be as usual.
     private static let adaptationTime = Duration.seconds(5)
+    /// For so long after an outage, calls and sessions that it has worn out may still fail: two election timeouts.
+    private static let recoveryTime = Duration.seconds(2)
     /// For a single call: much less than one flush of a slow disk, and more than a retry at a change of leader.
     private static let latencyMax = Duration.milliseconds(150)
     /// A median needs this many.
@@ -150,7 +152,8 @@ package final class AvailabilityWorkload: Workload {
             try await body()
         } catch let error as HoldfastError {
             try Task.checkCancellation()
-            guard host.healthyPhase(at: host.now) != nil else { return host.logFailure(error) }
+            let times = [host.now, max(.zero, host.now - Self.recoveryTime)]
+            guard times.allSatisfy({ host.healthyPhase(at: $0) != nil }) else { return host.logFailure(error) }
             host.violate(.available, "\(activity.rawValue) failed: \(error)")
         }
     }

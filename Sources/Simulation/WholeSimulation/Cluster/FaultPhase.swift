@@ -1,6 +1,6 @@
 package import Simulation
 
-/// A part of a run in which no fault begins or ends.
+/// A part of a run in which no fault begins, ends, or has its first effect.
 package struct FaultPhase {
     package let began: Duration
     /// The latest of the active faults.

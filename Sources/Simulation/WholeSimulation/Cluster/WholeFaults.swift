@@ -69,6 +69,7 @@ final class WholeFaults {
         kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultBegan, other: number, "\(kind.class): \(kind)"))
         active.append(fault)
         phases.append(FaultPhase(began: world.elapsed, fault: kind))
+        if case .full = kind { beginPhasesAtFailedWrites(kind) }
         switch kind.class {
         case .network: beginNetworkFault(fault)
         case .process, .clock: beginProcessFault(fault)
@@ -77,6 +78,16 @@ final class WholeFaults {
         case .load: beginLoad(fault)
         }
         kernel.schedule(at: fault.ends) { [weak self] in self?.end(fault) }
+    }
+
+    /// The log is written to space that was reserved. So a full disk has no effect on a thread until that needs more.
+    private func beginPhasesAtFailedWrites(_ kind: FaultKind) {
+        var affected: [Int] = []
+        kernel.foundDiskFull = { [weak self] thread in
+            guard let self, !affected.contains(thread.id) else { return }
+            affected.append(thread.id)
+            phases.append(FaultPhase(began: world.elapsed, fault: kind))
+        }
     }
 
     private func end(_ fault: Active) {
