@@ -78,7 +78,7 @@ struct TopicConfigureCommand: ClientCommand {
     static let entry = CommandEntry(
         "configure", ["TOPIC"], "create a topic, or change its limits",
         details: """
-            Limits that are not given do not change; a new topic has none. Above a limit, each publish deletes the oldest messages. The newest message is always kept.
+            Limits that are not given do not change; a new topic has none. Publishes delete the oldest messages in batches, so a topic can be somewhat above its limits. The newest message is always kept.
             """,
         flags: [messages, bytes, age],
         examples: [

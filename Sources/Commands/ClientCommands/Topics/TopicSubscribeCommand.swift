@@ -71,11 +71,13 @@ struct TopicSubscribeCommand: ClientCommand {
     /// Where to stop with `--no-follow`: the number of stored messages to print, and the offset after the last one.
     private struct End {
         var messages: Int
+        /// The offset of the first of them.
+        let first: Int64
         /// The offset of the next message that will be published.
         var offset: Int64
 
         init(_ status: TopicStatus, from start: Topic.Start) {
-            let first =
+            first =
                 switch start {
                 case .oldest, .next: status.firstOffset
                 case .offset(let offset): offset
@@ -92,13 +94,18 @@ struct TopicSubscribeCommand: ClientCommand {
     private func report(
         _ topic: Topic, until end: End?, _ context: CommandContext, _ reported: (Message) throws -> Void
     ) async throws {
-        var left = min(limit, end?.messages ?? .max)
+        var (end, printed) = (end, 0)
         try await topic.withMessages(from: start) { messages in
             for try await message in messages {
+                // A publish may have deleted the oldest messages since the end was read.
+                if printed == 0, let first = end?.first, message.offset != first {
+                    end = End(try await topic.status(), from: .offset(message.offset))
+                }
                 try show(message, context)
                 try reported(message)
-                left -= 1
-                if left == 0 || message.offset + 1 == end?.offset { return }
+                printed += 1
+                if printed == limit { return }
+                if let end, printed == end.messages || message.offset + 1 >= end.offset { return }
             }
         }
     }
