@@ -92,6 +92,17 @@ import Testing
         }
     }
 
+    @Test mutating func `a favourite does not take over while all disks are slow`() {
+        restart(far, priority: 5)
+        keepWriting(seconds: 10)
+        setFlush(of: leader, near, far, milliseconds: 400)
+        keepWriting(seconds: 30)
+        #expect(cluster.leader == leader && moves.isEmpty)
+        setFlush(of: leader, near, far, milliseconds: nil)
+        keepWriting(seconds: 35)
+        #expect(cluster.leader == far && moves == [.priority])
+    }
+
     @Test mutating func `priorities wait for ten minutes after a requested transfer`() {
         restart(far, priority: 5)
         cluster.run(milliseconds: 2_000)

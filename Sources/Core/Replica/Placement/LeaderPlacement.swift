@@ -96,7 +96,10 @@ struct LeaderPlacement: Sendable {
                 let slowness: LeaderMove.Reason =
                     own.flushMicroseconds >= own.roundTripMicroseconds ? .slowDisk : .slowNetwork
                 reason = ranking.isSlow(own) ? slowness : report.reached.count > own.reached.count ? .missingLinks : nil
-            } else if report.priority > own.priority, !isRequested {
+            } else if report.priority > own.priority, !isRequested,
+                // An election takes several flushes, and fails if they outlast its timeout.
+                .microseconds(report.worstFlushMicroseconds) < election / 4
+            {
                 let wait = own.priority > 0 ? Self.priorityTimeouts : 0
                 if hasBeenHealthy(candidate, for: wait, at: now) { reason = .priority }
             }
