@@ -357,7 +357,7 @@
             case .eachWriteOpensClientID:
                 Row(
                     "each write that finds its client ID removed gets a new one, which removes that of the others",
-                    whole: "register,inspection,few-client-ids", seeds: 40)
+                    whole: "request-id,table,inspection,few-client-ids", seeds: 40)
             case .judgesLevelByOldState:
                 Row(
                     "a member that catches up rejects requests for the feature level of its old state",
@@ -434,7 +434,7 @@
             case .batchIgnoresFences:
                 Row(
                     "a write in a batch of calls is applied without its fencing tokens",
-                    whole: "lock,election,partition", seeds: 40)
+                    whole: "request-id", seeds: 40)
             case .batchIgnoresRequestIDs:
                 Row("a write in a batch of calls is applied without its request ID", whole: "register", seeds: 40)
             case .comparesOnlyFoldedSkeleton:
@@ -475,7 +475,7 @@
             case .sickMemberDeclinesNothing:
                 Row("a sick member does not send clients to the others", minority: "cut-links", seeds: 40)
             case .unhealthyLeaderStays:
-                Row("a leader that is slow or misses a voter does not hand over", minority: "slow-disk", seeds: 40)
+                Row("a leader that is slow or misses a voter does not hand over", minority: "slow,cut-links", seeds: 40)
             case .slowLeaderLeavesForEqual:
                 Row("a slow leader hands over although the others are as slow", minority: "all-disks-slow", seeds: 40)
             case .lastResortNeverCampaigns:

@@ -25,6 +25,7 @@ package final class AvailabilityWorkload: Workload {
     private let host: WorkloadHost
     /// By activity, and by the beginning of the phase. The first phase has no fault.
     private let latencies = Guarded([Activity: [Duration: [Duration]]]())
+    private let running = Guarded<[Activity]>([])
     private let lastRelease = Guarded(Duration.zero)
 
     package init(_ host: WorkloadHost) { self.host = host }
@@ -143,6 +144,8 @@ package final class AvailabilityWorkload: Workload {
     ) async throws {
         while !host.isStopping {
             try await worker.pause(upTo: pause)
+            running.change { $0.append(activity) }
+            defer { running.change { all in _ = all.firstIndex(of: activity).map { all.remove(at: $0) } } }
             try await failing(activity) { try await step(host.now) }
         }
     }
@@ -174,6 +177,7 @@ package final class AvailabilityWorkload: Workload {
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        if let activity = running.value.first { return (.available, "\(activity.rawValue) has not ended") }
         for activity in Activity.allCases {
             let medians = (latencies.value[activity] ?? [:]).filter { $0.value.count >= Self.samplesMin }
                 .mapValues { $0.sorted()[$0.count / 2] }
