@@ -184,6 +184,13 @@ import ChaosCore
         #expect(LogInspection.uncleanLines(in: log, under: [.kill, .members]) == ["t error x: y"])
     }
 
+    @Test("a leader may log that it has no quorum for writes, but only under faults")
+    func outageInLog() {
+        let log = "t error server: no quorum acknowledges writes: they wait"
+        #expect(LogInspection.uncleanLines(in: log) == [log])
+        #expect(LogInspection.uncleanLines(in: log, under: [.damage]) == [])
+    }
+
     @Test("a member whose disk was full may log that")
     func fullDisks() {
         let log = "t error server: disk full: rejecting writes\n"

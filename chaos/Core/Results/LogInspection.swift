@@ -17,6 +17,9 @@ public enum LogInspection {
     /// The message of a member that waits for lost log entries. This is expected if its log was damaged or reset on purpose.
     private static let wait = "cannot recover a lost log entry"
 
+    /// The message of a leader whose entries are not committed. Any fault can cause that for a while.
+    private static let outage = "no quorum acknowledges writes"
+
     /// Returns messages that a nemesis is expected to cause.
     private static func problems(of nemesis: Nemesis) -> [String] {
         switch nemesis {
@@ -39,7 +42,7 @@ public enum LogInspection {
         in log: String, isDamaged: Bool = false, under nemeses: [Nemesis] = [], rejections: [String] = [],
         linesMax: Int = 20
     ) -> [String] {
-        let excused = nemeses.flatMap { problems(of: $0) }
+        let excused = nemeses.flatMap { problems(of: $0) + [outage] }
         return log.split(separator: "\n").lazy.filter { line in
             guard isUnclean(line) else { return false }
             if isDamaged, line.contains(wait) { return false }
