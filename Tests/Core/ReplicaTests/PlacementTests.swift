@@ -65,7 +65,7 @@ import Testing
         let term = cluster[leader]?.raft.term
         setFlush(of: leader, milliseconds: 1_200)
         for round in 0..<40 {
-            setFlush(of: near, far, milliseconds: round % 3 == 0 ? 400 : 100)
+            setFlush(of: near, far, milliseconds: round % 3 == 0 ? 700 : 100)
             cluster.put("k", at: leader)
             cluster.run(milliseconds: 500)
         }
