@@ -39,7 +39,7 @@
                 Row("every append first truncates the log after its previous entry, conflict or not", seeds: 100)
             case .keepsConflictingSuffix: Row("a conflicting suffix is kept", seeds: 100)
             case .commitsBeyondMatchingEntries:
-                Row("the leader's commit index is believed beyond the entries that are known to agree", seeds: 100)
+                Row("a follower commits beyond the entries that are known to match the leader's", seeds: 100)
             case .acknowledgesUncomparedEntries:
                 Row(
                     "an acknowledgement names the follower's last entry instead of the last one that was compared",
@@ -123,7 +123,7 @@
                 Row(
                     "whether a value is taken is checked when a claim is proposed, and not when it is applied",
                     seeds: 100)
-            case .releasesNamesOfOthers: Row("a value is released by somebody who does not have it", seeds: 100)
+            case .releasesNamesOfOthers: Row("a name is released by a client that does not own it", seeds: 100)
             case .assignsPartitionBeforeRelease:
                 Row("a partition gets its new owner before the old one has given it up", seeds: 1_000)
             case .appliesConfigurationOnCommit:
@@ -189,7 +189,7 @@
                     seeds: 1_000)
             case .votesAtOnceAfterRestart:
                 Row(
-                    "a member that was restarted gives its vote at once, whatever it had let a leader believe",
+                    "a member that was restarted votes at once, although a leader's lease relies on it",
                     seeds: 5_000)
             case .forgetsRemovedRequestIDs: Row("a request ID that an operator has removed counts as new", seeds: 1_000)
             case .executesForRemovedClient: Row("requests of a client ID that was removed are executed", seeds: 100)

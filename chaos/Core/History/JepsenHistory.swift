@@ -127,7 +127,7 @@ public struct JepsenHistory {
                 return [call, observed]
             case .failed: call.type = "fail"
             case .unknown:
-                // Nothing depends on a write that nobody has seen, and each one that stays open doubles Knossos's search.
+                // Nothing depends on a write that no client has read, and each pending one doubles Knossos's search.
                 guard let value = operation.request.value, seen.contains(value) else { return [] }
                 call.type = "info"
             }

@@ -22,7 +22,7 @@ extension SimulateCommand {
                             whole: whole members, and clients of the library; minority: whole, with faults of a
                             minority, which clients must not notice (default: full)
           --focus NAMES     whole, minority: run only these workloads, with this plan of the operator and these features,
-                            such as queue,backup,outage; an unknown name prints the list
+                            such as lock,backup,outage; an unknown name prints the list
           --mutation ID     inject the known bug ID, such as Z21; only in builds with --traits Mutations
           --unmasked        with --mutation: also remove the second defence that hides the bug
 
