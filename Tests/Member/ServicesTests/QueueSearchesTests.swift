@@ -34,6 +34,14 @@ import Testing
         }
     }
 
+    @Test("the oldest key is found wherever a slice ends", arguments: 1...6)
+    func oldest(_ sliceMax: Int) throws {
+        var scene = Scene()
+        for number in 1...4 { scene.enter(number) }
+        scene.searches.ask(.oldest(scene.queue), created: .zero, by: 0)
+        #expect(try scene.results(keysMax: sliceMax, sliceMax: sliceMax)[0] == Revision(2))
+    }
+
     @Test("thousands that begin to wait in one turn are served by one scan of the queue")
     func oneReading() throws {
         var scene = Scene()

@@ -43,7 +43,8 @@ struct QueueSearch<Requester> {
         }
         guard let result = reading.advance(keysMax: keysMax) else {
             keysRead += keysMax
-            note(reading.takeKeyValues())
+            // The result of a search for the oldest key may be ready one step before its end.
+            if case .before = query { note(reading.takeKeyValues()) }
             cursor = reading
             return nil
         }
