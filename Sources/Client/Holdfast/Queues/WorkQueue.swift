@@ -41,8 +41,19 @@ public struct WorkQueue: Sendable {
 
     /// Counts the items. It reads all their keys.
     public func status() async throws(HoldfastError) -> QueueStatus {
+        do {
+            return try await count(isAtOneRevision: true)
+        } catch {
+            // A compaction has come between the reads.
+            guard error.code == .compacted else { throw error }
+            return try await count(isAtOneRevision: false)
+        }
+    }
+
+    private func count(isAtOneRevision: Bool) async throws(HoldfastError) -> QueueStatus {
         var (all, busy, moved, inPlace) = (0, 0, 0, 0)
-        let revision = try await scan(items) { all += $0.count }
+        let first = try await scan(items) { all += $0.count }
+        let revision = isAtOneRevision ? first : nil
         try await scan(taken, at: revision) { busy += $0.count }
         try await scan(failed, at: revision) { moved += $0.count }
         try await scan(failedInPlace, at: revision) { inPlace += $0.count }
