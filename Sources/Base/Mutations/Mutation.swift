@@ -244,6 +244,17 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case subscriptionResumesAtOldest = 408
     case watchStartsAtStaleRevision = 409
     case lostSessionIsNotRevoked = 410
+    case cleanupOvertakesWrite = 411
+    case acceptsWriteOverQuota = 412
+    case retentionDeletesOneMore = 413
+    case transferLeavesOwnerIndex = 414
+    case reportsCompactedAtFloor = 415
+    case failedCompareAndSetExitsWithZero = 416
+    case cancelledSubscriptionStays = 417
+    case backupFromStaleMember = 418
+    case descendingRangeHidesRest = 419
+    case keepAliveIgnoresRevocation = 420
+    case noFollowWaitsForDeleted = 421
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -464,9 +464,30 @@
                 Row(
                     "a new watch at a member that lags delivers changes from before its start",
                     minority: "slow,cut-links", seeds: 40)
+            case .cleanupOvertakesWrite:
+                Row("a cancelled call cleans up before its own write has arrived", whole: "leftovers", seeds: 40)
+            case .acceptsWriteOverQuota: Row("a quota allows one key more", whole: "registry-calls", seeds: 40)
+            case .retentionDeletesOneMore: Row("a topic keeps one message too few", whole: "registry-calls", seeds: 40)
+            case .transferLeavesOwnerIndex:
+                Row("a transferred name stays in the index of its old owner", whole: "registry-calls", seeds: 40)
+            case .reportsCompactedAtFloor: Row("a read at the compacted revision fails", whole: "key-calls", seeds: 40)
+            case .failedCompareAndSetExitsWithZero:
+                Row("`cas` exits with 0 for a key that differs", whole: "commands", seeds: 40)
+            case .cancelledSubscriptionStays:
+                Row("a member keeps a subscription that was cancelled", whole: "leftovers", seeds: 40)
+            case .backupFromStaleMember:
+                Row(
+                    "`snapshot save` takes a member that has not proved to be current", whole: "commands,outage",
+                    seeds: 200)
+            case .descendingRangeHidesRest:
+                Row("a descending range says that there are no more keys", whole: "key-calls", seeds: 40)
+            case .keepAliveIgnoresRevocation:
+                Row("a user without permission renews a lease", whole: "revocation", seeds: 40)
+            case .noFollowWaitsForDeleted:
+                Row("`--no-follow` waits for deleted messages", whole: "commands", seeds: 100)
             case .lostSessionIsNotRevoked:
                 Row(
-                    "a session that was lost in an outage keeps its locks for another TTL", minority: "all-disks-slow",
+                    "a session that was lost in an outage keeps its locks for another TTL", whole: "leftovers,outage",
                     seeds: 40)
             }
         }

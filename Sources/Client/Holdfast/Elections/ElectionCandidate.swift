@@ -23,10 +23,16 @@ struct ElectionCandidate {
 
     /// Creates the candidate's key if it does not exist, and returns the key's create revision.
     func enter(_ value: Value) async throws(HoldfastError) -> Revision {
-        let outcome = try await session.client.transaction {
-            $0.when(.missing(key))
-            $0.then { $0.put(key, value, lease: session.lease) }
-            $0.otherwise { $0.get(.key(key)) }
+        let outcome: Transaction.Outcome
+        do {
+            outcome = try await session.client.transaction {
+                $0.when(.missing(key))
+                $0.then { $0.put(key, value, lease: session.lease) }
+                $0.otherwise { $0.get(.key(key)) }
+            }
+        } catch {
+            await session.settle(after: error)
+            throw error
         }
         switch outcome {
         case .succeeded(let revision, _): return revision

@@ -177,7 +177,7 @@ struct FencedLockEntry: LockEntry {
         } catch {
             // The entry may exist, and would block other clients until the session ends. A second request returns the existing entry,
             // so that it can be released.
-            if error.outcome == .unknown, session.clock.isAlive,
+            if await session.settle(after: error), session.clock.isAlive,
                 let place = try? await ask(request, session, FencingContext(), isFinal: true)
             {
                 await place.leave()

@@ -69,7 +69,7 @@ extension Session {
             } catch {
                 // The member may have joined, and would then own partitions without working on them until the session ends.
                 // A second request returns its number, so that it can leave.
-                if error.outcome == .unknown, clock.isAlive,
+                if await settle(after: error), clock.isAlive,
                     let joined = try? await ask(request, FencingContext(), isFinal: true)
                 {
                     await leave(group, joined)

@@ -52,6 +52,7 @@ public final class QueueItem: Sendable {
                 ids[index], of: queue, item.value, attempt: Int(count.version), mark: mark,
                 takenAt: queue.client.revision(response.header))
         } catch {
+            await session.settle(after: error)
             await release(candidates, mark, queue.client)
             throw error
         }

@@ -36,6 +36,7 @@ extension Session {
             }
             return result
         } catch {
+            if let error = error as? HoldfastError { await settle(after: error) }
             await giveUp(place)
             throw error
         }

@@ -1,4 +1,9 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
@@ -41,6 +46,23 @@ public struct Session: Sendable {
 }
 
 extension Session {
+    /// Call this before the cleanup after a write that attaches something to the lease. A write with an unknown outcome may still be on its way,
+    /// and would otherwise be applied after the cleanup. Returns false if the write is not applied.
+    @discardableResult
+    func settle(after error: HoldfastError) async -> Bool {
+        guard error.outcome == .unknown else { return false }
+        #if Mutations
+            if error.request != nil, hasMutation(.cleanupOvertakesWrite) { return true }
+        #endif
+        guard clock.isAlive, let id = error.request else { return true }
+        var query = OutcomeRequest()
+        query.id = id.text
+        let request = CallRequest(
+            method: .operationsOutcome, message: query.encoded(), timeout: remaining, grants: FencingContext())
+        guard let response = try? await client.runtime.perform(request, isFinal: true) else { return true }
+        return (try? OutcomeResponse(decoding: response.message))?.state != .notApplied
+    }
+
     /// Releases something for which other clients may wait, even if the task has been cancelled.
     ///
     /// The client retries this while the session is valid. If it fails, the end of the session has the same effect.
