@@ -45,6 +45,16 @@ extension Topic {
         }
         return TopicStatus(found)
     }
+
+    /// The offset of the newest message; nil if there is none.
+    package func newestOffset() async throws(HoldfastError) -> Int64? {
+        let messages = KeyRange.prefix(Key("\0holdfast/topic/\(name)\0m"))
+        var request = RangeRequest(key: messages.start, rangeEnd: messages.end)
+        (request.sortOrder, request.limit, request.keysOnly) = (.descend, 1, true)
+        return try await client.withoutPrefix.read(.kvRange, request).kvs.first?.key.suffix(8).reduce(0) {
+            $0 << 8 | Int64($1)
+        }
+    }
 }
 
 extension HoldfastClient {

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Holdfast
 internal import JSON
 
@@ -46,8 +50,8 @@ struct TopicSubscribeCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
             let topic = client.topic(topic)
-            let end = mustFollow ? nil : End(try await topic.status(), from: start)
-            guard end?.messages != 0 else { return .done }
+            let end = mustFollow ? nil : try await topic.newestOffset()
+            if !mustFollow, try await isAtEnd(of: topic, newest: end) { return .done }
             guard case .consumer(let name) = start else {
                 try await report(topic, until: end, context) { _ in }
                 return .done
@@ -68,44 +72,35 @@ struct TopicSubscribeCommand: ClientCommand {
         }
     }
 
-    /// Where to stop with `--no-follow`: the number of stored messages to print, and the offset after the last one.
-    private struct End {
-        var messages: Int
-        /// The offset of the first of them.
-        let first: Int64
-        /// The offset of the next message that will be published.
-        var offset: Int64
-
-        init(_ status: TopicStatus, from start: Topic.Start) {
-            first =
-                switch start {
-                case .oldest, .next: status.firstOffset
-                case .offset(let offset): offset
-                case .consumer(let name): status.consumers[name] ?? status.firstOffset
-                }
-            // Offsets can have a gap, because they continue at a much higher number after a restore from a backup.
-            // The count is therefore taken from the end of the topic if `first` is after the gap.
-            let passed = Int(first - status.firstOffset)
-            messages = passed <= status.messages ? status.messages - passed : Int(status.nextOffset - first)
-            offset = status.nextOffset
-        }
+    /// Whether no message is stored from the start on. Offsets cannot be counted: after a restore they continue at a much higher number.
+    private func isAtEnd(of topic: Topic, newest: Int64?) async throws -> Bool {
+        let status = try await topic.status()
+        let first =
+            switch start {
+            case .oldest, .next: Int64(0)
+            case .offset(let offset): offset
+            case .consumer(let name): status.consumers[name] ?? 0
+            }
+        // The member rejects an offset that was never assigned.
+        return first > newest ?? -1 && first <= status.nextOffset
     }
 
+    /// - Parameter end: the offset of the last message to print; nil to follow the topic.
     private func report(
-        _ topic: Topic, until end: End?, _ context: CommandContext, _ reported: (Message) throws -> Void
+        _ topic: Topic, until end: Int64?, _ context: CommandContext, _ reported: (Message) throws -> Void
     ) async throws {
         var (end, printed) = (end, 0)
         try await topic.withMessages(from: start) { messages in
             for try await message in messages {
-                // A publish may have deleted the oldest messages since the end was read.
-                if printed == 0, let first = end?.first, message.offset != first {
-                    end = End(try await topic.status(), from: .offset(message.offset))
-                }
+                #if Mutations
+                    if end ?? .max < message.offset, hasMutation(.noFollowWaitsForDeleted) { end = nil }
+                #endif
+                // A publish may have deleted all messages since the end was read.
+                if end ?? .max < message.offset { end = try await topic.newestOffset() ?? message.offset }
                 try show(message, context)
                 try reported(message)
                 printed += 1
-                if printed == limit { return }
-                if let end, printed == end.messages || message.offset + 1 >= end.offset { return }
+                if printed == limit || end ?? .max <= message.offset { return }
             }
         }
     }
