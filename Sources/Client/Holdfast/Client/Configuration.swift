@@ -24,6 +24,7 @@ extension HoldfastClient {
 
         /// The clock that measures the TTL of sessions.
         let time = SessionTime.current
+        let instruments = Instruments.current
 
         /// The user to log in as, if authentication is enabled.
         public var user: User?

@@ -264,6 +264,7 @@ final class Channel: ConnectionHandler {
                 call.result = [UInt8](message)
                 return
             }
+            call.observation?.received([UInt8](message))
             if inbox.put([UInt8](message)) { grpc.pause(id) }
         }
     }

@@ -14,6 +14,9 @@ internal import Reactor
 extension Engine {
     func begin(_ call: PendingCall, until deadline: Instant? = nil) {
         calls[call.ticket] = call
+        if let observer = configuration.instruments.observer, call.observation == nil {
+            call.beginObservation(by: observer, configuration)
+        }
         call.deadline = deadline ?? loop.readClock() + call.request.timeout
         if let user = configuration.user, call.request.method != .authenticate {
             switch login.admit(call) {
@@ -143,7 +146,9 @@ extension Engine {
             // The cluster has deleted this client's ID, because it sent nothing for a long time or the table is full.
             // The write was not executed, so retry it with a new ID.
             numbering.forget(id)
-            return begin(PendingCall(call.ticket, call.request, inbox: call.inbox, call.deliver), until: call.deadline)
+            let retry = PendingCall(call.ticket, call.request, inbox: call.inbox, call.deliver)
+            retry.observation = call.observation
+            return begin(retry, until: call.deadline)
         }
         error.request = call.id.map { RequestID(text: $0.text) }
         // An error with details is a decision of the cluster, and ends the stream. After all other errors the stream resumes.
@@ -202,7 +207,7 @@ extension Engine {
             }
             for call in numbering.numberWaiting() { route(call) }
         }
-        call.deliver(result)
+        call.finish(result)
     }
 
     // MARK: Login

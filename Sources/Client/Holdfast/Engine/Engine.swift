@@ -143,7 +143,7 @@ final class Engine {
         for call in calls.values.sorted(by: { $0.ticket < $1.ticket }) {
             guard calls.removeValue(forKey: call.ticket) != nil else { continue }
             let mayBeApplied = call.request.isWrite && call.attempts > 0
-            call.deliver(
+            call.finish(
                 .failure(HoldfastError(.notRunning, mayBeApplied ? .unknown : .notApplied, "the client was stopped")))
         }
         calls = [:]

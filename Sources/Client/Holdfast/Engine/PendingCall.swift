@@ -37,6 +37,7 @@ final class PendingCall {
     /// or one of another call with the same ID of the application.
     var mayHaveBeenApplied: Bool
     let deliver: (CallResult) -> Void
+    var observation: (any CallObservation)?
 
     init(
         _ ticket: RoutedCallID, _ request: CallRequest, inbox: StreamInbox? = nil,

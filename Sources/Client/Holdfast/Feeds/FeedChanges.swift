@@ -74,7 +74,8 @@ public final class FeedChanges: AsyncSequence, Sendable {
                 delivered = batch.revision
                 return batch
             }
-            let taken = waiting.wholeRevisions(atMost: FeedChanges.eventsMax)
+            let most = changes.feed.client.configuration.instruments.slice(FeedChanges.eventsMax)
+            let taken = waiting.wholeRevisions(atMost: most)
             waiting = waiting.dropFirst(taken.count)
             delivered = taken.last?.revision ?? delivered
             return WatchEventBatch(events: Array(taken), revision: delivered)

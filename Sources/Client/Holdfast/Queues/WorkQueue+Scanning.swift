@@ -55,7 +55,7 @@ extension WorkQueue {
         var (start, left) = (id.map(Self.successor) ?? [], count)
         var first: Revision?
         while true {
-            let limit = min(left, Self.pageKeysMax)
+            let limit = min(left, client.configuration.instruments.slice(Self.pageKeysMax))
             let range = KeyRange(start: prefix.bytes + start, end: KeyRange.prefix(prefix).end)
             let page = try await client.list(range, limit: limit, at: revision, withValues: false)
             let own = page.content.compactMap { Self.id(of: $0, below: prefix) }

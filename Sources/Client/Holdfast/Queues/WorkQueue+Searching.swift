@@ -17,7 +17,7 @@ final class QueueHints: Sendable {
 extension WorkQueue {
     /// A transaction tries this many items, so that workers which come at the same time each get one.
     private static let candidatesMax = 8
-    private static let searchPageKeys: Int64 = 32
+    private static let searchPageKeys = 32
 
     /// A range of IDs.
     private struct IDs {
@@ -75,7 +75,8 @@ extension WorkQueue {
 
     /// The free items at the start of a range, and the part of it that was not read.
     private func firstPage(of range: IDs) async throws(HoldfastError) -> Read<(free: [[UInt8]], rest: IDs?)> {
-        let pages = try await read([items, taken].map { range.request(below: $0, limit: Self.searchPageKeys) })
+        let limit = Int64(client.configuration.instruments.slice(Self.searchPageKeys))
+        let pages = try await read([items, taken].map { range.request(below: $0, limit: limit) })
         let (found, marks) = (pages.content[0], pages.content[1])
         let busy = marks.kvs.map { Array($0.key.dropFirst(taken.bytes.count)) }
         let ends = [

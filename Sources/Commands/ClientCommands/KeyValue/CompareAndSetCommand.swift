@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Holdfast
 internal import JSON
 
@@ -60,6 +64,9 @@ struct CompareAndSetCommand: ClientCommand {
                 table: TextTable(["set", "revision"], [["yes", "\(revision)"]]))
             return .done
         case .otherwise(let found):
+            #if Mutations
+                if hasMutation(.failedCompareAndSetExitsWithZero) { return .done }
+            #endif
             if context.options.format == .simple {
                 let state = found.map { "it has been \(notation.text($0.value.bytes)) since revision \($0.modified)" }
                 throw CommandError(

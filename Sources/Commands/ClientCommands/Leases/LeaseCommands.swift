@@ -155,7 +155,7 @@ struct LeaseKeepAliveCommand: ResponseCommand {
                     guard hasRenewed, error.isPassing else { throw error }
                     if !hasWarned { context.note("holdfast: trying again to renew the lease: \(error.message)") }
                     hasWarned = true
-                    try await Task.sleep(for: .milliseconds(100))
+                    try await HoldfastClock().sleep(for: .milliseconds(100))
                     continue
                 }
                 (hasRenewed, hasWarned) = (true, false)
@@ -165,7 +165,7 @@ struct LeaseKeepAliveCommand: ResponseCommand {
                     adding: [("id", .number(response.id)), ("ttl", .number(response.ttl))],
                     table: TextTable(["lease", "ttl"], [[lease.padded, "\(response.ttl)s"]]))
                 if isOnce { return .done }
-                try await Task.sleep(for: .seconds(response.ttl) / 3)
+                try await HoldfastClock().sleep(for: .seconds(response.ttl) / 3)
             }
         }
     }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Holdfast
 
 /// Probes the sources of a backup in their order. It does not wait for one that is sick before it begins with the next.
@@ -40,7 +44,7 @@ struct BackupSearch {
                         }
                     }
                     group.addTask {
-                        try await Task.sleep(for: Self.headStart)
+                        try await HoldfastClock().sleep(for: Self.headStart)
                         return .overdue(place: place)
                     }
                 }
@@ -62,7 +66,11 @@ struct BackupSearch {
         guard let source = sources[place].take() else { return nil }
         switch result {
         case .success(.current): return source
-        case .success(.unproved(let status)): unproved.append((source, status))
+        case .success(.unproved(let status)):
+            #if Mutations
+                if hasMutation(.backupFromStaleMember) { return source }
+            #endif
+            unproved.append((source, status))
         case .failure(let error as HoldfastError): failures.append(source.describe(error))
         case .failure(let error): throw error
         }

@@ -105,7 +105,7 @@ package struct SnapshotSaveCommand: ClientCommand {
                     }
                 }
                 race.addTask {
-                    try await Task.sleep(for: options.timeout)
+                    try await HoldfastClock().sleep(for: options.timeout)
                     throw HoldfastError(
                         .timedOut, .notApplied, "no complete backup within \(DurationText.exact(options.timeout))")
                 }

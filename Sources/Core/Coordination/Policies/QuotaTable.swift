@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -111,6 +115,13 @@ public struct QuotaTable: Hashable, Sendable {
         var freed: Set<[UInt8]>? = letsQueuesDrain ? [] : nil
         for (position, growth) in growth(of: operations, in: view, &freed).sorted(by: { $0.key < $1.key }) {
             let quota = quotas[position]
+            #if Mutations
+                if growth.keys == 1, usedKeys[position] == quota.keys, quota.keys > 0,
+                    hasMutation(.acceptsWriteOverQuota)
+                {
+                    continue
+                }
+            #endif
             if quota.keys > 0, growth.keys > 0, usedKeys[position] + growth.keys > quota.keys {
                 return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))
             }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 
 /// An immutable snapshot of the whole store, created in constant time. Later writes do not affect it.
@@ -120,6 +124,9 @@ public struct StoreView: Sendable {
     func checkReadable(_ range: KeyRange, at revision: Revision) throws(StoreError) {
         guard revision > .zero else { return }
         if revision > self.revision { throw .futureRevision }
+        #if Mutations
+            if revision == self[keyspaceOf: range.key].floor, hasMutation(.reportsCompactedAtFloor) { throw .compacted }
+        #endif
         if revision < self[keyspaceOf: range.key].floor { throw .compacted }
     }
 }

@@ -82,6 +82,8 @@ public enum ReplicaEvent: Sendable {
     case registered
     /// This member was removed from the cluster. It closes its log after an election timeout, and ``closed`` follows.
     case removed
+    /// These entries are applied next. Only with ``Options/reportsCommittedEntries``.
+    case committed([Entry])
     /// The member must stop now.
     case failed(ReplicaError)
     case closed

@@ -69,6 +69,8 @@ public struct Options: Sendable {
     /// Whether each step of the consensus core is reported in ``Effects/consensusSteps``. This copies the log's index at every step.
     /// Simulations use it to compare the core with a specification.
     public var reportsConsensusSteps = false
+    /// Whether there are ``ReplicaEvent/committed(_:)`` events. Simulations compute their model of the cluster from them.
+    public var reportsCommittedEntries = false
 
     public init() {}
 

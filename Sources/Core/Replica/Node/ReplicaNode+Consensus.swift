@@ -46,7 +46,10 @@ extension ReplicaNode {
         send(wanted.send, &effects)
         // Do this before anything that may step the core again, so that later entries are queued after these.
         if let metadata = wanted.restore { restore(metadata, &effects) }
-        if !wanted.apply.isEmpty { applying.append(wanted.apply) }
+        if !wanted.apply.isEmpty {
+            applying.append(wanted.apply)
+            if options.reportsCommittedEntries { effects.events.append(.committed(wanted.apply)) }
+        }
         if let request = wanted.persist {
             gate.requested(request.id, at: now)
             record(storage.step(.persist(request.id, request.persist)), &effects)

@@ -1,3 +1,5 @@
+package import Coordination
+package import Raft
 package import Replica
 package import Services
 package import Storage
@@ -6,6 +8,12 @@ package import Storage
 package struct MemberLimits: Sendable {
     package var replica: @Sendable (inout Replica.Options) -> Void = { _ in }
     package var storage: @Sendable (inout StorageOptions) -> Void = { _ in }
+    /// The most items in a page of a response, and in the part of a long job that one turn does.
+    package var sliceMax = Int.max
+    /// Gets the state with which the member starts.
+    package var observeStart: (@Sendable (CoordinationState) -> Void)?
+    /// Gets the committed entries before they are applied, if the replica reports them.
+    package var observeEntries: (@Sendable ([Entry]) -> Void)?
     /// Gets what is counted for calls, once a second.
     package var observeUsage: (@Sendable ([TableUsage]) -> Void)?
     /// Gets the services at the end of each turn.

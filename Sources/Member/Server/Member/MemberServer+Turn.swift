@@ -160,6 +160,7 @@ extension MemberServer {
                         missing.map { host.name(of: $0) ?? String($0.rawValue, radix: 16) }.joined(separator: ","))
                 ])
         case .registered: registered()
+        case .committed(let entries): process.limitChanges.observeEntries?(entries)
         case .repairStalled(let wanted):
             log.error(
                 "cannot recover a lost log entry: no connected peer has it. Start the missing members.",

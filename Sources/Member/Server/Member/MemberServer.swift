@@ -65,6 +65,7 @@ final class MemberServer {
         (self.process, self.origin, self.host, self.disk) = (process, origin, host, disk)
         (settings, loop, log, grpcLimits) = (process.settings, process.loop, process.log, process.grpcLimits)
         observeTurn = process.limitChanges.observeTurn
+        process.limitChanges.observeStart?(host.node.state)
         links = Self.makeLinks(of: host.node, origin, process)
     }
 

@@ -60,9 +60,10 @@ final class MemberProcess {
             throw StartError("cannot make an event loop: \(error)", code: 1)
         }
         manager = ServiceManagerLink(settings.serviceManager, self.log)
-        let setup = try ServiceSetup(
+        var setup = try ServiceSetup(
             settings, loop, self.log, responseBytesMax: grpcLimits.sentMessageBytesMax,
             memoryLimit: settings.memoryLimit.bytes(available: resources.memoryBytes))
+        setup.sliceMax = changes.sliceMax
         options = MemberOptions(settings: settings, memory: setup.memory.limit, limitChanges: changes)
         folder = try MemberFolder.path(in: settings.dataDirectory)
         let directory = try Self.openDirectory(folder)

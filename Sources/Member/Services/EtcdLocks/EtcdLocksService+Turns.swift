@@ -53,7 +53,8 @@ extension EtcdLocksService {
     private func advanceSearches(_ view: StoreView) {
         guard !waiters.searches.isEmpty else { return }
         let responses = waiters.searches.advance(
-            on: view, keysMax: Self.keysPerTurn, sliceMax: Self.keysPerSlice, responsesMax: Self.responsesPerTurn)
+            on: view, keysMax: member.slice(Self.keysPerTurn), sliceMax: member.slice(Self.keysPerSlice),
+            responsesMax: member.slice(Self.responsesPerTurn))
         for response in responses {
             guard case .searching = response.requester.phase else { continue }
             switch response.found {

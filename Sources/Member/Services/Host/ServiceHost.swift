@@ -19,6 +19,7 @@ public final class ServiceHost {
     let log: Logger
     let tokenIssuer: TokenIssuer
     let responseBytesMax: Int
+    private let sliceMax: Int
     public let requestTimeout: Duration
 
     let id: MemberID
@@ -71,6 +72,7 @@ public final class ServiceHost {
         (tokenIssuer, responseBytesMax, requestTimeout) = (
             setup.tokenIssuer, setup.responseBytesMax, setup.requestTimeout
         )
+        sliceMax = setup.sliceMax
         (id, self.clusterID, self.node) = (node.id, clusterID, node)
         (pending, revisionWaits) = (IntegerMap(seed: setup.seeds.requests), IntegerMap(seed: setup.seeds.revisionWaits))
         condition = MemberCondition(node, entries: entries, isInitialMember: isInitialMember)
@@ -82,6 +84,10 @@ public final class ServiceHost {
         // Watchers begin at the revision of the start.
         _ = services
     }
+
+    /// The size of a page, or of one turn's part of a long job.
+    @inline(__always)
+    func slice(_ usual: Int) -> Int { min(usual, sliceMax) }
 
     /// Ends the threads of the services.
     public func stop() {

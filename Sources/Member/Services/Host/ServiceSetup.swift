@@ -14,6 +14,8 @@ public struct ServiceSetup {
     /// For the hash tables whose keys a client can choose.
     let seeds = (requests: SystemRandom.seed(), revisionWaits: SystemRandom.seed())
     public var memory: MemoryBudget
+    /// Lowers the sizes of pages, and of the parts of long jobs. Only the simulation sets it, so that few keys make many parts.
+    public var sliceMax = Int.max
 
     public init(
         _ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int, memoryLimit: Int

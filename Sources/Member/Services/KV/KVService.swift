@@ -160,7 +160,7 @@ final class KVService: Service {
         } catch {
             throw RequestError(error)
         }
-        if let result = cursor.advance(keysMax: Self.rangeSliceKeys) {
+        if let result = cursor.advance(keysMax: member.slice(Self.rangeSliceKeys)) {
             respond(result, view.revision, call)
         } else {
             longRanges.append(LongRange(call: call, cursor: cursor, revision: view.revision))
@@ -191,7 +191,7 @@ final class KVService: Service {
         let turn = Array(longRanges[..<count])
         longRanges.removeFirst(count)
         for var long in turn {
-            if let result = long.cursor.advance(keysMax: Self.rangeSliceKeys) {
+            if let result = long.cursor.advance(keysMax: member.slice(Self.rangeSliceKeys)) {
                 respond(result, long.revision, long.call)
             } else {
                 longRanges.append(long)

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import Determinism
@@ -42,6 +46,13 @@ extension LeaseService {
             try member.check(stream.fences, of: stream.call)
             guard member.isAuthEnabled else { return nil }
             let attached = member.node.state.leases.attached
+            #if Mutations
+                if member.node.state.auth.renewalError(lease, attached, try member.principal(of: stream.call)) != nil,
+                    hasMutation(.keepAliveIgnoresRevocation)
+                {
+                    return nil
+                }
+            #endif
             try member.requirePermission(stream.call) { $0.renewalError(lease, attached, $1) }
             return nil
         } catch {

@@ -102,6 +102,7 @@ extension ServiceHost {
     @_optimize(none)
     package func usageOfCalls() -> [TableUsage] {
         waitingCalls + [
+            TableUsage(name: "watchers", entries: watchers.watcherCount),
             TableUsage(name: "response-bytes", entries: memory.responseBytes),
             TableUsage(name: "bytes-of-deferred-calls", entries: deferred.share.total),
             TableUsage(name: "batches", entries: services.batches.count),

@@ -114,7 +114,7 @@ final class AuditService: Service {
         let page = audit.records(
             of: request.name, isExact: request.exact, before: request.before == 0 ? .max : request.before,
             since: (clusterNow - min(age, clusterNow)) * 1_000_000,
-            atMost: Int(request.limit == 0 ? Self.entriesMax : min(request.limit, Self.entriesMax)))
+            atMost: member.slice(Int(request.limit == 0 ? Self.entriesMax : min(request.limit, Self.entriesMax))))
         var response = ReadAuditResponse()
         (response.header, response.next, response.audited) = (
             member.header(), page.next ?? 0, audit.covers(request.name)

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
@@ -60,7 +64,7 @@ extension TopicsService {
         var piece = TopicPiece(before: reader, after: reader, revision: view.revision, bytes: [])
         let messages: [TopicMessage]
         do throws(RegistryError) {
-            messages = try piece.after.read(view, bytesMax: Self.pieceBytes)
+            messages = try piece.after.read(view, bytesMax: member.slice(Self.pieceBytes / 32) * 32)
         } catch {
             throw RequestError(error)
         }
@@ -106,6 +110,9 @@ extension TopicsService {
     }
 
     func cancelled(_ call: Call) {
+        #if Mutations
+            if hasMutation(.cancelledSubscriptionStays) { return }
+        #endif
         subscriptions.remove(call.requestID)
     }
 

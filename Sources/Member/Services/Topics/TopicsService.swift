@@ -103,9 +103,10 @@ final class TopicsService: Service {
             }
             response.topics = [described]
         } else {
-            let topics = Topic.all(after: name, atMost: Self.describedMax + 1, in: view)
-            response.more = topics.count > Self.describedMax
-            response.topics = topics.prefix(Self.describedMax).compactMap { topic in
+            let most = member.slice(Self.describedMax)
+            let topics = Topic.all(after: name, atMost: most + 1, in: view)
+            response.more = topics.count > most
+            response.topics = topics.prefix(most).compactMap { topic in
                 TopicStatus(of: topic, in: view).map { TopicDescription(topic, $0) }
             }
         }

@@ -16,6 +16,8 @@ struct ClaimReader {
     let view: StoreView
     /// Cluster time in nanoseconds.
     let time: UInt64
+    /// Lowers the sizes of pages.
+    var sliceMax = Int64.max
 
     /// The keys of all claims in a namespace.
     static func claims(in namespace: String) -> KeyRange { .prefix(ClaimName.claims(in: Array(namespace.utf8))) }
@@ -108,9 +110,9 @@ struct ClaimReader {
             let next = base + Array(request.after.utf8) + [0]
             if KeyRange.precedes(range.key, next) { range.key = next }
         }
-        let limit = request.limit > 0 ? min(request.limit, Self.claimsMax) : Self.claimsMax
+        let limit = min(request.limit > 0 ? request.limit : .max, Self.claimsMax, sliceMax)
         var response = ClaimsResponse()
-        var left = Self.keysMax
+        var left = min(Self.keysMax, sliceMax)
         repeat {
             // Expired claims leave room in the response.
             let query = RangeQuery(range, limit: min(limit - Int64(response.claims.count), left))
@@ -140,7 +142,9 @@ struct ClaimReader {
             range.key = ClaimName.namespaceKey(Array(request.after.utf8)) + [0]
         }
         var response = NamespacesResponse()
-        guard let found = try? view.range(RangeQuery(range, limit: Self.namespacesMax)) else { return response }
+        guard let found = try? view.range(RangeQuery(range, limit: min(Self.namespacesMax, sliceMax))) else {
+            return response
+        }
         response.more = found.more
         for entry in found.keyValues {
             let name = Array(entry.key.dropFirst(ClaimName.namespaceKey([]).count))

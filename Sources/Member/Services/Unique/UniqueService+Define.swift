@@ -81,7 +81,7 @@ extension UniqueService {
 
     func endTurn() {
         guard let isUnicode = policyChanges.first?.new.policy.steps.contains(.unicode) else { return }
-        if policyChanges[0].advance(keysMax: isUnicode ? Self.unicodeKeysPerTurn : Self.keysPerTurn) {
+        if policyChanges[0].advance(keysMax: member.slice(isUnicode ? Self.unicodeKeysPerTurn : Self.keysPerTurn)) {
             let change = policyChanges.removeFirst()
             do throws(RequestError) {
                 try proceed(change)

@@ -57,7 +57,7 @@ final class UniqueService: Service {
     private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader {
         let state = member.node.state
         try member.requireReadable(range, call)
-        return ClaimReader(view: state.view, time: state.time)
+        return ClaimReader(view: state.view, time: state.time, sliceMax: Int64(member.slice(.max)))
     }
 
     private func find(_ request: FindClaimsRequest, _ call: Call) throws(RequestError) {

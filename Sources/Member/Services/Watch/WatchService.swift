@@ -18,7 +18,11 @@ final class WatchService: Service {
     var reportedCompaction: (revision: Revision, at: Instant)
 
     init(_ member: ServiceHost) {
-        (self.member, watchers) = (member, WatchStreams(after: member.node.state.view))
+        var limits = WatchLimits()
+        (limits.changesPerTurn, limits.historyPerTurn) = (
+            member.slice(limits.changesPerTurn), member.slice(limits.historyPerTurn)
+        )
+        (self.member, watchers) = (member, WatchStreams(after: member.node.state.view, limits: limits))
         reportedCompaction = (member.node.state.view.compacted, Instant(nanoseconds: 0))
         writer = WatchResponseWriter(
             member, fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)

@@ -184,7 +184,7 @@ extension World {
             marks.hit(.setBackNoticed)
         case .abstaining: marks.hit(.forgottenVotesAwaited)
         case .leadershipChanged, .leaderMoved, .commitsStalled, .commitsResumed, .configurationChanged, .registered,
-            .snapshotStarted, .snapshotFailed, .diskRecovered,
+            .snapshotStarted, .snapshotFailed, .diskRecovered, .committed,
             .diskSlow,
             .waitingForAdmission, .initialStateDiffers, .entriesRecovered, .repairStalled, .statesDiffer:
             break

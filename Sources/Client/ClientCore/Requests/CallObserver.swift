@@ -1,0 +1,41 @@
+package import EtcdAPI
+
+/// Sees all calls of clients, with their messages. The simulation checks responses with it.
+package protocol CallObserver: Sendable {
+    /// Called before the first attempt. The result gets the rest of the call, on the client's thread.
+    func begin(_ call: ObservedCall) -> any CallObservation
+}
+
+package protocol CallObservation: AnyObject {
+    /// A message of a stream.
+    func received(_ message: [UInt8])
+
+    /// Called once, after all attempts.
+    ///
+    /// - Parameter requestID: as in the metadata `holdfast-request-id`.
+    func ended(_ end: ObservedCall.End, requestID: String?)
+}
+
+package struct ObservedCall: Sendable {
+    package enum End: Sendable {
+        /// `isShortened`: it is a stored result without the keys and values that the write read.
+        case response([UInt8], isShortened: Bool)
+        /// `code` is the name of a code of the client library.
+        case error(code: String, message: String, mayBeApplied: Bool)
+    }
+
+    package let method: AnyMethod
+    package let message: [UInt8]
+    package let endpoints: [String]
+    package let user: String?
+    /// 0 for none.
+    package let minRevision: Int64
+    package let hasFences: Bool
+
+    package init(
+        _ method: AnyMethod, _ message: [UInt8], endpoints: [String], user: String?, minRevision: Int64, hasFences: Bool
+    ) {
+        (self.method, self.message, self.endpoints) = (method, message, endpoints)
+        (self.user, self.minRevision, self.hasFences) = (user, minRevision, hasFences)
+    }
+}

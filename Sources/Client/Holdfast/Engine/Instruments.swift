@@ -1,0 +1,41 @@
+package import ClientCore
+
+/// What the simulation attaches to clients, also to those that a command creates.
+package struct Instruments: Sendable {
+    /// Those of clients whose configuration is created in this task.
+    @TaskLocal package static var current = Instruments()
+
+    package let observer: (any CallObserver)?
+    private let sliceMax: Int
+
+    /// - Parameter sliceMax: lowers the sizes of pages and batches, so that few keys make many.
+    package init(observer: (any CallObserver)? = nil, sliceMax: Int = .max) {
+        (self.observer, self.sliceMax) = (observer, sliceMax)
+    }
+
+    func slice(_ usual: Int) -> Int { min(usual, sliceMax) }
+}
+
+extension PendingCall {
+    func beginObservation(by observer: any CallObserver, _ configuration: HoldfastClient.Configuration) {
+        observation = observer.begin(
+            ObservedCall(
+                request.method, request.message, endpoints: configuration.endpoints, user: configuration.user?.name,
+                minRevision: request.minRevision?.number ?? 0, hasFences: !fences.isEmpty))
+    }
+
+    /// Gives the result to the owner of the call.
+    func finish(_ result: CallResult) {
+        if let observation {
+            switch result {
+            case .success(let response):
+                observation.ended(.response(response.message, isShortened: response.isShortened), requestID: idText)
+            case .failure(let error):
+                observation.ended(
+                    .error(code: error.code.name, message: error.message, mayBeApplied: error.outcome == .unknown),
+                    requestID: idText)
+            }
+        }
+        deliver(result)
+    }
+}
