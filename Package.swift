@@ -207,7 +207,7 @@ let commands = inFolder(
             [
                 "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
                 "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "ChildPrograms",
-                "Determinism",
+                "Determinism", mutations,
             ]
         )
         .optimisedForSize,
@@ -236,6 +236,10 @@ let simulation = inFolder(
                 "Replica", "Raft", "Storage", "Coordination", "MVCC", "Linearizability", "ModelChecking", "Determinism",
                 "Bytes", "StorageTestKit", "Arguments",
             ]),
+        module(
+            "ResponseChecks",
+            ["ClientCore", "Coordination", "EtcdAPI", "HoldfastAPI", "MVCC", "Protobuf", "Simulation"]
+        ).optimisedForSize,
         .target(name: "CSimulation"),
         module(
             "WholeSimulation",
@@ -254,8 +258,8 @@ let simulation = inFolder(
             [
                 "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
                 "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration",
-                "Simulation",
-                "WholeSimulation", "Workloads",
+                "Simulation", "WholeSimulation", "Workloads", "ClientCommands", "ClientCore", "Protobuf",
+                "ResponseChecks", "ServerCommands",
             ]
         ).unoptimised,
         module(
@@ -423,9 +427,7 @@ let clientTests = inFolder(
             "HoldfastTests",
             [
                 "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation",
-                "HoldfastTestKit",
-                "LinuxSystem",
-                "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
+                "HoldfastTestKit", "LinuxSystem", "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
             ]),
         // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
         .testTarget(

@@ -152,6 +152,9 @@ enum WorkCommand {
 
 extension Focus {
     func checkNames() throws(CommandError) {
+        if let conflict = WholeRun.conflict(in: self) {
+            throw CommandError("--focus: \(conflict)", exitCode: CommandError.usageCode)
+        }
         let known = WholeRun.focusNames
         guard let unknown = names.first(where: { name in !known.contains { $0.names.contains(name) } }) else { return }
         let lines = known.map { "\n  \($0.title): \($0.names.joined(separator: ", "))" }

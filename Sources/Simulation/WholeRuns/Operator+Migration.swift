@@ -2,6 +2,7 @@ internal import EtcdAPI
 internal import Holdfast
 internal import LiveMigration
 internal import MVCC
+internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
@@ -37,7 +38,7 @@ extension Operator {
         var copy = RecoveredCopy(of: 0, at: Holdfast.Revision(revision), keys: [:])
         copy.keepsBefore = world.elapsed
         world.restartClients(atSecondSite: true)
-        try await goOn(with: copy)
+        try await goOn(with: copy, from: [world.history])
         try await sleep(for: .seconds(4))
     }
 

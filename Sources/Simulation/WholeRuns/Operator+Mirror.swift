@@ -9,6 +9,7 @@ internal import Workloads
 extension Operator {
     func takeOver(after time: Duration, rebuildsFirstSite: Bool) async throws {
         let second = try world.startSecondSite()
+        let firstHistory = world.history
         let forcesSecondSite = world.options.has(.forcedCluster)
         let (mayEnd, stepBytes) = (Guarded(false), [200, 1_000, 8_000][run.choose(below: 3)])
         let beginning = world.elapsed + (run.choose(below: 2) == 0 ? .zero : part(of: time))
@@ -39,13 +40,13 @@ extension Operator {
             }
         }
         mayEnd.change { $0 = true }
-        run.recovering.change { $0 = true }
+        run.setRecovering(true)
         world.stopCluster()
         world.setSecondSite(isUp: true)
         if forcesSecondSite { try await force(second) }
         guard let done = try await takeOver(at: second) else {
             world.startCluster()
-            return run.recovering.change { $0 = false }
+            return run.setRecovering(false)
         }
         var copy = RecoveredCopy(of: rebuildsFirstSite ? nil : 0, at: Revision(done.keptThrough), keys: [:])
         copy.keepsBefore = world.elapsed - Duration.milliseconds(done.lagMilliseconds) * 1.02
@@ -53,7 +54,7 @@ extension Operator {
             run.violate(.permission, "the takeover has changed authentication")
         }
         world.restartClients(atSecondSite: true)
-        try await goOn(with: copy)
+        try await goOn(with: copy, from: [firstHistory, world.history])
         try await firstCopy?.check()
         try await sleep(for: .seconds(8))
     }
@@ -64,7 +65,7 @@ extension Operator {
         world.restartClients()
         world.startCluster()
         try await world.withRecoveredCluster { _ in workloads.goOn(with: nil) }
-        run.recovering.change { $0 = false }
+        run.setRecovering(false)
         try await world.injectFaults(for: time)
     }
 

@@ -16,13 +16,13 @@ extension Operator {
     private static let timeTolerance = Duration.milliseconds(150)
 
     func restoreBackups(within time: Duration) async throws {
-        var backup = (file: "", history: 0)
+        var backup = (file: "", history: 0, source: world.history)
         for history in 0..<2 {
             let part = history == 0 ? time / 2 : time / 4
             async let faults: Void = world.injectFaults(for: part)
             if history == 0 || run.choose(below: 2) == 0 {
                 try await sleep(for: self.part(of: part))
-                backup = (try await saveBackup(as: "backup-\(history)"), history)
+                backup = (try await saveBackup(as: "backup-\(history)"), history, world.history)
             }
             try await faults
             if history == 1, world.options.has(.forcedCluster) {
@@ -32,7 +32,8 @@ extension Operator {
             try await loseCluster()
             let stored = try StoredBackup(backup.file)
             let token = history == 0 && run.choose(below: 2) == 0 ? nil : "restored-\(history)"
-            try await restore(stored, token: token, copy(of: stored, history: backup.history))
+            try await restore(
+                stored, of: backup.source, token: token, copy(of: stored, history: backup.history, backup.source))
         }
         try await world.injectFaults(for: time / 4)
     }
@@ -42,11 +43,17 @@ extension Operator {
         let began = world.elapsed
         try await world.withRecoveredCluster { _ in }
         try await loseCluster()
+        let source = world.history
         try await world.forceNewCluster(losingPowerBefore: 1 + run.choose(below: 40))
         let records = try await world.withRecoveredCluster { try await $0.list(.prefix("journal/"), withValues: false) }
         var copy = RecoveredCopy(of: history, at: records.content.map(\.modified).max() ?? .init(0), keys: [:])
         copy.keepsBefore = began
-        try await goOn(with: copy)
+        if let successor = world.history {
+            expectOne(of: [source], "the forced cluster") {
+                $0.difference(ofForced: successor, from: copy.revision.number)
+            }
+        }
+        try await goOn(with: copy, from: [])
     }
 
     private func saveBackup(as name: String) async throws -> String {
@@ -82,7 +89,7 @@ extension Operator {
                 run.violate(.oneState, "the folders of the members give revisions \(revisions.sorted()) for \(target)")
             }
             guard let stored = found.first else { continue }
-            var copy = copy(of: stored, history: 0)
+            var copy = copy(of: stored, history: 0, world.history)
             if case .revision(let wanted) = target, copy.revision.number != wanted {
                 run.violate(.oneState, "a restore to revision \(wanted) has revision \(copy.revision)")
             }
@@ -95,15 +102,17 @@ extension Operator {
             if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) { chosen = (stored, copy) }
         }
         if let chosen {
-            try await restore(chosen.stored, token: run.choose(below: 2) == 0 ? nil : "restored", chosen.copy)
+            try await restore(
+                chosen.stored, of: world.history, token: run.choose(below: 2) == 0 ? nil : "restored", chosen.copy)
         } else {
             world.startCluster()
-            run.recovering.change { $0 = false }
+            run.setRecovering(false)
         }
         try await world.injectFaults(for: time / 4)
     }
 
-    private func copy(of stored: StoredBackup, history: Int) -> RecoveredCopy {
+    private func copy(of stored: StoredBackup, history: Int, _ source: CommittedHistory?) -> RecoveredCopy {
+        expectOne(of: [source], "a backup") { $0.difference(ofBackup: stored.contents.state) }
         let all = (try? stored.contents.state.range(RangeQuery(.all, keysOnly: true)))?.keyValues ?? []
         return RecoveredCopy(
             of: history, at: Holdfast.Revision(stored.contents.revision.number),
@@ -111,7 +120,9 @@ extension Operator {
     }
 
     /// - Parameter token: nil for the usual one. A member of the old cluster then comes back.
-    private func restore(_ stored: StoredBackup, token: String?, _ copy: RecoveredCopy) async throws {
+    private func restore(_ stored: StoredBackup, of source: CommittedHistory?, token: String?, _ copy: RecoveredCopy)
+        async throws
+    {
         let startStray = world.keepStrayCopy(of: world.memberNames[0])
         for settings in world.wipeCluster(token: token) {
             guard let member = settings.memberID else { continue }
@@ -123,6 +134,6 @@ extension Operator {
         }
         if token == nil { startStray() }
         world.startCluster()
-        try await goOn(with: copy)
+        try await goOn(with: copy, from: [source])
     }
 }

@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
@@ -32,19 +33,33 @@ struct Operator: Sendable {
 
     /// Stops the members. When this returns, the requests and sessions of all clients have ended.
     func loseCluster() async throws {
-        run.recovering.change { $0 = true }
+        run.setRecovering(true)
         world.stopCluster()
         try await sleep(for: try world.configuration().requestTimeout + .seconds(2))
     }
 
+    /// D1: what is recovered must not differ from all of its possible sources.
+    func expectOne(of sources: [CommittedHistory?], _ subject: String, _ difference: (CommittedHistory) -> String?) {
+        let differences = sources.compactMap { $0 }.map(difference)
+        guard !differences.isEmpty, !differences.contains(nil) else { return }
+        run.violate(.oneState, "\(subject) \(differences.compactMap { $0 }.joined(separator: "; or "))")
+    }
+
     /// Reads the cluster that serves now, and lets the clients go on with it.
-    func goOn(with named: RecoveredCopy) async throws {
+    ///
+    /// - Parameter sources: the cluster must begin with the whole state of one of them, at the revision of the copy.
+    func goOn(with named: RecoveredCopy, from sources: [CommittedHistory?]) async throws {
         var copy = named
         let all = try await world.withRecoveredCluster { try await $0.list(.all, withValues: false) }
+        if let successor = world.history(at: try world.configuration().endpoints) {
+            expectOne(of: sources, "the cluster from revision \(copy.revision)") {
+                $0.difference(ofSuccessor: successor, from: copy.revision.number)
+            }
+        }
         copy.keys = Dictionary(uniqueKeysWithValues: all.content.map { ($0.key, $0.modified) })
         world.log("goes on at revision \(all.revision) with the data of revision \(copy.revision)")
         workloads.check(copy)
         workloads.goOn(with: copy)
-        run.recovering.change { $0 = false }
+        run.setRecovering(false)
     }
 }

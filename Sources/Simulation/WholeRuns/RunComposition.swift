@@ -1,5 +1,5 @@
 internal import Determinism
-internal import Simulation
+package import Simulation
 internal import Workloads
 
 /// What a whole run consists of. Each part is drawn from the stream of its name, so a new one leaves the others as they are.
@@ -10,6 +10,10 @@ struct RunComposition: Sendable {
     let requestBytesMax: Int?
     let kinds: [WorkloadKind]
     let authenticates: Bool
+    /// Whether workloads run as a user who is not root.
+    let isRestricted: Bool
+    /// The most items in a page, a batch or a turn.
+    let sliceMax: Int
 
     init(_ options: RunOptions) {
         plan = OperatorPlan.draw(for: options)
@@ -19,43 +23,73 @@ struct RunComposition: Sendable {
             && (options.focus.names.isEmpty ? options.has(.unequalLimits) : isChosen)
         requestBytesMax = plan == .nothing && !hasUnequalLimits && options.has(.smallRequests) ? 32_768 : nil
         kinds = hasUnequalLimits ? [.unequalLimits, .lease] : Self.kinds(for: plan, options)
+        isRestricted = plan.keepsUsers && options.has(.restrictedUser)
         authenticates =
-            kinds.contains { $0.type.needsAuthentication } || (plan.keepsUsers && options.has(.authentication))
+            isRestricted || kinds.contains { $0.type.needsAuthentication }
+            || (plan.keepsUsers && options.has(.authentication))
+        var random = options.stream(named: "slices")
+        sliceMax = options.profile == .whole && options.has(.smallSlices) ? random.pick([1, 2, 3, 8]) : .max
     }
 
     private static func kinds(for plan: OperatorPlan, _ options: RunOptions) -> [WorkloadKind] {
-        // Tokens and names begin again in a cluster that was rebuilt, and etcd has no registries.
-        guard plan != .mirrorOfRebuiltSite, plan != .migration else { return [.journal] }
         // Everything that clients hold rests on leases, and their workload costs little.
         let always: [WorkloadKind] =
-            options.profile == .minority ? [.availability] : plan.replacesCluster ? [.journal, .sequence] : [.lease]
+            switch plan {
+            case .nothing, .upgrade, .fullStore: options.profile == .minority ? [.availability] : [.lease]
+            case .backup, .archive, .mirror: [.journal, .sequence]
+            case .mirrorOfRebuiltSite, .migration: [.journal]
+            }
         // Some runs have few workloads, and others many.
         var random = options.stream(named: "density")
         let density = options.profile == .minority ? random.within(0...25) : random.within(40...160)
-        let drawn = WorkloadKind.all.filter { kind in
-            guard kind.percent > 0, fits(kind.type, plan) else { return false }
+        let drawn = WorkloadKind.simulated.filter { kind in
+            guard kind.percent > 0, plan.fits(kind.type) else { return false }
             guard options.focus.names.isEmpty else { return options.focus.names.contains(kind.name) }
             var random = options.stream(named: kind.name)
             return random.draw(below: 100 * 100) < kind.percent * density
         }
         return drawn + always
     }
+}
 
-    private static func fits(_ type: any Workload.Type, _ plan: OperatorPlan) -> Bool {
-        (type.survivesRecovery || !plan.replacesCluster) && !(type.needsNewestLevel && plan == .upgrade)
-            // A tiny store has no room for an audit log.
-            && !(type == AuditWorkload.self && plan == .fullStore)
+extension OperatorPlan {
+    fileprivate func fits(_ type: any Workload.Type) -> Bool {
+        // The first cluster stands in for etcd, which has no registries.
+        if self == .migration { return type == KeyCallWorkload.self }
+        // A tiny store has no room for an audit log.
+        return (keepsUsers || !type.needsAuthentication) && !(type == AuditWorkload.self && self == .fullStore)
     }
+}
+
+extension WorkloadKind {
+    /// With the workloads that need the model of the cluster.
+    static let simulated =
+        all + [
+            WorkloadKind("key-calls", KeyCallWorkload.self, percent: 45),
+            WorkloadKind("registry-calls", RegistryCallWorkload.self, percent: 45),
+            WorkloadKind("commands", CommandWorkload.self, percent: 45),
+            WorkloadKind("leftovers", LeftoverWorkload.self, percent: 30),
+        ]
 }
 
 extension WholeRun {
     /// What a ``Focus`` can name.
     package static var focusNames: [(title: String, names: [String])] {
-        let workloads = WorkloadKind.all.filter { $0.percent > 0 } + [.lease]
+        let workloads = WorkloadKind.simulated.filter { $0.percent > 0 } + [.lease]
         return [
             ("workloads", workloads.map(\.name)), ("plans", OperatorPlan.allCases.map(\.rawValue)),
             ("features", RunFeature.allCases.map(\.rawValue)),
             ("faults of a minority", MinorityFault.allCases.map(\.rawValue)),
         ]
+    }
+
+    /// Why no run can have all parts of the focus; nil if one can.
+    package static func conflict(in focus: Focus) -> String? {
+        let plans = focus.named(OperatorPlan.self)
+        guard plans.count <= 1 else { return "a run has only one plan" }
+        guard let plan = plans.first,
+            let kind = WorkloadKind.simulated.first(where: { focus.names.contains($0.name) && !plan.fits($0.type) })
+        else { return nil }
+        return "the workload \(kind.name) cannot run with the plan \(plan.rawValue)"
     }
 }

@@ -1,16 +1,28 @@
 internal import Determinism
-internal import Holdfast
+internal import EtcdAPI
+package import Holdfast
+internal import HoldfastAPI
+internal import ResponseChecks
 package import Simulation
-internal import WholeSimulation
+package import WholeSimulation
 package import Workloads
 
 /// A run of the profile `whole`: some of the workloads beside each other, on a cluster with some of the features.
 package final class WholeRun: WorkloadSite {
     /// How long the clients may take to finish their work after the cluster has recovered.
     private static let finishingTimeMax = Duration.seconds(90)
+    /// The tables of members, and the calls that have entries in them.
+    private static let callsOfTables: [(String, [AnyMethod])] = [
+        ("watchers", [.watch]), ("subscriptions", [.topicsSubscribe]), ("lock-waits", [.locksWait]),
+        ("etcd-lock-waits", [.lock, .electionCampaign, .electionObserve]),
+    ]
+    /// No workload subscribes to more at once.
+    private static let topicsPerSubscriptionMax = 2
+    private static let application = HoldfastClient.Configuration.User("application", password: "application")
 
     let world: WholeWorld
-    let recovering = Guarded(false)
+    private let checker: ResponseChecker
+    private let recovery = Guarded((isUnderWay: false, hasBegun: false))
     private let composition: RunComposition
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
@@ -22,18 +34,27 @@ package final class WholeRun: WorkloadSite {
         let composition = RunComposition(options)
         if options.profile != .minority { composition.plan.adjust(&features, for: options) }
         if let bytes = composition.requestBytesMax { features.flags.append("--max-request-bytes=\(bytes)") }
-        return WholeWorld(options, features: features, listener: listener, recorder: recorder) {
-            try await WholeRun($0, composition).play()
-        }.execute()
+        features.sliceMax = composition.sliceMax
+        let checker = ResponseChecker()
+        let world = Instruments.$current.withValue(Instruments(observer: checker, sliceMax: composition.sliceMax)) {
+            WholeWorld(options, features: features, hasModels: true, listener: listener, recorder: recorder) {
+                try await WholeRun($0, composition, checker).play()
+            }
+        }
+        checker.run = world
+        return withExtendedLifetime(world) { world.execute() }
     }
 
-    private init(_ world: WholeWorld, _ composition: RunComposition) {
+    private init(_ world: WholeWorld, _ composition: RunComposition, _ checker: ResponseChecker) {
+        self.checker = checker
         (self.world, self.composition, random) = (world, composition, Guarded(world.options.stream(named: "operator")))
     }
 
     private var plan: OperatorPlan { composition.plan }
 
     private var isMinorityRun: Bool { world.options.profile == .minority }
+
+    func setRecovering(_ isUnderWay: Bool) { recovery.change { $0 = (isUnderWay, true) } }
 
     /// Draws a decision of the operator.
     func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
@@ -59,13 +80,27 @@ package final class WholeRun: WorkloadSite {
             .play(plan, for: .nanoseconds(world.options.faultNanoseconds))
         stopping.change { $0 = true }
         try await world.withRecoveredCluster { try await workloads.finish(within: Self.finishingTimeMax, $0) }
+        for (table, methods) in Self.callsOfTables {
+            try await world.checkNothingRemains(in: table) {
+                checker.count(methods) * (table == "subscriptions" ? Self.topicsPerSubscriptionMax : 1)
+            }
+        }
         try await world.checkMemoryReturns()
+        checker.checkNotApplied()
         if isMinorityRun { try await checkLeaders() }
     }
 
     private func enableAuthentication(_ client: HoldfastClient) async throws {
         try await client.users.add("root", password: "secret")
         try await client.users.grant("root", to: "root")
+        if let user = restrictedUser {
+            try await client.users.add(user.name, password: user.password)
+            try await client.users.addRole(user.name)
+            for range: KeyRange in [.all, .prefix("\0holdfast/")] {
+                try await client.users.grantPermission(.readAndWrite, on: range, to: user.name)
+            }
+            try await client.users.grant(user.name, to: user.name)
+        }
         try await client.users.enableAuthentication()
         world.user = .init("root", password: "secret")
     }
@@ -78,7 +113,7 @@ package final class WholeRun: WorkloadSite {
 
     package var pausesOfCaller: Int { world.pausesOfCaller }
 
-    package var isRecovering: Bool { recovering.value }
+    package var isRecovering: Bool { recovery.value.isUnderWay }
 
     package var now: Duration { world.elapsed }
 
@@ -94,6 +129,16 @@ package final class WholeRun: WorkloadSite {
 
     package var requestBytesMax: Int? { composition.requestBytesMax }
 
+    package var restrictedUser: HoldfastClient.Configuration.User? { composition.isRestricted ? Self.application : nil }
+
+    package func keepsPromises(of type: any Workload.Type) -> Bool {
+        if type.needsNewestLevel, plan == .upgrade { return false }
+        guard recovery.value.hasBegun else { return true }
+        // Tokens and names begin again in a cluster that was rebuilt.
+        return plan == .mirrorOfRebuiltSite
+            ? type == JournalWorkload.self || type is any ModelWorkload.Type : type.survivesRecovery
+    }
+
     package func healthyPhase(at time: Duration) -> ClosedRange<Duration>? {
         let phases = world.phases
         guard isMinorityRun, let place = phases.lastIndex(where: { $0.began <= time }),
@@ -108,6 +153,7 @@ package final class WholeRun: WorkloadSite {
     }
 
     package func violate(_ promise: Promise, _ finding: String) {
+        world.log("open calls: \(checker.openCalls.joined(separator: ", "))")
         world.violate(Invariant(rawValue: promise.rawValue) ?? .test, finding)
     }
 
@@ -118,3 +164,5 @@ package final class WholeRun: WorkloadSite {
 
     package func logFailure(_ error: any Error) { world.log("failed: \(error)") }
 }
+
+extension WholeWorld: CheckedRun {}

@@ -6,6 +6,7 @@ internal import Protobuf
 /// Writes keys of a prefix that is audited and has a quota, through every entrance that writes have.
 package final class AuditWorkload: Workload {
     private static let prefix: Key = "audited/"
+    package static let needsRoot = true
     private let host: WorkloadHost
     private let lastKey = Guarded(0)
     private let (written, notApplied) = (Guarded<[Key]>([]), Guarded<Set<Key>>([]))
@@ -69,11 +70,15 @@ package final class AuditWorkload: Workload {
         let quotas: TenantQuotas = try await client.ask(.quotasList, PolicyListRequest())
         var request = ReadAuditRequest()
         (request.name, request.limit) = (Self.prefix.bytes, 1_000)
-        let records: ReadAuditResponse = try await client.ask(.auditRead, request)
+        var records: [AuditEntry] = []
+        repeat {
+            let page: ReadAuditResponse = try await client.ask(.auditRead, request)
+            (records, request.before) = (records + page.entries, page.next)
+        } while request.before != 0
         guard try await client.list(.prefix(Self.prefix)).content == before.content else {
             return (.goesOn, "the audited keys still change")
         }
-        let puts = Dictionary(grouping: records.entries.filter { $0.action == "create" }, by: { Key($0.key) })
+        let puts = Dictionary(grouping: records.filter { $0.action == "create" }, by: { Key($0.key) })
         for key in written + before.content.map(\.key) where puts[key]?.count != 1 {
             host.violate(.audit, "the put of \(key) has \(puts[key]?.count ?? 0) records")
         }

@@ -155,6 +155,8 @@ package final class AvailabilityWorkload: Workload {
             try await body()
         } catch let error as HoldfastError {
             try Task.checkCancellation()
+            // Another workload removes client IDs, as an operator may.
+            if error.code == .requestForgotten { return host.logFailure(error) }
             let times = [host.now, max(.zero, host.now - Self.recoveryTime)]
             guard times.allSatisfy({ host.healthyPhase(at: $0) != nil }) else { return host.logFailure(error) }
             host.violate(.available, "\(activity.rawValue) failed: \(error)")

@@ -16,7 +16,7 @@ package final class CompactionWorkload: Workload {
         try await worker.takeTurns(every: .seconds(3)) {
             let revision = try await worker.client.put("compacted", "")
             do throws(HoldfastError) {
-                try await worker.client.compact(to: Revision(max(revision.number - Int64(worker.draw(below: 16)), 1)))
+                try await worker.root.compact(to: Revision(max(revision.number - Int64(worker.draw(below: 16)), 1)))
             } catch {
                 // A restored cluster may not have reached the revision.
                 guard error.code == .invalidArgument else { throw error }

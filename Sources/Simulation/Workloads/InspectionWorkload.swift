@@ -5,6 +5,7 @@ internal import HoldfastAPI
 /// Does what an operator and the monitoring do beside the other workloads: reads metrics and listings, and empties shared tables.
 package final class InspectionWorkload: Workload {
     package static let needsNewestLevel = true
+    package static let needsRoot = true
     private let host: WorkloadHost
     private let authRevision = Guarded<UInt64>(0)
 

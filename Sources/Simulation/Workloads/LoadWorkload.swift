@@ -156,7 +156,7 @@ package final class LoadWorkload: Workload {
         }
         let finding =
             "the hottest of \(table.members.count) members has \(Int(100 * hottest / mean)) % of the mean load"
-        if !state.isBalanced, now - state.membersSince > Self.round * 10 {
+        if !state.isBalanced, now - max(state.membersSince, began) > Self.round * 10 {
             host.violate(.balance, "after 10 rounds \(finding)")
         }
         guard isBalanced else { return (.balance, finding) }

@@ -74,7 +74,7 @@ package final class RegisterWorkload: Workload {
         default:
             guard before.floor.number > 16, host.allowsCompaction else { return }
             do throws(HoldfastError) {
-                try await client.compact(to: Revision(before.floor.number - 16))
+                try await worker.root.compact(to: Revision(before.floor.number - 16))
             } catch {
                 guard error.code == .compacted else { throw error }
             }

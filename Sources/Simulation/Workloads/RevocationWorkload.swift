@@ -19,7 +19,7 @@ package final class RevocationWorkload: Workload {
             let key = Key("private/\(name)")
             try await users.add(name, password: "first")
             try await users.addRole(name)
-            try await users.grantPermission(.read, on: .key(key), to: name)
+            try await users.grantPermission(.readAndWrite, on: .key(key), to: name)
             try await users.grant(name, to: name)
             let (roles, permissions) = (try await users.roles(of: name), try await users.permissions(of: name))
             let (all, allRoles) = (try await users.list(), try await users.roles())
@@ -60,10 +60,11 @@ package final class RevocationWorkload: Workload {
         case .user: try await users.remove(name)
         case .password: try await users.changePassword(of: name, to: "second")
         }
-        try await worker.client.put(key, "secret")
+        let lease = try await worker.client.grantLease(timeToLive: .seconds(60)).id
+        try await worker.client.put(key, "secret", lease: lease)
         do {
-            _ = try await user.get(key)
-            host.violate(.permission, "\(name) has read its key after a revocation of its \(way)")
+            if worker.happens(oneIn: 2) { _ = try await user.get(key) } else { try await user.renew(lease) }
+            host.violate(.permission, "\(name) has read or renewed its key after a revocation of its \(way)")
         } catch {
             // As a `where` clause, this crashes the compiler of Swift 6.3.1.
             guard error.kind == .permissionDenied || error.message == EtcdError.authenticationFailed.message else {

@@ -5,6 +5,7 @@ internal import Holdfast
 package final class TableWorkload: Workload {
     private static let range = KeyRange.prefix("table/")
     private static let keys = (10..<34).map { Key("table/\($0)/" + String(repeating: "k", count: 700)) }
+    package static let needsRoot = true
     private let host: WorkloadHost
     private let lastValue = Guarded(0)
     /// By revision and compacted revision.

@@ -6,19 +6,24 @@ package struct Worker: Sendable {
     /// The same for each run of the process.
     package let name: String
     package let client: HoldfastClient
-    let host: WorkloadHost
+    /// For what only root may do. The other client may have a user with fewer permissions.
+    package let root: HoldfastClient
+    package let host: WorkloadHost
     private let random: Guarded<SplitMix64>
 
-    package init(_ name: String, _ client: HoldfastClient, seed: UInt64, host: WorkloadHost) {
-        (self.name, self.client, self.host, random) = (name, client, host, Guarded(SplitMix64(seed: seed)))
+    init(_ name: String, _ client: HoldfastClient, root: HoldfastClient, seed: UInt64, host: WorkloadHost) {
+        (self.name, self.client, self.root) = (name, client, root)
+        (self.host, random) = (host, Guarded(SplitMix64(seed: seed)))
     }
 
-    func draw(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+    package func draw(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 
-    func pick<Element>(_ elements: [Element]) -> Element { elements[draw(below: elements.count)] }
+    package func pick<Element>(_ elements: [Element]) -> Element { elements[draw(below: elements.count)] }
+
+    package func happens(oneIn count: Int) -> Bool { draw(below: count) == 0 }
 
     /// Sleeps for a random time up to this.
-    func pause(upTo time: Duration) async throws {
+    package func pause(upTo time: Duration) async throws {
         try await client.clock.sleep(for: time * draw(below: 1_000) / 1_000)
     }
 
@@ -36,7 +41,7 @@ package struct Worker: Sendable {
     }
 
     /// Runs `body`, and cancels it after a random time up to this, unless the faults are over by then.
-    func runShift(upTo time: Duration, _ body: @escaping @Sendable () async throws -> Void) async throws {
+    package func runShift(upTo time: Duration, _ body: @escaping @Sendable () async throws -> Void) async throws {
         try await withThrowingTaskGroup(of: Void.self) { shift in
             shift.addTask(operation: body)
             shift.addTask { repeat { try await pause(upTo: time) } while host.isStopping }
@@ -48,7 +53,7 @@ package struct Worker: Sendable {
     /// Repeats a step until the faults are over. Errors that faults explain are ignored.
     ///
     /// - Parameter expected: further kinds of errors that are ignored, because other clients cause them.
-    func takeTurns(
+    package func takeTurns(
         every time: Duration, expecting expected: Set<HoldfastError.Kind> = [], _ step: () async throws -> Void
     ) async throws {
         while true {

@@ -7,6 +7,8 @@ package protocol Workload: Sendable {
     /// Whether its checks hold although writes are lost by a restore or a takeover.
     static var survivesRecovery: Bool { get }
     static var needsAuthentication: Bool { get }
+    /// Whether most of its calls need the role root.
+    static var needsRoot: Bool { get }
     /// Whether it checks a rule that a cluster follows only at the newest feature level.
     static var needsNewestLevel: Bool { get }
 
@@ -49,6 +51,8 @@ extension Workload {
 
     package static var needsAuthentication: Bool { false }
 
+    package static var needsRoot: Bool { needsAuthentication }
+
     package static var needsNewestLevel: Bool { false }
 
     package func check(_ copy: RecoveredCopy) {}
@@ -67,6 +71,8 @@ package enum Promise: String, CaseIterable, Sendable {
     case noLostWrite = "K4"
     case notApplied = "K5"
     case once = "K6"
+    case response = "K8"
+    case command = "K10"
     case watchOrder = "W1"
     case watchGap = "W3"
     case wholeRevisions = "W4"
@@ -101,6 +107,7 @@ package enum Promise: String, CaseIterable, Sendable {
     case withinLimits = "V6"
     case goesOn = "V10"
     case available = "V11"
+    case leftBehind = "V13"
 }
 
 extension HoldfastError {
@@ -120,7 +127,7 @@ package func together(_ parts: [@Sendable () async throws -> Void]) async throws
 
 extension Guarded where Value == Int {
     /// Counts up from 1.
-    func next() -> Int {
+    package func next() -> Int {
         change { number in
             number += 1
             return number

@@ -1,4 +1,5 @@
 internal import Determinism
+package import Holdfast
 
 /// Where workloads run.
 package protocol WorkloadSite: Sendable {
@@ -24,7 +25,11 @@ package protocol WorkloadSite: Sendable {
     var hasTinyStore: Bool { get }
     /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
     var requestBytesMax: Int? { get }
+    /// A user who may use all keys and registries, and nothing else; nil if there is none.
+    var restrictedUser: HoldfastClient.Configuration.User? { get }
 
+    /// Whether the promises of such a workload hold now. If not, it runs for the other checks of the site.
+    func keepsPromises(of type: any Workload.Type) -> Bool
     /// The phase so far, between beginnings and ends of faults, that contains this time. Nil unless a quorum is known to be healthy in it.
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
     /// The seed of the random stream with this name.
@@ -36,26 +41,37 @@ package protocol WorkloadSite: Sendable {
     func logFailure(_ error: any Error)
 }
 
+extension WorkloadSite {
+    package var restrictedUser: HoldfastClient.Configuration.User? { nil }
+
+    package func keepsPromises(of type: any Workload.Type) -> Bool { true }
+}
+
 /// The site as one workload sees it, with a random stream of its own.
 @dynamicMemberLookup
 package struct WorkloadHost: Sendable {
     private let site: any WorkloadSite
+    private let type: any Workload.Type
     private let random: Guarded<SplitMix64>
 
-    init(_ site: any WorkloadSite, name: String) {
-        (self.site, random) = (site, Guarded(SplitMix64(seed: site.seed(named: name))))
+    init(_ site: any WorkloadSite, for kind: WorkloadKind) {
+        (self.site, type, random) = (
+            site, kind.type, Guarded(SplitMix64(seed: site.seed(named: "workload \(kind.name)")))
+        )
     }
+
+    var isChecked: Bool { site.keepsPromises(of: type) }
 
     package subscript<Value>(dynamicMember path: KeyPath<any WorkloadSite, Value>) -> Value { site[keyPath: path] }
 
     /// Draws a setting of the workload.
-    func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
+    package func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { site.healthyPhase(at: time) }
 
-    func violate(_ promise: Promise, _ finding: String) { site.violate(promise, finding) }
+    package func violate(_ promise: Promise, _ finding: String) { if isChecked { site.violate(promise, finding) } }
 
-    func log(_ text: @autoclosure () -> String) { site.log(text()) }
+    package func log(_ text: @autoclosure () -> String) { site.log(text()) }
 
-    func logFailure(_ error: any Error) { site.logFailure(error) }
+    package func logFailure(_ error: any Error) { site.logFailure(error) }
 }

@@ -49,7 +49,7 @@ package struct WorkloadKind: Sendable {
     /// Whether it needs the simulator, or changes the cluster in a way that a checker from outside cannot follow.
     let isSimulatedOnly: Bool
 
-    private init(_ name: String, _ type: any Workload.Type, percent: Int, isSimulatedOnly: Bool = false) {
+    package init(_ name: String, _ type: any Workload.Type, percent: Int, isSimulatedOnly: Bool = false) {
         (self.name, self.type, self.percent, self.isSimulatedOnly) = (name, type, percent, isSimulatedOnly)
     }
 }

@@ -8,7 +8,7 @@ package struct WorkloadMix: Sendable {
 
     package init(of kinds: [WorkloadKind], _ site: any WorkloadSite) {
         self.site = site
-        hosts = kinds.map { WorkloadHost(site, name: "workload \($0.name)") }
+        hosts = kinds.map { WorkloadHost(site, for: $0) }
         workloads = zip(kinds, hosts).map { $0.type.init($1) }
     }
 
@@ -17,22 +17,44 @@ package struct WorkloadMix: Sendable {
     }
 
     package func prepare(_ client: HoldfastClient) async throws {
-        for workload in workloads { try await workload.prepare(client) }
+        for (workload, host) in zip(workloads, hosts) {
+            do { try await workload.prepare(client) } catch  where !host.isChecked { host.logFailure(error) }
+        }
     }
 
     /// The program of one client process. It runs until it is cancelled.
     package func work(as name: String, _ client: HoldfastClient) async throws {
+        guard let user = site.restrictedUser else { return try await work(as: name, client, root: client) }
+        var configuration = client.configuration
+        configuration.user = user
+        try await HoldfastClient.connected(with: configuration) { try await work(as: name, $0, root: client) }
+    }
+
+    private func work(as name: String, _ client: HoldfastClient, root: HoldfastClient) async throws {
         try await together(
             zip(workloads, hosts).map { workload, host in
-                let worker = Worker(name, client, seed: UInt64(host.choose(below: .max)), host: host)
-                return { try await workload.work(worker) }
+                let own = type(of: workload).needsRoot ? root : client
+                let worker = Worker(name, own, root: root, seed: UInt64(host.choose(below: .max)), host: host)
+                return { try await Self.keepRunning(workload, worker) }
             })
+    }
+
+    /// A workload whose promises no longer hold may meet any error, and is started again.
+    private static func keepRunning(_ workload: any Workload, _ worker: Worker) async throws {
+        while true {
+            do {
+                return try await workload.work(worker)
+            } catch  where !worker.host.isChecked && !Task.isCancelled {
+                worker.host.logFailure(error)
+                try await worker.client.clock.sleep(for: .seconds(1))
+            }
+        }
     }
 
     /// Waits until the clients have finished their work. It is a violation if they take longer than this.
     package func finish(within time: Duration, _ client: HoldfastClient) async throws {
         let end = site.now + time
-        for workload in workloads {
+        for (workload, host) in zip(workloads, hosts) where host.isChecked {
             while try await isWaiting(for: workload, by: end, time, client) {
                 try await client.clock.sleep(for: .milliseconds(500))
             }

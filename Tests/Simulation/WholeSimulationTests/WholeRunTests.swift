@@ -41,6 +41,13 @@ import Workloads
         #expect(Set(names).count == names.count)
     }
 
+    @Test("a focus whose parts cannot be in one run is rejected")
+    func conflicts() {
+        #expect(WholeRun.conflict(in: Focus(["queue", "backup", "outage"])) == nil)
+        #expect(WholeRun.conflict(in: Focus(["queue", "migration"]))?.contains("queue") == true)
+        #expect(WholeRun.conflict(in: Focus(["backup", "mirror"])) != nil)
+    }
+
     @Test("each promise of a workload is an invariant", arguments: Promise.allCases)
     func promises(_ promise: Promise) { #expect(Invariant(rawValue: promise.rawValue) != nil) }
 }

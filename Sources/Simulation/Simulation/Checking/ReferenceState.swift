@@ -16,6 +16,12 @@ struct ReferenceState {
 
     init(resultsKept: Int) { state.resultsKept = resultsKept }
 
+    /// Continues from the state of a member.
+    init(_ start: CoordinationState) {
+        state = start
+        (state.reportsSimpleChanges, state.keyBytesKept) = (true, .max)
+    }
+
     /// Length of the request header, which precedes the command in an entry's payload.
     private static let headerBytes = 24
 

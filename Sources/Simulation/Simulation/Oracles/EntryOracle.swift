@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Raft
 
 /// Every entry that any member ever wrote. The same index and term must always mean the same entry (S3).
 struct EntryOracle {
@@ -32,5 +33,13 @@ struct EntryOracle {
     func entry(index: UInt64, term: UInt64) -> Entry? {
         guard index < UInt64(places.count) else { return nil }
         return places[Int(index)].first { $0.term == term }
+    }
+}
+
+extension EntryOracle.Entry {
+    init(_ entry: Raft.Entry) {
+        self.init(
+            term: entry.term.number, kind: entry.kind.rawValue, stamp: entry.stamp.nanoseconds, payload: entry.payload,
+            hash: 0)
     }
 }

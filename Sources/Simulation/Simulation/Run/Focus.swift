@@ -30,6 +30,10 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case authentication
     /// Login tokens that last for seconds.
     case shortTokens = "short-tokens"
+    /// Workloads that need no root run as a user with permission for all keys and registries. It implies authentication.
+    case restrictedUser = "restricted-user"
+    /// Pages, batches and the work of a turn have a few items.
+    case smallSlices = "small-slices"
     case fewClientIDs = "few-client-ids"
     /// A `--max-request-bytes` that workloads can reach.
     case smallRequests = "small-requests"
@@ -48,9 +52,10 @@ package enum RunFeature: String, CaseIterable, Sendable {
 
     fileprivate var percent: Int {
         switch self {
-        case .shortTokens: 50
+        case .shortTokens, .smallSlices: 50
         case .smallRequests, .outage, .slowResponses, .forcedCluster, .busyFirstCopy, .lastResort: 33
         case .authentication, .fewClientIDs: 25
+        case .restrictedUser: 15
         case .replacedMember: 10
         case .unequalLimits: 5
         }

@@ -12,6 +12,8 @@ package struct MemberFeatures: Sendable {
     package var quotaBytes: Int?
     package var clientIDsMax = ClientRequestLimits.clientsMax
     package var isPreviousRelease = false
+    /// The most items in a page, and in the part of a job that one turn does.
+    package var sliceMax = Int.max
 
     /// `--leader-priority` of the first members; the others have the default.
     package private(set) var priorities: [Int] = []
@@ -43,10 +45,12 @@ package struct MemberFeatures: Sendable {
 
     package var limits: MemberLimits {
         var limits = MemberLimits()
+        limits.sliceMax = sliceMax
         limits.replica = { [self] replica in
             (replica.snapshotEntriesMin, replica.snapshotBytesMin) = (snapshotEntries, 1)
             (replica.retainedEntriesMax, replica.snapshotChunkBytes) = (retainedEntries, 16_384)
             replica.clientIDsMax = clientIDsMax
+            if sliceMax < .max { (replica.applyBudget, replica.keyBytesKept) = (4 * sliceMax, 100 * sliceMax) }
             if isPreviousRelease { replica.commandSet = .previous }
         }
         limits.storage = { [drawn = storage] storage in

@@ -11,6 +11,8 @@ internal import StorageTestKit
 /// `holdfast serve` on its machine. Unchecked: only the kernel's thread uses it.
 final class MemberService: Service, @unchecked Sendable {
     var features: MemberFeatures
+    /// That of its cluster.
+    var model: ClusterModel?
     /// Whether its disk may have returned an error to the current process.
     var hadDiskFault = false
     /// The number of disk faults that have not ended.
@@ -33,8 +35,11 @@ final class MemberService: Service, @unchecked Sendable {
     static let peerPort: UInt16 = 2380
     private static let directory = "data"
 
-    init(on machine: Machine, among all: [Machine], _ features: MemberFeatures, in world: WholeWorld) {
-        (self.features, name) = (features, machine.name)
+    init(
+        on machine: Machine, among all: [Machine], _ features: MemberFeatures, _ model: ClusterModel?,
+        in world: WholeWorld
+    ) {
+        (self.features, self.model, name) = (features, model, machine.name)
         cluster = all.map(\.name)
         super.init(on: machine, in: world)
         wipe()
@@ -97,11 +102,7 @@ final class MemberService: Service, @unchecked Sendable {
         process.startThread { [self] in
             var limits = features.limits
             limits.observeUsage = { [unowned self] in usage = $0 }
-            limits.observeTurn = { [unowned self] services in
-                guard !process.isDead, let token = services.overlookedLockToken else { return }
-                self.kernel.violate(
-                    .l10, "\(name) lets a call wait for token \(token), which holds its lock or is gone")
-            }
+            MemberObserver(of: self, process).attach(to: &limits)
             let failure = ServeProgram.serve(settings, log: log, limits: limits)
             guard !process.isDead else { return }
             if let failure {

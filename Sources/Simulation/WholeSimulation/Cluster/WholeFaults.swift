@@ -68,8 +68,7 @@ final class WholeFaults {
         kernel.counters[kind.class.counter] += 1
         kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultBegan, other: number, "\(kind.class): \(kind)"))
         active.append(fault)
-        phases.append(FaultPhase(began: world.elapsed, fault: kind))
-        if case .full = kind { beginPhasesAtFailedWrites(kind) }
+        beginPhase()
         switch kind.class {
         case .network: beginNetworkFault(fault)
         case .process, .clock: beginProcessFault(fault)
@@ -80,21 +79,14 @@ final class WholeFaults {
         kernel.schedule(at: fault.ends) { [weak self] in self?.end(fault) }
     }
 
-    /// The log is written to space that was reserved. So a full disk has no effect on a thread until that needs more.
-    private func beginPhasesAtFailedWrites(_ kind: FaultKind) {
-        var affected: [Int] = []
-        kernel.foundDiskFull = { [weak self] thread in
-            guard let self, !affected.contains(thread.id) else { return }
-            affected.append(thread.id)
-            phases.append(FaultPhase(began: world.elapsed, fault: kind))
-        }
-    }
+    /// The log is written to space that was reserved. So a full disk has its effect only when a member needs more, and rejects writes.
+    func beginPhase() { phases.append(FaultPhase(began: world.elapsed, fault: active.last?.planned.kind)) }
 
     private func end(_ fault: Active) {
         guard !fault.isOver else { return }
         fault.isOver = true
         active.removeAll { $0 === fault }
-        phases.append(FaultPhase(began: world.elapsed, fault: active.last?.planned.kind))
+        beginPhase()
         triggers.removeAll { $0.fault === fault }
         kernel.log("fault \(fault.planned.number) ends")
         kernel.trace.record(TraceEvent(kernel.now.nanoseconds, .faultEnded, other: fault.planned.number))
@@ -420,7 +412,12 @@ final class WholeFaults {
         case .slowDisk(let target, let factor):
             for member in members(target, fault) {
                 member.machine.latency.slowness = factor
-                fault.cleanups.append { member.machine.latency.slowness = 1 }
+                // A rare flush takes fifty times as long. The disks would then not be equally slow.
+                let tail = world.options.baseline.disk.flush.tail
+                if fault.planned.kind.slowsAllDisks { member.machine.latency.flush.tail = .never }
+                fault.cleanups.append {
+                    (member.machine.latency.slowness, member.machine.latency.flush.tail) = (1, tail)
+                }
             }
         case .stall(let target):
             for member in members(target, fault) { member.machine.latency.stalledUntil = fault.ends }

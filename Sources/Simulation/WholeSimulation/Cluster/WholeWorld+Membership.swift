@@ -77,6 +77,8 @@ extension WholeWorld {
             survivor.startSoon()
         }
         faults?.forgetLeader()
+        let model = makeModel()
+        for member in members { member.model = model }
         survivor.features.flags.append("--force-new-cluster")
         survivor.holds -= 1
         survivor.start()
@@ -94,7 +96,8 @@ extension WholeWorld {
     func addMember(beside member: MemberService, for time: Duration) {
         member.isBeingReplaced = true
         let machine = addMachine("x\(extras.count + 1)")
-        let added = MemberService(on: machine, among: members.map(\.machine) + [machine], member.features, in: self)
+        let added = MemberService(
+            on: machine, among: members.map(\.machine) + [machine], member.features, member.model, in: self)
         (added.joins, added.isTemporary) = (true, true)
         extras.append(added)
         operate { [self] client in
@@ -120,7 +123,8 @@ extension WholeWorld {
     /// Runs a copy of the member's directory on another machine, as a cloned virtual machine does.
     func startCopy(of member: MemberService, for time: Duration) {
         let copy = MemberService(
-            on: addMachine("x\(extras.count + 1)"), among: members.map(\.machine), member.features, in: self)
+            on: addMachine("x\(extras.count + 1)"), among: members.map(\.machine), member.features, member.model,
+            in: self)
         (copy.name, copy.joins, copy.isTemporary, copy.data.disk) = (member.name, member.joins, true, member.data.disk)
         copy.data.disk.faults = DiskFaults()
         extras.append(copy)

@@ -26,8 +26,10 @@ extension WholeWorld {
     @discardableResult
     package func wipeCluster(token: String?) -> [ServerSettings] {
         faults?.forgetLeader()
+        let model = makeModel()
         return members.compactMap { member in
             member.wipe()
+            member.model = model
             member.token = token ?? member.token
             return member.settings(below: "/\(member.machine.name)")
         }
@@ -39,7 +41,7 @@ extension WholeWorld {
         let (disk, token) = (member.data.disk, member.token)
         return { [self] in
             let copy = MemberService(
-                on: addMachine("x\(extras.count + 1)"), among: members.map(\.machine), member.features, in: self)
+                on: addMachine("x\(extras.count + 1)"), among: members.map(\.machine), member.features, nil, in: self)
             (copy.name, copy.token, copy.isTemporary, copy.data.disk) = (member.name, token, true, disk)
             copy.data.disk.faults = DiskFaults()
             extras.append(copy)
@@ -53,6 +55,7 @@ extension WholeWorld {
     package func forceSecondSite() {
         secondSite?.features.flags.append("--force-new-cluster")
         secondSite?.kill()
+        secondSite?.model = makeModel()
         secondSite?.start()
     }
 
@@ -70,7 +73,7 @@ extension WholeWorld {
     /// Returns the configuration of its clients.
     package func startSecondSite() throws -> HoldfastClient.Configuration {
         let machine = addMachine("s1")
-        let member = MemberService(on: machine, among: [machine], features, in: self)
+        let member = MemberService(on: machine, among: [machine], features, makeModel(), in: self)
         secondSite = member
         member.start()
         return try HoldfastClient.Configuration(endpoints: [member.endpoint])
@@ -86,6 +89,17 @@ extension WholeWorld {
         for client in clients {
             client.kill()
             client.startSoon()
+        }
+    }
+
+    /// V13: waits until the members have no more entries in a table than clients have calls for it.
+    package func checkNothingRemains(in table: String, beyond calls: () -> Int) async throws {
+        let end = elapsed + Self.releaseTimeMax
+        while true {
+            let entries = serving.flatMap(\.usage).filter { $0.name == table }.reduce(0) { $0 + $1.entries }
+            guard entries > calls() else { return }
+            if elapsed > end { return violate(.v13, "the members have \(entries) \(table) for \(calls()) calls") }
+            try await HoldfastClock().sleep(for: .milliseconds(1_100))
         }
     }
 

@@ -18,6 +18,8 @@ package final class WholeWorld: @unchecked Sendable {
     package private(set) var faultNanoseconds: UInt64 = 0
 
     let kernel: Kernel
+    /// Whether each committed entry and the states of the members are checked against models.
+    let hasModels: Bool
     package let features: MemberFeatures
     private(set) var members: [MemberService] = []
     private(set) var clients: [ClientService] = []
@@ -48,13 +50,14 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// Call this in the task whose task-local values the processes shall have.
     package init(
-        _ options: RunOptions, features: MemberFeatures, listener: ((String) -> Void)? = nil,
+        _ options: RunOptions, features: MemberFeatures, hasModels: Bool = false, listener: ((String) -> Void)? = nil,
         recorder: ((TraceEvent) -> Void)? = nil, _ script: @escaping Script
     ) {
-        (self.options, self.features) = (options, features)
+        (self.options, self.features, self.hasModels) = (options, features, hasModels)
         kernel = Kernel(options, trace: Trace(listener: listener, recorder: recorder))
         let machines = (1...options.members).map { addMachine("m\($0)") }
-        members = machines.map { MemberService(on: $0, among: machines, features, in: self) }
+        let model = makeModel()
+        members = machines.map { MemberService(on: $0, among: machines, features, model, in: self) }
         faults = WholeFaults(self)
         deadline = kernel.now + Self.patience
         let test = start(on: addMachine("test"))

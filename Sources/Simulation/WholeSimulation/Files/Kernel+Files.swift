@@ -105,7 +105,6 @@ extension Kernel {
         counters[.diskOperations] += 1
         guard case .failed(_, let failure) = folder.disk.perform(operation) else { return }
         counters[failure.kind == .noSpace ? .fullDisks : .diskFailures] += 1
-        if failure.kind == .noSpace, let thread { foundDiskFull?(thread) }
         throw CallFailure(Errno(rawValue: failure.errno))
     }
 

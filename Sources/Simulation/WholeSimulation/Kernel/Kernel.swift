@@ -45,7 +45,6 @@ final class Kernel: @unchecked Sendable {
     /// Makes the tap for a connection to this port, if it needs one.
     var makeTap: (_ port: UInt16) -> (any StreamTap)? = { _ in nil }
 
-    var foundDiskFull: ((SimulatedThread) -> Void)?
     private var events = EventQueue<Event>()
     private var jobs: [ReadyJob] = []
     private var lastID = 0

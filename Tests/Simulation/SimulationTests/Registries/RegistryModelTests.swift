@@ -93,6 +93,35 @@ import Testing
         .registry(.unique(.change([ClaimStep(value, policy: 1, owner: Array(owner.utf8), action)])), nil)
     }
 
+    @Test("a limit is checked from both sides", arguments: [false, true])
+    func limit(_ isFull: Bool) {
+        var log = Log()
+        let namespace = UniqueNamespace(claimsMax: isFull ? 1 : 2)
+        log.add(.registry(.unique(.define(UniqueDefinition(ClaimUser.namespace, namespace))), nil))
+        log.add(Self.change("a", Self.claim()))
+        let step = ClaimStep(ClaimUser.names[1], policy: 1, owner: Array("b".utf8), Self.claim())
+        let wrong: CommandResult =
+            isFull ? .registry(RegistryResult(.unique(.claims([])))) : .rejected(RegistryError(.limit, "full"))
+        var other = log
+        log.add(.registry(.unique(.change([step])), nil))
+        other.add(.registry(.unique(.change([step])), nil), returning: wrong)
+        #expect(log.model.finding == nil && other.model.finding != nil)
+    }
+
+    // MARK: Topics
+
+    @Test("a publish that repeats an offset is found", arguments: [1, 2] as [Int64])
+    func offsets(_ second: Int64) throws {
+        var log = Log()
+        let topic = try #require(Topic(Array("t".utf8)))
+        log.add(.registry(.topic(.configure(topic, TopicRetention())), nil))
+        log.add(.registry(.topic(.publish(topic, [[1]])), nil))
+        log.add(
+            .registry(.topic(.publish(topic, [[2]])), nil),
+            returning: .registry(RegistryResult(.topic(.published(first: second)))))
+        #expect(log.model.finding?.invariant == (second == 2 ? nil : .b5))
+    }
+
     // MARK: Partitions
 
     @Test("a partition that changes hands while its owner has it is found", arguments: [false, true])

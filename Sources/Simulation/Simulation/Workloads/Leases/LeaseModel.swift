@@ -57,6 +57,22 @@ struct LeaseModel {
 
     init(electionNanoseconds: UInt64) { self.electionNanoseconds = electionNanoseconds }
 
+    /// Replaces all leases by those of a state.
+    mutating func load(_ state: CoordinationState) {
+        (held, leaseOfKey, grants, time) = ([:], [:], state.leases.grants, state.time)
+        for (id, lease) in state.leases.byDeadline {
+            held[id] = Held(
+                generation: lease.generation, grantedAt: 0, milliseconds: lease.timeToLive.milliseconds,
+                deadline: lease.deadline,
+                renewedAt: lease.renewedAt, isDeferred: lease.isDeferred)
+        }
+        follow(state.view.everything.map { Change(kind: .put, current: $0, previous: nil) }, at: state.appliedIndex)
+    }
+
+    subscript(id: LeaseID) -> Held? { held[id] }
+
+    func due(by time: UInt64) -> [LeaseID] { held.filter { $0.value.deadline <= time }.keys.sorted() }
+
     /// An entry that contains no command.
     mutating func passed(stamp: UInt64, term: UInt64) {
         time = max(time, stamp)

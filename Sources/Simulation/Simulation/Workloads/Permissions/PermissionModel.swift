@@ -20,21 +20,45 @@ struct PermissionModel {
 
     init(reads: [UInt64: [Read]]) { self.reads = reads }
 
+    init(_ auth: AuthStore) {
+        (reads, isEnabled, revision) = ([:], auth.isEnabled, auth.revision.number)
+        for user in auth.users { users[user.name] = Set(user.roles) }
+        for role in auth.roles { roles[role.name] = role.permissions }
+    }
+
+    func hasSameRules(as other: Self, ignoringRevision: Bool = false) -> Bool {
+        isEnabled == other.isEnabled && (ignoringRevision || revision == other.revision) && users == other.users
+            && roles.mapValues(Set.init) == other.roles.mapValues(Set.init)
+    }
+
+    func admits(_ user: UserName?) -> Bool { user.map { isEnabled && users[$0] != nil } ?? !isEnabled }
+
+    func mayRead(_ range: KeyRange, as user: UserName?) -> Bool {
+        !isEnabled || user.map { isRoot($0) || may($0, [RequiredAccess(range, .read)]) } ?? false
+    }
+
     private mutating func find(_ text: String) {
         if finding == nil { finding = text }
     }
 
     // MARK: The log
 
-    mutating func record(_ command: Command, index: UInt64, _ outcome: Outcome) {
+    /// - Parameter attached: returns the keys of a lease before the entry.
+    mutating func record(
+        _ command: Command, index: UInt64, _ outcome: Outcome, attached: (LeaseID) -> [[UInt8]] = { _ in [] }
+    ) {
         switch command {
+        case .attributed(_, let command): record(command, index: index, outcome, attached: attached)
         case .authorised(let principal, .auth(let change)):
             if isEnabled, !isRoot(principal.user), case .success(.auth) = outcome.result {
                 find("entry \(index) lets \(principal.user.text) change users or roles")
             }
             follow(change, outcome)
         case .auth(let change): follow(change, outcome)
-        case .authorised(let principal, let command): check(command, of: principal, index, outcome)
+        case .authorised(let principal, let command):
+            check(Self.requirements(of: command, attached), of: principal, index, outcome)
+        // Members propose these.
+        case .expireLeases, .registry(.partitions, nil): break
         default:
             guard isEnabled, !outcome.changes.isEmpty else { return }
             find("entry \(index) changes keys without a user")
@@ -77,13 +101,21 @@ struct PermissionModel {
 
     // MARK: R1
 
-    private mutating func check(_ command: Command, of principal: Principal, _ index: UInt64, _ outcome: Outcome) {
+    private mutating func check(
+        _ requirements: [RequiredAccess]?, of principal: Principal, _ index: UInt64, _ outcome: Outcome
+    ) {
         let user = principal.user
-        if isEnabled, Self.requirements(of: command) != nil, principal.revision.number < revision {
+        if isEnabled, requirements != nil, principal.revision.number < revision {
             if case .success(.denied(.oldRevision)) = outcome.result { return }
             return find("entry \(index) is checked by what \(user.text) might do before users or roles changed")
         }
-        let isPermitted = !isEnabled || isRoot(user) || Self.requirements(of: command).map { may(user, $0) } ?? false
+        let isPermitted = !isEnabled || isRoot(user) || requirements.map { may(user, $0) } ?? false
+        // The model knows no single keys of registries.
+        if !isPermitted, requirements?.contains(where: { $0.range == Self.registries }) == true,
+            permissions(of: user).contains(where: { SystemKeyspace.contains($0.range.key) })
+        {
+            return
+        }
         switch outcome.result {
         case .success(.denied(.permissionDenied)):
             if isPermitted { find("entry \(index) rejects \(user.text) what it may do") }
@@ -105,8 +137,7 @@ struct PermissionModel {
                 }
                 continue
             }
-            let isPermitted =
-                !isEnabled || user.map { isRoot($0) || may($0, [RequiredAccess(read.range, .read)]) } ?? false
+            let isPermitted = mayRead(read.range, as: user)
             switch read.rejection {
             case nil:
                 if !isPermitted {
@@ -128,39 +159,59 @@ struct PermissionModel {
         init(_ range: KeyRange, _ access: KeyPermission.Access) { (self.range, self.access) = (range, access) }
     }
 
-    /// The permissions that a command needs; nil if only root may execute it.
-    private static func requirements(of command: Command) -> [RequiredAccess]? {
-        switch command {
-        case .conditional(let conditions, let command) where conditions.fences.isEmpty: requirements(of: command)
-        // Every user may request a client ID.
-        case .operation: []
-        case .put(let put): requirements(ofOperation: .put(put))
-        case .deleteRange(let deletion): requirements(ofOperation: .deleteRange(deletion))
-        case .transaction(let transaction): requirements(ofOperation: .transaction(transaction))
-        default: nil
-        }
-    }
+    private static let registries = KeyRange.prefix(SystemKeyspace.prefix)
 
-    private static func requirements(ofOperation operation: MVCC.Operation) -> [RequiredAccess] {
-        switch operation {
-        case .range(let query): [RequiredAccess(query.range, .read)]
-        case .put(let put): [RequiredAccess(KeyRange(key: put.key), put.returnsPrevious ? .readWrite : .write)]
-        case .deleteRange(let deletion):
-            [RequiredAccess(deletion.range, deletion.returnsPrevious ? .readWrite : .write)]
-        case .transaction(let nested):
-            nested.comparisons.map { RequiredAccess($0.range, .read) }
-                + (nested.success + nested.failure).flatMap { requirements(ofOperation: $0) }
+    /// The permissions that a command needs; nil if only root may execute it.
+    private static func requirements(of command: Command, _ attached: (LeaseID) -> [[UInt8]]) -> [RequiredAccess]? {
+        func of(_ lease: LeaseID) -> [RequiredAccess] {
+            attached(lease).map { RequiredAccess(SystemKeyspace.contains($0) ? registries : KeyRange(key: $0), .write) }
+        }
+        func of(_ operation: MVCC.Operation) -> [RequiredAccess] {
+            switch operation {
+            case .range(let query): [RequiredAccess(query.range, .read)]
+            case .put(let put):
+                [RequiredAccess(KeyRange(key: put.key), put.returnsPrevious ? .readWrite : .write)] + of(put.lease)
+            case .deleteRange(let deletion):
+                [RequiredAccess(deletion.range, deletion.returnsPrevious ? .readWrite : .write)]
+            case .transaction(let nested):
+                nested.comparisons.map { RequiredAccess($0.range, .read) }
+                    + (nested.success + nested.failure).flatMap { of($0) }
+            }
+        }
+        func of(_ fence: Fence) -> [RequiredAccess] {
+            switch fence.resource {
+            case .queue(let name): [RequiredAccess(.prefix(name + "/".utf8), .read)]
+            case .item(let mark): [RequiredAccess(KeyRange(key: mark), .read)]
+            case .hold, .claim, .partition: [RequiredAccess(registries, .read)]
+            case .lease: []
+            }
+        }
+        return switch command {
+        case .conditional(let conditions, let command):
+            requirements(of: command, attached).map { $0 + conditions.fences.flatMap { of($0) } }
+        // Every user may request a client ID, and a lease.
+        case .operation, .grantLease: []
+        case .revokeLease(let lease): of(lease)
+        case .put(let put): of(.put(put))
+        case .deleteRange(let deletion): of(.deleteRange(deletion))
+        case .transaction(let transaction): of(.transaction(transaction))
+        case .registry(_, let transaction):
+            [RequiredAccess(registries, .readWrite)] + (transaction.map { of(.transaction($0)) } ?? [])
+        default: nil
         }
     }
 
     private func isRoot(_ user: UserName) -> Bool { users[user]?.contains(.root) == true }
 
+    private func permissions(of user: UserName) -> [KeyPermission] { (users[user] ?? []).flatMap { roles[$0] ?? [] } }
+
     private func may(_ user: UserName, _ requirements: [RequiredAccess]) -> Bool {
-        let permissions = (users[user] ?? []).flatMap { roles[$0] ?? [] }
-        return requirements.allSatisfy { requirement in
-            (requirement.access == .write || covers(permissions, requirement.range, .read))
-                && (requirement.access == .read || covers(permissions, requirement.range, .write))
-        }
+        let permissions = permissions(of: user)
+        return users[user] != nil
+            && requirements.allSatisfy { requirement in
+                (requirement.access == .write || covers(permissions, requirement.range, .read))
+                    && (requirement.access == .read || covers(permissions, requirement.range, .write))
+            }
     }
 
     /// The permitted part of a range can end only where a permission ends. So it is enough to check the range's first key and those ends.
@@ -168,6 +219,7 @@ struct PermissionModel {
         _ permissions: [KeyPermission], _ range: KeyRange, _ access: KeyPermission.Access
     ) -> Bool {
         let counting = permissions.filter { $0.access == access || $0.access == .readWrite }.map(\.range)
+            .filter { SystemKeyspace.contains($0.key) == SystemKeyspace.contains(range.key) }
         let ends = counting.map { $0.isSingleKey ? $0.key + [0] : $0.end }.filter { range.contains($0) }
         return ([range.key] + ends).allSatisfy { key in counting.contains { $0.contains(key) } }
     }

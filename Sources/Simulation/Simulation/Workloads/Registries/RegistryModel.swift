@@ -14,9 +14,22 @@ struct RegistryModel {
     private(set) var locks = LockModel()
     private var claims = ClaimModel()
     private var partitions = PartitionChecker()
-    private var leases: Set<LeaseID> = []
+    private var topics = TopicModel()
+    /// With their generations.
+    private var leases: [LeaseID: UInt64] = [:]
+    private var grants: UInt64 = 0
+    private var hasNestedLockNames = false
     /// Cluster time: the highest stamp so far.
     private var time: UInt64 = 0
+
+    /// Replaces all registries by those of a state.
+    mutating func load(_ state: CoordinationState) {
+        (locks, claims, partitions, topics) = (
+            LockModel(state.view), ClaimModel(state), PartitionChecker(state.view), TopicModel(state.view)
+        )
+        leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
+        (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
+    }
 
     /// Counters of the changes.
     var counters: Counters {
@@ -29,68 +42,100 @@ struct RegistryModel {
     /// Records the stamp of any entry, including those without a command.
     mutating func passed(stamp: UInt64) { time = max(time, stamp) }
 
-    /// `view` is the store after the entry.
-    mutating func record(_ command: Command, index: UInt64, _ outcome: Outcome, _ view: StoreView) {
-        guard finding == nil else { return }
-        if let found = check(command, outcome, view) { finding = (found.invariant, "entry \(index) \(found.text)") }
+    /// - Parameters:
+    ///   - view: the store after the entry.
+    ///   - before: reads the store before it, for the fences that are keys.
+    mutating func record(
+        _ command: Command, index: UInt64, _ outcome: Outcome, _ view: StoreView,
+        before: (KeyRange) -> [KeyValue] = { _ in [] }
+    ) {
+        guard finding == nil, let found = check(CommandParts(command), outcome, view, before) else { return }
+        finding = (found.invariant, "entry \(index) \(found.text)")
     }
 
-    private mutating func check(_ command: Command, _ outcome: Outcome, _ view: StoreView) -> Finding? {
-        switch command {
-        case .conditional(let conditions, let command):
-            // A retry, which returned the recorded result.
-            guard outcome.replay == .none else { return nil }
-            if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .operationAbandoned {
-                return nil
+    private mutating func check(
+        _ parts: CommandParts, _ outcome: Outcome, _ view: StoreView, _ before: (KeyRange) -> [KeyValue]
+    ) -> Finding? {
+        guard outcome.isFinal, !outcome.isDecidedByID else { return nil }
+        if let call = RegistryCall.number(of: parts.conditions.operation), !outcome.leavesIDFree,
+            outcomes.updateValue(outcome, forKey: call) != nil
+        {
+            return (.k6, "carries out registry request \(call) again")
+        }
+        // L5: a write with fencing tokens is applied if and only if they are valid. A registry has tokens of its own.
+        let (fences, isRejected) = (parts.conditions.fences, outcome.rejection?.code == .staleToken)
+        writes[isRejected ? .fencedOff : .writtenUnderFences] += fences.count
+        if let stale = fences.first(where: { !isGranted($0, before) }) {
+            return isRejected
+                ? nil
+                : (.l5, "lets somebody write under token \(stale.token) of \(stale.resource), which does not exist")
+        }
+        if isRejected, !parts.command.isOfRegistry {
+            return (.l5, "rejects a write under \(fences.map(\.token)), which exist")
+        }
+        guard !outcome.isOverQuota else { return nil }
+        return check(
+            parts.command, outcome,
+            in: ClaimModel.Context(leases: Set(leases.keys), time: time, user: parts.user, view: view))
+    }
+
+    private mutating func check(_ command: Command, _ outcome: Outcome, in context: ClaimModel.Context) -> Finding? {
+        switch (command, outcome.result) {
+        // The transaction of the client has failed, or has taken its other branch.
+        case (.registry(_, _?), .failure): break
+        case (.registry, .success(.registry(let result))) where result.result == nil:
+            if outcome.changes.contains(where: { SystemKeyspace.contains($0.current.key) }) {
+                return (.u3, "changes a registry although the comparisons of its transaction fail")
             }
-            if let call = RegistryCall.number(of: conditions.operation), outcome.isFinal, !outcome.leavesIDFree {
-                guard outcomes.updateValue(outcome, forKey: call) == nil else {
-                    return (.k6, "carries out registry request \(call) again")
-                }
-            }
-            return check(conditions.fences, outcome) ?? check(command, outcome, view)
-        case .registry(.hold(let command), _): return locks.record(command, outcome, leases: leases, at: time)
-        case .registry(.fence(let advance), _): return locks.record(advance, outcome)
-        case .registry(.unique(let command), _): return claims.record(command, outcome, leases: leases, at: time, view)
-        case .registry(.partitions(let command), _): return partitions.look(command.action, view)
-        case .raiseFeatureLevel(let level):
+        case (.registry(let command, _), _): return check(command, outcome, in: context)
+        case (.raiseFeatureLevel(let level), _):
             if level >= Feature.lastingConfirmations.level { claims.keepsPermanent = true }
-        case .grantLease(let lease, _):
-            if case .success(.grantLease) = outcome.result { leases.insert(lease) }
-        case .revokeLease(let lease): if case .success(.revokeLease) = outcome.result { return end([lease], view) }
-        case .expireLeases: if case .success(.expireLeases(let ended)) = outcome.result { return end(ended, view) }
+            if level >= Feature.nestedLockNames.level { hasNestedLockNames = true }
+        case (.grantLease(let lease, _), .success(.grantLease)):
+            grants += 1
+            leases[lease] = grants
+        case (.revokeLease(let lease), .success(.revokeLease)): return end([lease], context)
+        case (_, .success(.expireLeases(let ended))): return end(ended, context)
         default: break
         }
         return nil
     }
 
-    private mutating func end(_ ended: [LeaseID], _ view: StoreView) -> Finding? {
-        leases.subtract(ended)
-        locks.end(ended, at: time)
-        return claims.end(ended, at: time, view) ?? partitions.look(nil, view)
-    }
-
-    /// L5: a write with a fencing token is applied if and only if the token is valid.
-    private mutating func check(_ fences: [Fence], _ outcome: Outcome) -> Finding? {
-        guard outcome.isFinal else { return nil }
-        let isRejected =
-            if case .success(.rejected(let rejection)) = outcome.result { rejection.code == .staleToken } else { false }
-        for fence in fences {
-            writes[isRejected ? .fencedOff : .writtenUnderFences] += 1
-            guard isGranted(fence) == isRejected else { continue }
-            let decision = isRejected ? "rejects a write under" : "lets somebody write under"
-            let fact = isRejected ? "exists" : "does not exist"
-            return (.l5, "\(decision) token \(fence.token) of \(fence.resource), which \(fact)")
+    private mutating func check(_ command: RegistryCommand, _ outcome: Outcome, in context: ClaimModel.Context)
+        -> Finding?
+    {
+        let view = context.view
+        switch command {
+        case .hold(let command):
+            return locks.record(command, outcome, leases: context.leases, at: time) ?? locks.compare(view, at: time)
+        case .fence(let advance): return locks.record(advance, outcome)
+        case .topic(let command): return topics.record(command, outcome, by: context.user, view).map { (.b5, $0) }
+        case .partitions(let command): return partitions.look(at: command.group, after: command.action, view)
+        case .unique(let command):
+            if case .submit(_, let topic) = command { topics.read(topic, view) }
+            return claims.record(command, outcome, context)
         }
-        return nil
     }
 
-    private func isGranted(_ fence: Fence) -> Bool {
+    private mutating func end(_ ended: [LeaseID], _ context: ClaimModel.Context) -> Finding? {
+        for lease in ended { leases[lease] = nil }
+        locks.end(ended, at: time)
+        return claims.end(ended, context) ?? partitions.lookAtAll(context.view) ?? locks.compare(context.view, at: time)
+    }
+
+    private func isGranted(_ fence: Fence, _ before: (KeyRange) -> [KeyValue]) -> Bool {
         switch fence.resource {
-        case .hold(let queue): locks.holds(fence.token, of: queue, at: time)
-        case .claim(let name): claims.isOwned(name, by: fence.token, at: time)
-        case .partition(_, let partition): partitions.isOwned(partition, in: fence.token)
-        case .queue, .lease, .item: unreachable("no client writes under such a fence here")
+        case .hold(let queue): return locks.holds(fence.token, of: queue, at: time)
+        case .claim(let name): return claims.isOwned(name, by: fence.token, at: time)
+        case .partition(let group, let partition): return partitions.isOwned(partition, of: group, in: fence.token)
+        case .lease(let lease): return leases[lease] == UInt64(clamping: fence.token)
+        case .item(let mark): return before(KeyRange(key: mark)).first?.modified.number == fence.token
+        case .queue(let name):
+            let slash = UInt8(ascii: "/")
+            let own = before(.prefix(name + [slash])).filter {
+                !hasNestedLockNames || !$0.key.dropFirst(name.count + 1).contains(slash)
+            }
+            return own.map(\.created.number).min() == fence.token
         }
     }
 }

@@ -26,8 +26,31 @@ struct LockModel {
     }
 
     private var queues: [FencedLockQueue: Queue] = [:]
-    /// The highest token that the guarded resource has seen.
-    private var seen: Int64 = 0
+    /// The highest token that each guarded resource has seen.
+    private var seen: [[UInt8]: Int64] = [:]
+    /// The tokens that have held a lock, or have waited only for its delay.
+    private(set) var fronts: Set<Int64> = []
+
+    init() {}
+
+    init(_ view: StoreView) {
+        for stored in view.list(.prefix(FencedLockQueue.places)) {
+            guard let (name, token) = FencedLockQueue.place(ofKey: stored.key),
+                let entry = name.places(in: view).first(where: { $0.token == token })
+            else { continue }
+            queues[name, default: Queue()].places.append(
+                Place(token: token, mode: entry.mode, lease: stored.lease, delay: entry.delayMilliseconds))
+        }
+        for stored in view.list(registry: "lock-delay/") {
+            guard
+                let name = FencedLockQueue(
+                    Array(stored.key.dropFirst(SystemKeyspace.prefix.count + "lock-delay/".count)))
+            else { continue }
+            queues[name, default: Queue()].delayedUntil = name.delayedUntil(in: view)
+        }
+        for stored in view.list(registry: "fence/") { seen[stored.key] = FenceAdvance.token(in: stored.value) }
+        for queue in queues.values { fronts.formUnion(queue.holders(at: .max)) }
+    }
 
     // MARK: The log
 
@@ -41,28 +64,58 @@ struct LockModel {
         }
     }
 
+    /// Why the request must be rejected.
+    private func obstacle(to request: FencedLockRequest, isAlive: Bool, at time: UInt64) -> RegistryError.Code? {
+        guard isAlive else { return .expired }
+        var queue = queues[request.queue] ?? Queue()
+        if let own = queue.places.first(where: { $0.lease == request.lease }) {
+            return own.mode == request.mode ? nil : .exists
+        }
+        if case .permit = request.mode, let first = queue.places.first, first.mode != request.mode { return .exists }
+        queue.places.append(Place(token: .max, mode: request.mode, lease: request.lease, delay: 0))
+        return request.mayWait || queue.holders(at: time).contains(.max) ? nil : .taken
+    }
+
     private mutating func take(
         _ request: FencedLockRequest, _ outcome: Outcome, isAlive: Bool, at time: UInt64
     ) -> RegistryModel.Finding? {
-        var queue = queues[request.queue] ?? Queue()
+        let obstacle = obstacle(to: request, isAlive: isAlive, at: time)
         guard case .success(.registry(let result)) = outcome.result,
             case .hold(.placed(let token, let holds, _))? = result.result
         else {
-            let isHeld = !request.mayWait && !queue.places.isEmpty || queue.delayedUntil > time
-            let hasAnother = queue.places.contains { $0.lease == request.lease && $0.mode != request.mode }
-            guard isAlive, !isHeld, !hasAnother else { return nil }
-            return (.l6, "rejects a place that is free: \(outcome.result)")
+            return obstacle != nil && obstacle == outcome.rejection?.code
+                ? nil : (.l6, "rejects a place with \(outcome.result)")
         }
-        guard isAlive else { return (.l6, "gives a place to a lease that is over") }
-        if !queue.places.contains(where: { $0.lease == request.lease && $0.token == token }) {
+        if let obstacle { return (.l6, "gives a place that it must reject as \(obstacle.name)") }
+        var queue = queues[request.queue] ?? Queue()
+        if let own = queue.places.first(where: { $0.lease == request.lease }) {
+            guard own.token == token else { return (.l6, "gives token \(token) to the lease of token \(own.token)") }
+        } else {
             if let last = queue.tokens.last, token <= last { return (.l4, "gives token \(token) after \(last)") }
             queue.places.append(
                 Place(token: token, mode: request.mode, lease: request.lease, delay: request.delayMilliseconds))
             queue.tokens.append(token)
             queues[request.queue] = queue
+            fronts.formUnion(queue.holders(at: .max))
         }
         guard queue.holders(at: time).contains(token) != holds else { return nil }
         return (.l6, "says that token \(token) \(holds ? "holds" : "does not hold") the lock, and it is otherwise")
+    }
+
+    /// Compares the entries and the delays in the store with the queues.
+    func compare(_ view: StoreView, at time: UInt64) -> RegistryModel.Finding? {
+        for (name, queue) in queues.sorted(by: { KeyRange.precedes($0.key.name, $1.key.name) }) {
+            let stored = view.list(name.range)
+            guard stored.map(\.key) == queue.places.map({ name.key(of: $0.token) }),
+                stored.map(\.lease) == queue.places.map(\.lease)
+            else {
+                return (.l6, "leaves lock \(name.name.text) with other entries than \(queue.places.map(\.token))")
+            }
+            guard max(name.delayedUntil(in: view), time) == max(queue.delayedUntil, time) else {
+                return (.l9, "leaves lock \(name.name.text) with another delay than until \(queue.delayedUntil)")
+            }
+        }
+        return nil
     }
 
     private mutating func release(
@@ -72,6 +125,7 @@ struct LockModel {
         if case .success(.registry) = outcome.result {
             guard let place else { return (.l6, "releases token \(token), which has no place") }
             queues[queue]?.places.remove(at: place)
+            fronts.formUnion(queues[queue]?.holders(at: .max) ?? [])
             return nil
         }
         return place == nil ? nil : (.l6, "does not release token \(token), which has a place")
@@ -88,6 +142,7 @@ struct LockModel {
             }
             queue.places.removeAll { leases.contains($0.lease) }
             queues[name] = queue
+            fronts.formUnion(queue.holders(at: .max))
         }
     }
 
@@ -95,7 +150,9 @@ struct LockModel {
 
     mutating func record(_ advance: FenceAdvance, _ outcome: Outcome) -> RegistryModel.Finding? {
         let isTaken = if case .success(.registry) = outcome.result { true } else { false }
-        defer { seen = max(seen, advance.token) }
+        let key = FenceAdvance.key(of: advance.resource)
+        let seen = self.seen[key] ?? 0
+        self.seen[key] = max(seen, advance.token)
         guard isTaken != (advance.token >= seen) else { return nil }
         return (.l5, "\(isTaken ? "takes" : "rejects") token \(advance.token) after \(seen)")
     }

@@ -3,22 +3,52 @@ internal import MVCC
 
 /// Checks a group of partitions after each committed entry: no member gets a partition that another one has, and few partitions move.
 struct PartitionChecker {
-    private var last: PartitionGroup?
+    private var groups: [[UInt8]: PartitionGroup] = [:]
     /// How often a partition got another owner.
     private(set) var grants = 0
 
+    init() {}
+
+    init(_ view: StoreView) {
+        for stored in view.list(.prefix(PartitionGroup.prefix)) {
+            let name = Array(stored.key.dropFirst(PartitionGroup.prefix.count).prefix { $0 != UInt8(ascii: "/") })
+            if groups[name] == nil { groups[name] = PartitionGroup(name, in: view) }
+        }
+    }
+
     /// Returns a violation, if there is one. `view` is the store after the entry.
-    mutating func look(_ action: PartitionCommand.Action?, _ view: StoreView) -> RegistryModel.Finding? {
-        guard let group = PartitionGroup(PartitionUser.group, in: view) else { return nil }
-        defer { last = group }
+    mutating func look(at name: [UInt8], after action: PartitionCommand.Action?, _ view: StoreView) -> RegistryModel
+        .Finding?
+    {
+        let (last, group) = (groups[name], PartitionGroup(name, in: view))
+        groups[name] = group
         guard let last else { return nil }
-        return checkOwners(last, group, action) ?? checkPlacement(last, group)
+        guard let group else { return last.members.isEmpty ? nil : (.a3, "deletes a group that has members") }
+        return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkPlacement(last, group)
+    }
+
+    /// After the end of leases.
+    mutating func lookAtAll(_ view: StoreView) -> RegistryModel.Finding? {
+        for name in groups.keys.sorted(by: KeyRange.precedes) {
+            if let finding = look(at: name, after: nil, view) { return finding }
+        }
+        return nil
     }
 
     /// Whether the partition has an owner in this epoch.
-    func isOwned(_ partition: Int, in epoch: Int64) -> Bool {
-        guard let place = last?.partitions[partition] else { return false }
+    func isOwned(_ partition: Int, of group: [UInt8], in epoch: Int64) -> Bool {
+        guard let place = groups[group]?.partitions.dropFirst(partition).first else { return false }
         return place.owner != .zero && place.epoch.number == epoch
+    }
+
+    /// A5: a group that is paused recalls nothing more, and none recalls more than its limit at once.
+    private func checkRecalls(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
+        guard zip(last.partitions, group.partitions).contains(where: { $1.isRecalled && !$0.isRecalled }) else {
+            return nil
+        }
+        let (count, settings) = (group.partitions.count(where: \.isRecalled), group.settings)
+        let isTooMany = settings.isPaused || (settings.movesMax > 0 && count > settings.movesMax && !settings.splits)
+        return isTooMany ? (.a5, "recalls \(count) partitions against its settings") : nil
     }
 
     /// Checks A1 to A4.
@@ -27,7 +57,9 @@ struct PartitionChecker {
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
         for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() {
-            if new.owner == .zero, !living.isEmpty { return (.a4, "leaves partition \(index) without an owner") }
+            if new.owner == .zero, !living.isEmpty, group.assignsAll {
+                return (.a4, "leaves partition \(index) without an owner")
+            }
             guard new.owner != old.owner || new.epoch != old.epoch else { continue }
             if new.owner != .zero, new.epoch == old.epoch { return (.a1, "gives partition \(index) away in its epoch") }
             if new.epoch < old.epoch { return (.a2, "takes the epoch of partition \(index) back") }
@@ -44,7 +76,7 @@ struct PartitionChecker {
     /// Checks A5 and A6 for the intended owners of the partitions.
     private func checkPlacement(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
         let (before, after) = (Set(last.members.map(\.number)), Set(group.members.map(\.number)))
-        guard !after.isEmpty, before != after else { return nil }
+        guard !after.isEmpty, before != after, last.isEven, group.isEven else { return nil }
         // If partitions were already moving, an earlier owner may get them back, and more than its share.
         if last.partitions.allSatisfy({ $0.next == .zero }) {
             let moved = zip(last.partitions, group.partitions).filter { $0.meant != $1.meant }
@@ -57,6 +89,21 @@ struct PartitionChecker {
         let counts = after.map { member in group.partitions.count { $0.meant == member } }
         guard (counts.max() ?? 0) - (counts.min() ?? 0) > 1 else { return nil }
         return (.a6, "divides partitions as \(counts.sorted())")
+    }
+}
+
+extension PartitionGroup {
+    /// Whether its settings let no partition wait for an owner.
+    fileprivate var assignsAll: Bool {
+        settings.assignor != .manual && settings.approval != .everything && !settings.splits
+            && partitions.count == settings.partitions
+            && members.contains { !settings.cordoned.contains($0.name) && !settings.draining.contains($0.name) }
+    }
+
+    /// Whether it has the default settings, and its members have equal weights.
+    fileprivate var isEven: Bool {
+        settings == PartitionSettings(partitions: settings.partitions)
+            && members.allSatisfy { $0.weight == members[0].weight }
     }
 }
 

@@ -1,0 +1,121 @@
+internal import ClientCore
+internal import Coordination
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import MVCC
+internal import Simulation
+
+/// K9: an error needs a reason in the model, or a fault.
+extension CallCheck {
+    /// Connections and leaders are back after this time without a fault.
+    private static let recoveryTime = Duration.seconds(15)
+    /// A write gets these only from its entry.
+    private static let codesOfEntries = [
+        "TAKEN", "EXPIRED", "NOT_OWNER", "QUARANTINED", "OPID_MISMATCH", "OPID_ABANDONED", "OPID_FORGOTTEN",
+    ]
+
+    func checkError(_ code: String, _ message: String, mayBeApplied: Bool) throws {
+        guard let history = window.history else { return }
+        if !mayBeApplied, let requestID, requestID.hasPrefix("c/") {
+            checker.notApplied.append((requestID, call.user ?? "", history))
+        }
+        try require(
+            isJustified(code, message, history), .k9,
+            "fails with \(code): \(message); the request is \(try? operation().map(brief) ?? call.message.text, default: "")"
+        )
+    }
+
+    private func isJustified(_ code: String, _ message: String, _ history: CommittedHistory) -> Bool {
+        if let error = [EtcdError.compacted, .futureRevision, .leaseNotFound, .keyNotFound].first(where: {
+            $0.message == message
+        }) {
+            return (try? isJustified(error, history)) == true
+        }
+        let isInLog = window.applied.contains { $0.outcome.rejection?.code.name == code }
+        switch code {
+        case "unavailable", "timed out": return isOutageJustified(code)
+        case "exhausted", "LIMIT": return isInLog || isLimitJustified(message, history)
+        case "denied": return (try? isDenialJustified(history)) == true
+        case "STALE_TOKEN", "NOT_FOUND", "OFFSET_GONE":
+            return isInLog || (try? isMissingJustified(code, history)) == true
+        // Invalid responses, and errors inside a member. etcd has no better code for these two.
+        case "failed": return call.method == .moveLeader || message == EtcdError.electionNoLeader.message
+        default: return isInLog || !Self.codesOfEntries.contains(code)
+        }
+    }
+
+    private func isJustified(_ error: EtcdError, _ history: CommittedHistory) throws -> Bool {
+        if let operation = try operation() {
+            // The stored result of a named request may be from another history.
+            if window.isOpenEnded, operation.reads == nil, history.keys.first > 1 { return true }
+            return window.results(of: operation).contains { $0.errors.contains(error) }
+        }
+        if call.method == .leaseRevoke {
+            return window.lacks(LeaseID(try (decode(call.message) as LeaseRevokeRequest).id))
+        }
+        guard call.method.effect == .conditionalWrite else { return true }
+        return window.applied.contains {
+            if case .failure(let failure) = $0.outcome.result { failure.message == error.message } else { false }
+        }
+    }
+
+    private func isOutageJustified(_ code: String) -> Bool {
+        guard let run = checker.run, let since = run.servingSince(at: call.endpoints),
+            since + Self.recoveryTime < beganAt
+        else { return true }
+        // An operator may end waits and streams, and a caller may give little time.
+        let waits = call.method.shape != .unary || call.method == .locksWait
+        return waits || run.hasHadShortage || (code == "timed out" && run.elapsed - beganAt < .seconds(1))
+    }
+
+    private func isLimitJustified(_ message: String, _ history: CommittedHistory) -> Bool {
+        func says(_ text: String) -> Bool { message.utf8.firstRange(of: text.utf8) != nil }
+        if says("the quota of ") {
+            return history.moments.contains { moment in
+                guard case .policy(.quota(let quota)) = moment.command, says(quota.description) else { return false }
+                return says(" per second") ? quota.writesPerSecond > 0 : says(" watchers") && quota.watchers > 0
+            } || history.keys.first > 1
+        }
+        if message == EtcdError.noSpace.message, window.moments.contains(where: { history.moments[$0].hasNoSpace }) {
+            return true
+        }
+        // The moves of a new policy must fit into a request, which some runs make small.
+        return says("larger than max")
+            || (call.method == .uniqueDefine
+                && history.keys.list(.prefix(SystemKeyspace.prefix), at: history.keys.last).count > 50)
+            || checker.run?.hasHadShortage == true
+    }
+
+    private func isDenialJustified(_ history: CommittedHistory) throws -> Bool {
+        // Tokens expire, and passwords change.
+        guard call.user == "root" || call.method == .kvRange else { return true }
+        let read = try operation()?.reads?.first
+        let range = read.map { KeyRange(key: $0.key, end: $0.rangeEnd) } ?? .all
+        return !history.hasAuthentication(for: call.user, in: window.moments)
+            || window.moments.contains { !history.mayRead(range, as: call.user, at: $0) }
+    }
+
+    /// For errors that a member finds in its state.
+    private func isMissingJustified(_ code: String, _ history: CommittedHistory) throws -> Bool {
+        switch call.method {
+        case .locksWait:
+            let request: PlaceRequest = try decode(call.message)
+            return FencedLockQueue(Array(request.name.utf8)).map { window.lacks($0.key(of: request.token)) } ?? true
+        case .topicsDescribe:
+            return Topic(Array(try (decode(call.message) as DescribeTopicsRequest).topic.utf8)).map {
+                window.lacks($0.recordKey)
+            } ?? true
+        case .topicsSubscribe: return (try stream ?? makeStreamCheck())?.mayEnd(with: code, in: window) ?? true
+        case .uniqueFind:
+            return window.lacks(
+                ClaimName.namespaceKey(Array(try (decode(call.message) as FindClaimsRequest).namespace.utf8)))
+        case .uniqueChange:
+            return try (decode(call.message) as ChangeClaimsRequest).changes.contains {
+                window.lacks(ClaimName.namespaceKey(Array($0.namespace.utf8)))
+            }
+        // A member checks the tokens of a transaction that only reads.
+        case .kvTxn: return try call.hasFences && operation()?.reads != nil
+        default: return call.method.effect != .conditionalWrite
+        }
+    }
+}

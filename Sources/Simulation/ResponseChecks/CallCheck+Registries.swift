@@ -1,0 +1,247 @@
+internal import ClientCore
+package import Coordination
+internal import EtcdAPI
+package import HoldfastAPI
+internal import MVCC
+internal import Simulation
+
+/// The models of the log say whether a registry's entry is right. These checks tie requests and responses to entries, and reads to the keys.
+extension CallCheck {
+    func checkWait(_ request: PlaceRequest, _ history: CommittedHistory) throws {
+        try require(
+            history.hasReachedFront(request.token), .l6,
+            "ends for token \(request.token), which has never held its lock")
+    }
+
+    // MARK: Writes
+
+    func checkRegistryWrite(_ message: [UInt8], at moment: Int, _ history: CommittedHistory) throws {
+        guard case .registry(let command, _) = history.moments[moment].command,
+            case .success(.registry(let whole)) = history.moments[moment].outcome?.result
+        else { return }
+        let (isRight, transaction) = try agrees(message, command, whole.result)
+        try require(
+            isRight, .k8,
+            "with \(call.message.text) and \(message.text) has the entry \(brief(command)), with \(brief(whole))")
+        guard let (request, response) = transaction, !request.isEmpty else { return }
+        var store = PlainStore(history, at: moment - 1)
+        let (operation, found) = (
+            RequestOp(request: .txn(try decode(request))), ResponseOp(response: .txn(try decode(response)))
+        )
+        let expected = store.execute(operation).response
+        let changes = history.moments[moment].outcome?.changes.filter { !KeyVersions.isOfRegistry($0.current.key) }
+        try require(
+            expected == found.withoutHeaders && changes == store.changes, .k8,
+            "with \(brief(operation)) returns \(brief(found))")
+    }
+
+    /// Whether the entry is what the request says, and the response what the entry says; and the encoded transaction with its response.
+    private func agrees(_ message: [UInt8], _ command: RegistryCommand, _ output: RegistryOutput?) throws -> (
+        Bool, ([UInt8], [UInt8])?
+    ) {
+        func says(_ expected: RegistryOutput) -> Bool { output == nil || output == expected }
+        switch command {
+        case .hold(.acquire(let entry)):
+            let (request, response): (AcquireRequest, AcquireResponse) = (try decode(call.message), try decode(message))
+            let mode: FencedLockEntry.Mode =
+                request.mode == .exclusive
+                ? .exclusive : request.mode == .shared ? .shared : .permit(of: request.permits)
+            let asked = FencedLockQueue(Array(request.name.utf8)).map {
+                FencedLockRequest(
+                    $0, mode, lease: LeaseID(request.lease), mayWait: !request.tryOnly,
+                    delayMilliseconds: request.delayMilliseconds,
+                    label: Array(request.label.utf8))
+            }
+            let placed = FencedLockResult.placed(
+                token: response.token, isHeld: response.held, behind: Int(response.behind))
+            return (entry == asked && says(.hold(placed)), (request.transaction, response.transaction))
+        case .hold(.release(let queue, let token)):
+            let (request, response): (PlaceRequest, PlaceResponse) = (try decode(call.message), try decode(message))
+            return (
+                queue.name == Array(request.name.utf8) && token == request.token,
+                (request.transaction, response.transaction)
+            )
+        case .topic(.configure(let topic, let retention)):
+            let (request, response): (ConfigureTopicRequest, ConfigureTopicResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            let asked = TopicRetention(
+                messages: request.messages, bytes: request.bytes, milliseconds: request.milliseconds)
+            return (
+                topic.text == request.topic && retention == asked && says(.topic(.configured(isNew: response.created))),
+                (request.transaction, response.transaction)
+            )
+        case .topic(.publish(let topic, let payloads)):
+            let (request, response): (PublishRequest, PublishResponse) = (try decode(call.message), try decode(message))
+            return (
+                topic.text == request.topic && payloads == request.payloads
+                    && says(.topic(.published(first: response.offset))),
+                (request.transaction, response.transaction)
+            )
+        case .topic(.commit(let commit)):
+            let (request, response): (CommitRequest, CommitResponse) = (try decode(call.message), try decode(message))
+            let change: TopicCommit.Change =
+                request.change == .advance ? .advance : request.change == .reset ? .reset : .forget
+            let asked = TopicCommit(
+                commit.topic, Array(request.consumer.utf8), offset: request.offset, change, token: request.token)
+            return (
+                commit == asked && says(.topic(.committed(response.offset))),
+                (request.transaction, response.transaction)
+            )
+        case .unique(.allocate(_, let count)):
+            let (request, response): (AllocateRequest, AllocateResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            return (
+                count == max(request.count, 1) && says(.unique(.allocated(response.first))),
+                (request.transaction, response.transaction)
+            )
+        case .unique(.change(let steps)):
+            let (request, response): (ChangeClaimsRequest, ClaimsResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            var isRight =
+                steps.count == request.changes.count && zip(steps, request.changes).allSatisfy { $0.isAsked(by: $1) }
+            if case .unique(.claims(let claims)) = output {
+                isRight =
+                    isRight && claims.count == response.claims.count
+                    && zip(claims, response.claims).allSatisfy { $0.isShown(by: $1) }
+            }
+            return (isRight, (request.transaction, response.transaction))
+        default: return (true, nil)
+        }
+    }
+
+    // MARK: Reads
+
+    func checkRegistryRead(_ message: [UInt8], at revision: Int64, _ history: CommittedHistory) throws {
+        let times = history.moments(at: revision).clamped(to: window.moments).map { history.moments[$0].time }
+        let keys = history.keys
+        switch call.method {
+        case .locksDescribe:
+            let (request, response): (DescribeLockRequest, DescribeLockResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            guard let queue = FencedLockQueue(Array(request.name.utf8)) else { return }
+            let isListed = response.places.map(\.token) == keys.list(queue.range, at: revision).map(\.created.number)
+            let isHeld = response.places.first?.held != false || response.delayedMilliseconds > 0
+            try require(
+                isListed && isHeld && response.places.allSatisfy { !$0.held || history.hasReachedFront($0.token) }, .k8,
+                "returns \(brief(response))")
+        case .topicsDescribe: try checkTopics(decode(call.message), decode(message), keys, at: revision)
+        case .uniqueFind:
+            let (request, response): (FindClaimsRequest, ClaimsResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            guard request.revision == 0 else { return }
+            for shown in response.claims where shown.state != .unfit {
+                let name = ClaimName(Array(request.namespace.utf8), Array(shown.value.utf8))
+                let (claim, block) = (
+                    keys[name.claimKey, at: revision].flatMap(Claim.init),
+                    keys[name.blockKey, at: revision].map { ClaimBlock($0.value) }
+                )
+                let isRight = times.contains { time in
+                    if let claim, claim.record.expires == 0 || claim.record.expires > time {
+                        return claim.isShown(by: shown)
+                    }
+                    // A look-alike may be blocked.
+                    let isBlocked = block.map { $0.until == 0 || $0.until > time } ?? false
+                    return shown.state == (isBlocked ? .blocked : .free)
+                        || (shown.state == .blocked && shown.compared.count > 1)
+                }
+                try require(
+                    isRight, .k8, "returns \(brief(shown)) for \(brief(claim as Any)) and \(brief(block as Any))")
+            }
+        case .uniqueList:
+            let (request, response): (ListClaimsRequest, ClaimsResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            let claims = keys.list(
+                .prefix(ClaimName.claims(in: Array(request.namespace.utf8)) + request.prefix.utf8), at: revision
+            )
+            .compactMap(Claim.init).filter { claim in
+                request.after.utf8.lexicographicallyPrecedes(claim.name.value)
+                    && (response.next.isEmpty || !response.next.utf8.lexicographicallyPrecedes(claim.name.value))
+                    && (request.owner.isEmpty || claim.record.owner == Array(request.owner.utf8))
+            }
+            let isRight = times.contains { time in
+                let live = claims.filter { $0.record.expires == 0 || $0.record.expires > time }
+                return live.count == response.claims.count
+                    && zip(live, response.claims).allSatisfy { $0.isShown(by: $1) }
+            }
+            try require(
+                isRight && (request.limit <= 0 || response.claims.count <= request.limit), .k8,
+                "returns \(brief(response)) for \(brief(request))")
+        default: break
+        }
+    }
+
+    private func checkTopics(
+        _ request: DescribeTopicsRequest, _ response: DescribeTopicsResponse, _ keys: KeyVersions, at revision: Int64
+    ) throws {
+        var names = [request.topic]
+        if request.topic.isEmpty {
+            let records = keys.list(Topic.all, at: revision).map(\.key).filter { Topic(ofKey: $0)?.recordKey == $0 }
+            names = records.compactMap(Topic.init(ofKey:))
+                .filter { !$0.isReserved && request.after.utf8.lexicographicallyPrecedes($0.name) }.map(\.text)
+        }
+        let listed = response.topics.map(\.topic).filter { $0 == request.topic || !$0.hasPrefix("$") }
+        try require(
+            response.more ? names.starts(with: listed) && names != listed : names == listed, .k8,
+            "lists \(listed) of \(names)")
+        for shown in response.topics {
+            guard let topic = Topic(Array(shown.topic.utf8)) else { continue }
+            let messages = keys.list(topic.messages, at: revision).map { TopicMessage($0, of: topic) }
+            let consumers: [[UInt8]] = keys.list(topic.consumers, at: revision).map { $0.key + $0.value.prefix(8) }
+            let positions: [[UInt8]] = shown.consumers.map {
+                topic.key(ofConsumer: Array($0.consumer.utf8)) + withUnsafeBytes(of: $0.offset.bigEndian, Array.init)
+            }
+            let bytes: Int = messages.reduce(0) { $0 + $1.payload.count }
+            let expected: [Int64] = [Int64(messages.count), messages.first?.offset ?? shown.next, Int64(bytes)]
+            // Offsets jump in a new history.
+            let isEnd = messages.last.map { $0.offset + 1 == shown.next || $0.revision.number <= keys.first } ?? true
+            let isRight =
+                expected == [shown.messages, shown.first, Int64(shown.bytes)] && isEnd
+                && (request.topic.isEmpty || consumers == positions)
+            try require(isRight, .k8, "returns \(brief(shown)) for \(messages.map(\.offset))")
+        }
+    }
+}
+
+extension Claim {
+    fileprivate func isShown(by message: ClaimMessage) -> Bool {
+        message.state == .taken
+            && [name.value, record.owner, record.original]
+                == [message.value, message.owner, message.original].map { Array($0.utf8) }
+            && record.token.number == message.token && record.lease.rawValue == message.lease
+            && record.metadata == message.metadata
+            && record.expires / 1_000_000 == message.endsMilliseconds
+    }
+}
+
+extension ClaimStep {
+    /// Compares all but the normalised values.
+    package func isAsked(by change: ClaimChange) -> Bool {
+        let asked = Terms(lease: LeaseID(change.lease), milliseconds: change.milliseconds)
+        let isSame =
+            switch action {
+            case .claim(let original, let terms, let metadata):
+                change.action == .claim && (change.drawnCharacters > 0 || original == Array(change.value.utf8))
+                    && terms == asked && metadata == change.metadata
+            case .claimFree(_, let terms, let metadata):
+                change.action == .claim && terms == asked && metadata == change.metadata
+            case .confirm(let terms): change.action == .confirm && terms == asked
+            case .release: change.action == .release
+            case .transfer(let receiver): change.action == .transfer && receiver == Array(change.newOwner.utf8)
+            case .rename(_, let original, let terms, let metadata):
+                change.action == .rename && original == Array(change.newValue.utf8) && terms == asked
+                    && metadata == change.metadata
+            case .block(let milliseconds): change.action == .block && milliseconds == change.milliseconds
+            case .unblock: change.action == .unblock
+            }
+        let isOwned = change.action != .block && change.action != .unblock
+        return isSame && name.namespace == Array(change.namespace.utf8)
+            && (!isOwned || owner == Array(change.owner.utf8))
+            && (!isOwned || change.action == .claim || token == change.token)
+    }
+}

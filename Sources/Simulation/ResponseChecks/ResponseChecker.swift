@@ -1,0 +1,67 @@
+package import ClientCore
+package import EtcdAPI
+package import Simulation
+
+/// The run whose calls are checked.
+package protocol CheckedRun: AnyObject {
+    /// The model of the cluster that has these endpoints now.
+    func history(at endpoints: [String]) -> CommittedHistory?
+    var elapsed: Duration { get }
+    /// Since when nothing has kept the cluster at these endpoints from serving.
+    func servingSince(at endpoints: [String]) -> Duration?
+    /// Whether memory or disk space has been short, or requests too many.
+    var hasHadShortage: Bool { get }
+    var isCallerDead: Bool { get }
+    func violate(_ invariant: Invariant, _ finding: String)
+}
+
+/// Checks every call of every client against the model of its cluster. Unchecked: a simulation has one thread.
+package final class ResponseChecker: CallObserver, @unchecked Sendable {
+    /// Nil before and after the run.
+    package weak var run: (any CheckedRun)?
+    /// The calls that have not ended.
+    private var open: [Int: ObservedCall] = [:]
+    private var lastCall = 0
+    /// Request IDs whose clients were told *not applied*, with their users.
+    var notApplied: [(id: String, user: String, history: CommittedHistory)] = []
+
+    package init() {}
+
+    package func begin(_ call: ObservedCall) -> any CallObservation {
+        lastCall += 1
+        open[lastCall] = call
+        return CallCheck(call, self) { [self, lastCall] in open[lastCall] = nil }
+    }
+
+    /// The moments from now on, for a call that begins.
+    package func window(at endpoints: [String]) -> Window { Window(run, endpoints) }
+
+    /// Counts open calls.
+    package func count(_ methods: [AnyMethod], mentioning text: String = "") -> Int {
+        open.values.count {
+            methods.contains($0.method) && (text.isEmpty || $0.message.firstRange(of: text.utf8) != nil)
+        }
+    }
+
+    /// For traces: what clients wait for.
+    package var openCalls: [String] { open.sorted { $0.key < $1.key }.map { "\($1.method.name) \($1.message.text)" } }
+
+    /// K5. Call this at the end, because such a write could be applied at any later time.
+    package func checkNotApplied() {
+        for (id, user, history) in notApplied where history.requests[id, of: user]?.outcome.hasEffect == true {
+            run?.violate(.k5, "request \(id) has failed as not applied, and is applied")
+        }
+    }
+}
+
+/// What is wrong with a response.
+struct Finding: Error {
+    let invariant: Invariant
+    let text: String
+
+    init(_ invariant: Invariant = .k8, _ text: String) { (self.invariant, self.text) = (invariant, text) }
+}
+
+func require(_ holds: Bool, _ invariant: Invariant = .k8, _ text: @autoclosure () -> String) throws(Finding) {
+    if !holds { throw Finding(invariant, text()) }
+}

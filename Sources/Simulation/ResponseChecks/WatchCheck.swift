@@ -1,0 +1,70 @@
+internal import EtcdAPI
+internal import MVCC
+internal import Protobuf
+internal import Simulation
+
+/// Checks the messages of one stream at one member.
+protocol StreamCheck {
+    mutating func take(_ message: [UInt8], in window: Window) throws
+
+    /// Whether the member has a reason to end the stream with this code.
+    func mayEnd(with code: String, in window: Window) -> Bool
+}
+
+/// A watch has exactly the changes of the model, and its progress never passes one.
+struct WatchCheck: StreamCheck {
+    private var request = WatchCreateRequest()
+    private var next: Int64 = 0
+    private var isCancelled = false
+    private var fragments: [Event] = []
+
+    init(_ first: WatchRequest) {
+        if case .create(let create) = first.request { (request, next) = (create, create.startRevision) }
+    }
+
+    func mayEnd(with code: String, in window: Window) -> Bool { true }
+
+    mutating func take(_ message: [UInt8], in window: Window) throws {
+        guard let history = window.history, !isCancelled else { return }
+        let response = try WatchResponse(decoding: message, limits: .response)
+        let (revision, floors) = (response.header?.revision ?? 0, history.moments[history.now].compacted)
+        let compacted = KeyVersions.isOfRegistry(request.key) ? floors.registries : floors.users
+        try require(revision <= history.keys.last, .w9, "has revision \(revision)")
+        guard !response.canceled else {
+            isCancelled = true
+            let isJustified =
+                response.compactRevision == 0
+                || (next < response.compactRevision && response.compactRevision <= compacted)
+            return try require(
+                isJustified, .w8,
+                "is cancelled at \(next) for a compaction to \(response.compactRevision), and the model has \(compacted)"
+            )
+        }
+        guard !response.created else { return next = next == 0 ? revision + 1 : next }
+        fragments += response.events
+        guard !response.fragment else { return }
+        let (events, last) = (fragments, fragments.last?.kv?.modRevision ?? revision)
+        defer { (fragments, next) = ([], max(next, last + 1)) }
+        // Changes up to the first revision of the model are not known.
+        guard next > history.keys.first else { return }
+        try require(last <= history.keys.last, .w9, "has an event of revision \(last)")
+        var expected = stride(from: next, through: last, by: 1).flatMap(history.keys.changes).filter {
+            KeyVersions.has(KeyRange(key: request.key, end: request.rangeEnd), $0.current.key)
+        }.map { change in
+            var event = Event()
+            (event.type, event.kv) = (change.kind == .put ? .put : .delete, change.current.message)
+            event.prevKV = request.prevKV ? change.previous?.message : nil
+            return event
+        }
+        // A compaction takes the previous versions of the changes at its revision.
+        for (place, event) in zip(expected.indices, events)
+        where event.prevKV == nil && event.kv?.modRevision ?? 0 <= compacted {
+            expected[place].prevKV = nil
+        }
+        let place = zip(events, expected).prefix { $0 == $1 }.count
+        try require(
+            events == expected, events.isEmpty ? .w6 : events.count < expected.count ? .w3 : .w7,
+            "from \(next) through \(last) has \(brief(events.dropFirst(place).first as Any)) in place of \(brief(expected.dropFirst(place).first as Any))"
+        )
+    }
+}

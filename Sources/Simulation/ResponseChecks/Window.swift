@@ -1,0 +1,83 @@
+package import Coordination
+package import EtcdAPI
+package import MVCC
+package import Simulation
+
+/// The moments of a cluster from the beginning of a call until now. A linearizable call takes effect at one of them.
+///
+/// Unchecked: a simulation has one thread.
+package struct Window: @unchecked Sendable {
+    private weak var run: (any CheckedRun)?
+    private let endpoints: [String]
+    private let began: (history: CommittedHistory?, moment: Int)
+    /// Whether it reaches back to the first moment: for a read that may be stale, or a write that may repeat an old result.
+    package var isOpenEnded = false
+
+    init(_ run: (any CheckedRun)?, _ endpoints: [String]) {
+        let history = run?.history(at: endpoints)
+        (self.run, self.endpoints, began) = (run, endpoints, (history, history?.now ?? 0))
+    }
+
+    /// Nil if the cluster or its keys have been replaced meanwhile. The model then cannot tell which one has responded.
+    package var history: CommittedHistory? {
+        guard let history = began.history, history === run?.history(at: endpoints), history.firstMoment <= began.moment
+        else { return nil }
+        return history
+    }
+
+    package var moments: Range<Int> {
+        history.map { (isOpenEnded ? $0.firstMoment : began.moment)..<$0.now + 1 } ?? 0..<0
+    }
+
+    /// Each once, ascending.
+    package var revisions: ClosedRange<Int64> {
+        history.map { $0.moments[moments.lowerBound].revision...$0.keys.last } ?? 0...0
+    }
+
+    /// The commands that were applied meanwhile, and their outcomes.
+    package var applied: [(command: Command, outcome: Outcome)] {
+        (history?.moments[moments.dropFirst()] ?? []).compactMap { moment in
+            moment.command.flatMap { command in moment.outcome.map { (command, $0) } }
+        }
+    }
+
+    /// Whether the key was missing at some moment.
+    package func lacks(_ key: [UInt8]) -> Bool { revisions.contains { history?.keys[key, at: $0] == nil } }
+
+    package func lacks(_ lease: LeaseID) -> Bool { moments.contains { history?.lease(lease, at: $0) == nil } }
+
+    /// What an operation on keys may have returned: at each moment, if its changes are those that followed. Responses have no headers.
+    ///
+    /// - Parameters:
+    ///   - revision: only results with this revision in their header.
+    ///   - order: keys that a sort finds equal are in this order.
+    package func results(of operation: RequestOp, at revision: Int64? = nil, order: [[UInt8]] = []) -> [PlainResult] {
+        guard let history else { return [] }
+        var candidates = moments
+        if let revision {
+            let own = history.moments(at: revision)
+            candidates = candidates.clamped(to: own.lowerBound - 1..<own.upperBound)
+        }
+        var (results, last) = ([PlainResult](), (state: [Int64], result: PlainResult, changes: [Change])?.none)
+        for moment in candidates {
+            let (at, next) = (history.moments[moment], moment < history.now ? history.moments[moment + 1] : nil)
+            let state = [at.revision, at.compacted.users, at.compacted.registries]
+            if last?.state != state || at.command?.isAboutLeases == true {
+                var store = PlainStore(history, at: moment, order: order)
+                last = (state, store.execute(operation), store.changes)
+                if let last, last.changes.isEmpty { results.append(last.result) }
+            }
+            if let last, !last.changes.isEmpty, next?.outcome?.changes == last.changes { results.append(last.result) }
+        }
+        return results.filter { $0.revision == revision ?? $0.revision }
+    }
+}
+
+extension Command {
+    fileprivate var isAboutLeases: Bool {
+        switch self {
+        case .grantLease, .revokeLease, .expireLeases: true
+        default: false
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package import Coordination
+internal import MVCC
+
+/// D1: a recovered state is compared as a whole with its source.
+extension CommittedHistory {
+    /// What is wrong with the state of a backup of this cluster.
+    package func difference(ofBackup state: CoordinationState) -> String? {
+        let revision = state.revision.number
+        // A backup from before the first revision of a history.
+        guard revision >= keys.first else { return nil }
+        guard revision <= keys.last else { return "has revision \(revision), which the cluster has not reached" }
+        let leased = Set(state.leases.byDeadline.map(\.id))
+        return Self.difference(state.view.everything, keys.everything(at: revision))
+            ?? (moments(at: revision).contains { leases(at: $0) == leased } ? nil : "has leases of another moment")
+            ?? difference(ofRules: PermissionModel(state.auth), from: moments(at: revision).lowerBound)
+    }
+
+    /// What is wrong with the first state of a history that goes on from a revision of this one.
+    package func difference(ofSuccessor other: CommittedHistory, from revision: Int64) -> String? {
+        guard revision >= keys.first else { return nil }
+        let keepsLeases = !other.leases(at: other.firstMoment).isEmpty
+        let expected = keys.everything(at: revision).filter { keepsLeases || $0.lease == .none }
+        let (found, source) = (
+            other.keys.everything(at: other.keys.first).compactMap(Self.lasting), expected.compactMap(Self.lasting)
+        )
+        let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
+        return Self.difference(found, source) ?? rules.flatMap { difference(ofRules: $0, from: nil) }
+    }
+
+    /// The same for a cluster that was forced from one member's log, which has at least this revision.
+    package func difference(ofForced other: CommittedHistory, from revision: Int64) -> String? {
+        let newest = difference(ofSuccessor: other, from: keys.last)
+        // The log may end with entries that no member had committed.
+        let isAhead = other.keys.everything(at: other.keys.first).contains {
+            (keys.last + 1..<keys.last + 1_000).contains($0.modified.number)
+        }
+        let isEarlier = {
+            stride(from: self.keys.last, through: revision, by: -1).contains {
+                self.difference(ofSuccessor: other, from: $0) == nil
+            }
+        }
+        return newest == nil || isAhead || isEarlier() ? nil : newest
+    }
+
+    /// - Parameter moment: nil if users and roles may be older than the keys.
+    private func difference(ofRules rules: PermissionModel, from moment: Int?) -> String? {
+        let first = permissions.lastIndex { $0.moment <= moment ?? 0 } ?? 0
+        return permissions[first...].contains { $0.model.hasSameRules(as: rules, ignoringRevision: true) }
+            ? nil : "has users and roles that its source did not have"
+    }
+
+    /// Keys that a new history changes: what follows from the end of leases, and what counts in cluster time.
+    private static let rewritten = ["lock-delay/", "unique/b/", "unique/d/", "partition", "topic-floor", "topic-clock"]
+        .map { SystemKeyspace.prefix + $0.utf8 }
+
+    /// The part of a key that every recovery keeps.
+    private static func lasting(_ keyValue: KeyValue) -> KeyValue? {
+        if let claim = Claim(keyValue), claim.record.expires != 0 {
+            return KeyValue(key: keyValue.key, value: claim.record.owner, created: claim.record.token)
+        }
+        let isSettings =
+            keyValue.key.starts(with: PartitionGroup.prefix) && keyValue.key.suffix(9).elementsEqual("/settings".utf8)
+        return isSettings || !rewritten.contains { keyValue.key.starts(with: $0) } ? keyValue : nil
+    }
+}

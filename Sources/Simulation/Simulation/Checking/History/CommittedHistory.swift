@@ -1,0 +1,241 @@
+package import Coordination
+internal import MVCC
+package import Raft
+
+/// The model of one cluster in a whole run: what each committed entry has done, checked as soon as any member commits it.
+///
+/// The product's state machine gives the result of an entry, and plain models say whether it is right. A *moment* is the state after a command.
+package final class CommittedHistory {
+    package struct Moment {
+        package let revision: Int64
+        /// Reads below these fail: of users' keys, and of those of registries.
+        package let compacted: (users: Int64, registries: Int64)
+        /// Cluster time in nanoseconds.
+        package let time: UInt64
+        package let hasNoSpace: Bool
+        /// The command that has led to it, without its user and conditions.
+        package let command: Command?
+        package let outcome: Outcome?
+    }
+
+    /// A grant of a lease.
+    package struct LeaseLife {
+        package var moments: Range<Int>
+        package let milliseconds: UInt64
+        /// Each with the moment that set it.
+        package var deadlines: [(moment: Int, time: UInt64)]
+    }
+
+    package private(set) var moments: [Moment] = []
+    package private(set) var keys: KeyVersions
+    /// The first moment whose keys are known. A restore, a takeover and a migration replace them.
+    package private(set) var firstMoment = 0
+    package private(set) var requests: RequestIDModel
+    private(set) var reference: ReferenceState
+    private(set) var lives: [LeaseID: [LeaseLife]] = [:]
+    /// The hash and the moment of each entry.
+    private(set) var entries: [UInt64: (hash: UInt64, moment: Int)] = [:]
+    private(set) var registries = RegistryModel()
+    private(set) var quotas: QuotaModel
+    /// Each with the moment from which it holds.
+    private(set) var permissions: [(moment: Int, model: PermissionModel)] = []
+    private var leases: LeaseModel
+    /// For a lease that was due at an entry: its term, its time, and the number of entries since.
+    private var overdue: [LeaseID: (term: UInt64, since: UInt64, entries: Int)] = [:]
+    private let electionNanoseconds: UInt64
+    let violate: (Invariant, String) -> Void
+
+    package init(
+        from state: CoordinationState, electionNanoseconds: UInt64, violate: @escaping (Invariant, String) -> Void
+    ) {
+        (self.electionNanoseconds, self.violate) = (electionNanoseconds, violate)
+        (reference, keys, requests) = (ReferenceState(state), KeyVersions(state.view), RequestIDModel(state))
+        (quotas, leases) = (QuotaModel(state), LeaseModel(electionNanoseconds: electionNanoseconds))
+        load(state)
+        entries[state.appliedIndex] = (state.hash, now)
+    }
+
+    /// The latest moment.
+    package var now: Int { moments.count - 1 }
+
+    /// Ignores entries that another member has reported.
+    package func record(_ committed: [Entry]) {
+        for entry in committed where entry.index.position > reference.state.appliedIndex {
+            let index = entry.index.position
+            guard index == reference.state.appliedIndex + 1 else {
+                return violate(.s14, "entry \(index) is applied, and no member has applied the one before")
+            }
+            // The closure must not see the property while it changes.
+            var applying = ReferenceState(resultsKept: 0)
+            swap(&applying, &reference)
+            do throws(ReferenceState.Failure) {
+                try applying.apply(index: index, EntryOracle.Entry(entry)) { check($0, $1.state) }
+            } catch {
+                violate(.e1, "entry \(index) is not understood")
+            }
+            reference = applying
+            entries[index] = (reference.state.hash, now)
+        }
+    }
+
+    private func load(_ state: CoordinationState) {
+        for (id, all) in lives where all.last?.moments.upperBound == .max { end(id) }
+        (keys, quotas, firstMoment, overdue) = (KeyVersions(state.view), QuotaModel(state), moments.count, [:])
+        leases.load(state)
+        registries.load(state)
+        permissions.append((moments.count, PermissionModel(state.auth)))
+        for (id, _) in state.leases.byDeadline { begin(id) }
+        addMoment(state)
+        if let finding = ClaimIndexes.check(keys) { violate(.s20, "the state at the start of a history \(finding)") }
+        checkWhole(state, at: now, of: "the start of a history")
+    }
+
+    private func addMoment(_ state: CoordinationState, after command: Command? = nil, _ outcome: Outcome? = nil) {
+        let view = state.view
+        moments.append(
+            Moment(
+                revision: view.revision.number,
+                compacted: (view.compacted.number, view.changesFloor(ofKeysLike: SystemKeyspace.prefix).number),
+                time: state.time,
+                hasNoSpace: state.alarms.isRaised(.noSpace), command: command, outcome: outcome))
+    }
+
+    // MARK: Entries
+
+    private func check(_ entry: CommittedEntry, _ state: CoordinationState) {
+        func report(_ invariant: Invariant, _ finding: String?) {
+            if let finding { violate(invariant, "entry \(entry.index) \(finding)") }
+        }
+        leases.passed(stamp: entry.stamp, term: entry.term)
+        registries.passed(stamp: entry.stamp)
+        guard let outcome = entry.outcome, let nested = entry.decodeCommand() else { return addMoment(state) }
+        let parts = CommandParts(nested)
+        if replacesKeys(parts.command, state) { return load(state) }
+        defer { addMoment(state, after: parts.command, outcome) }
+        guard !state.isMigrating else { return }
+        report(.r1, checkPermission(nested, outcome, entry.index, state))
+        report(.k6, requests.record(parts, outcome, at: moments.count))
+        registries.record(nested, index: entry.index, outcome, state.view) { [keys] in keys.list($0, at: keys.last) }
+        if !outcome.changes.isEmpty { report(.k2, keys.record(outcome.changes)) }
+        if state.revision.number != keys.last {
+            report(.k2, "makes revision \(state.revision.number) the next after \(keys.last)")
+        }
+        if outcome.result == .failure(.noSpace), !moments[now].hasNoSpace {
+            report(.k9, "has no space without an alarm")
+        }
+        if outcome.isFinal, !outcome.isDecidedByID {
+            report(.r4, quotas.record(parts.command, outcome, keys))
+            if outcome.rejection == nil { followLeases(parts.command, entry, outcome) }
+        }
+        report(.k7, checkCompaction(parts.command, outcome, state))
+        report(.l2, checkOverdue(at: state.time, in: entry.term))
+        report(.s20, checkIndexes(after: outcome.changes, state))
+        for finding in [leases.finding, registries.finding] {
+            if let finding { violate(finding.invariant, finding.text) }
+        }
+    }
+
+    private func replacesKeys(_ command: Command, _ state: CoordinationState) -> Bool {
+        switch command {
+        case .migration: !state.isMigrating
+        case .timeOfDay: state.revision.number != keys.last
+        default: false
+        }
+    }
+
+    private func checkPermission(_ nested: Command, _ outcome: Outcome, _ index: UInt64, _ state: CoordinationState)
+        -> String?
+    {
+        guard var model = permissions.last?.model else { return nil }
+        model.record(nested, index: index, outcome) { leases[$0].map { Array($0.keys) } ?? [] }
+        if let finding = model.finding { violate(.r1, finding) }
+        guard case .success(.auth) = outcome.result, !model.hasSameRules(as: permissions[permissions.count - 1].model)
+        else { return nil }
+        permissions.append((moments.count, model))
+        return model.hasSameRules(as: PermissionModel(state.auth)) ? nil : "leaves other users or roles than it says"
+    }
+
+    private func checkCompaction(_ command: Command, _ outcome: Outcome, _ state: CoordinationState) -> String? {
+        let before = moments[now]
+        var expected = before.compacted.users
+        switch command {
+        case .compact(let compaction), .compactByItself(let compaction):
+            guard outcome.isFinal, !outcome.isDecidedByID, outcome.rejection == nil else { break }
+            let revision = compaction.revision.number
+            let result: Result<CommandResult, StoreError> =
+                revision <= expected
+                ? .failure(.compacted) : revision > before.revision ? .failure(.futureRevision) : .success(.compact)
+            guard outcome.result == result else {
+                return "compacts to \(revision) after \(expected), with \(outcome.result)"
+            }
+            if result == .success(.compact) { expected = revision }
+        default: break
+        }
+        let compacted = state.view.compacted.number
+        return compacted == expected ? nil : "leaves the history compacted to \(compacted), and not to \(expected)"
+    }
+
+    private func checkIndexes(after changes: [Change], _ state: CoordinationState) -> String? {
+        for change in changes {
+            let key = change.current.key
+            guard state.view.get(key) == keys[key, at: keys.last] else {
+                return "stores \(state.view.get(key).text) for \(key.text)"
+            }
+            for lease in [change.current.lease, change.previous?.lease ?? .none] where lease != .none {
+                let indexed = state.leases.attached.keys(of: lease)
+                if Set(indexed) != leases[lease]?.keys ?? [] {
+                    return "gives lease \(lease.rawValue) the keys \(indexed.map(\.text))"
+                }
+            }
+        }
+        if !changes.isEmpty, let finding = checkUsage(state) { return finding }
+        return changes.contains { $0.current.key.starts(with: ClaimIndexes.root) } ? ClaimIndexes.check(keys) : nil
+    }
+
+    // MARK: Leases
+
+    private func followLeases(_ command: Command, _ entry: CommittedEntry, _ outcome: Outcome) {
+        leases.record(command, index: entry.index, term: entry.term, stamp: entry.stamp, outcome)
+        var extended: [LeaseID] = []
+        switch (command, outcome.result) {
+        case (.grantLease(let id, _), .success): begin(id)
+        case (.revokeLease(let id), .success): end(id)
+        case (_, .success(.expireLeases(let ended))): ended.forEach(end)
+        case (.renewLeases(let ids), _): extended = ids
+        case (.deferLeases(let deferral), _): extended = deferral.leases.map(\.grant.lease)
+        default: break
+        }
+        for id in extended {
+            guard let deadline = leases[id]?.deadline, let last = lives[id]?.indices.last else { continue }
+            lives[id]?[last].deadlines.append((moments.count, deadline))
+        }
+    }
+
+    private func begin(_ id: LeaseID) {
+        guard let held = leases[id] else { return }
+        lives[id, default: []].append(
+            LeaseLife(
+                moments: moments.count..<Int.max, milliseconds: held.milliseconds,
+                deadlines: [(moments.count, held.deadline)]))
+    }
+
+    private func end(_ id: LeaseID) {
+        guard let last = lives[id]?.indices.last, let from = lives[id]?[last].moments.lowerBound else { return }
+        lives[id]?[last].moments = from..<moments.count
+    }
+
+    /// L2. The leader may have been slow, so there must be many entries in a long time.
+    private func checkOverdue(at time: UInt64, in term: UInt64) -> String? {
+        let before = overdue
+        overdue = [:]
+        for id in leases.due(by: time) {
+            var known = before[id].flatMap { $0.term == term ? $0 : nil } ?? (term: term, since: time, entries: 0)
+            known.entries += 1
+            if known.entries > 200, time - known.since > 10_000_000_000 {
+                return "comes long after the deadline of lease \(id.rawValue)"
+            }
+            overdue[id] = known
+        }
+        return nil
+    }
+}

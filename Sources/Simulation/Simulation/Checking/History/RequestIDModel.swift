@@ -1,0 +1,111 @@
+package import Coordination
+internal import MVCC
+
+/// K6: a request ID has one effect and one result, and is forgotten only for a reason.
+package struct RequestIDModel {
+    package struct Execution {
+        package let moment: Int
+        package let outcome: Outcome
+        fileprivate let user: UserName
+        fileprivate let digest: UInt64
+    }
+
+    /// By the text of the ID. Users may have the same named one.
+    private var executions: [String: [Execution]] = [:]
+    private var abandoned: Set<String> = []
+    /// For each client ID, up to which number it needs no results.
+    private var clients: [UInt64: UInt64] = [:]
+    private var closed: Set<UInt64> = []
+    /// Client IDs that a full table or an operator may have removed.
+    private var mayBeRemoved: Set<UInt64> = []
+    private var wereNamesCleared = false
+    /// Whether the state had no IDs at the start.
+    private let knowsAll: Bool
+    /// How many further client IDs the table has room for, at least.
+    private let clientsMax: Int
+
+    init(_ state: CoordinationState) {
+        (knowsAll, clientsMax) = (state.appliedIndex == 0, state.clientIDsMax - state.operations.clientCount)
+    }
+
+    package subscript(id: String, of user: String) -> Execution? {
+        executions[id]?.first { $0.user.isEmpty || user.isEmpty || $0.user == UserName(user) }
+    }
+
+    /// Returns what is wrong.
+    mutating func record(_ parts: CommandParts, _ outcome: Outcome, at moment: Int) -> String? {
+        if case .success(.denied) = outcome.result { return nil }
+        guard let id = parts.conditions.operation else { return follow(parts, outcome) }
+        if case .issued(let client, _) = id, let floor = clients[client] {
+            clients[client] = max(floor, parts.conditions.acknowledged)
+        }
+        let (text, first) = (id.description, self[id.description, of: parts.user.text])
+        switch outcome.rejection?.code {
+        case .operationForgotten: return mayBeForgotten(id) ? nil : "has forgotten request \(id)"
+        case .operationAbandoned: return abandoned.contains(text) || !knowsAll ? nil : "calls request \(id) abandoned"
+        case .operationMismatch:
+            return first?.digest == parts.conditions.digest ? "takes a retry of \(id) for another request" : nil
+        default: break
+        }
+        if let first {
+            guard outcome.replay != .none, first.digest == parts.conditions.digest else {
+                return "executes request \(id) again"
+            }
+            let isSame = outcome.replay == .shortened || outcome.result == first.outcome.result
+            return isSame && outcome.revision == first.outcome.revision
+                ? nil
+                : "repeats \(first.outcome.result) at \(first.outcome.revision.number) as \(outcome.result) at \(outcome.revision.number)"
+        }
+        guard outcome.replay == .none else { return knowsAll ? "repeats a result of the new request \(id)" : nil }
+        if case .issued(let client, _) = id, closed.contains(client) {
+            return "executes a request of the closed client \(client)"
+        }
+        if outcome.hasEffect || !outcome.isProvisional {
+            executions[text, default: []].append(
+                Execution(moment: moment, outcome: outcome, user: parts.user, digest: parts.conditions.digest))
+        }
+        return nil
+    }
+
+    private mutating func follow(_ parts: CommandParts, _ outcome: Outcome) -> String? {
+        switch (parts.command, outcome.result) {
+        case (_, .success(.operation(.opened(let client)))):
+            if clients.count >= clientsMax { mayBeRemoved.formUnion(clients.keys) }
+            if clients.updateValue(0, forKey: client) != nil || closed.contains(client) {
+                return "issues client ID \(client) again"
+            }
+        case (.operation(.close(let client)), .success(.operation(.closed(true)))):
+            clients[client] = nil
+            closed.insert(client)
+        case (.operation(.settle(let id)), .success(.operation(.settled(let settled)))):
+            return check(settled, of: id, parts.user)
+        case (.policy(.reclaim(.clientIDs)), _), (.policy(.reclaim(.clear(.clientIDs, _))), _):
+            mayBeRemoved.formUnion(clients.keys)
+        case (.policy(.reclaim(.clear(.requestIDs, _))), _): wereNamesCleared = true
+        default: break
+        }
+        return nil
+    }
+
+    private mutating func check(_ settled: ClientRequestOutcome, of id: ClientRequestID, _ user: UserName) -> String? {
+        let first = self[id.description, of: user.text]
+        switch settled {
+        case .applied(_, let revision, _):
+            guard first.map({ $0.outcome.revision != revision }) ?? knowsAll else { return nil }
+            return "says that request \(id) was applied at revision \(revision.number)"
+        case .notApplied:
+            abandoned.insert(id.description)
+            return first == nil ? nil : "says that request \(id) was not applied"
+        // Any user may ask about the IDs of others.
+        case .forgotten: return nil
+        }
+    }
+
+    private func mayBeForgotten(_ id: ClientRequestID) -> Bool {
+        switch id {
+        case .issued(let client, let sequence): mayBeRemoved.contains(client) || sequence <= clients[client] ?? .max
+        // No run lasts as long as a named ID.
+        case .named: wereNamesCleared || !knowsAll
+        }
+    }
+}

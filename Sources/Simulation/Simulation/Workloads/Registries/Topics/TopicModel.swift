@@ -1,0 +1,149 @@
+internal import Coordination
+internal import MVCC
+
+/// B5: the expected messages and consumers of each topic after each committed entry.
+struct TopicModel {
+    private struct Position: Equatable {
+        var offset: Int64
+        var token: Int64
+    }
+
+    private struct State {
+        var retention: TopicRetention
+        var next: Int64
+        var messages: [(offset: Int64, bytes: UInt64, milliseconds: UInt64)]
+        var consumers: [[UInt8]: Position] = [:]
+        /// As many messages may stay, because they came at once or before the retention.
+        var tolerated: Int
+
+        init?(_ topic: Topic, in view: StoreView) {
+            guard let status = TopicStatus(of: topic, in: view) else { return nil }
+            (retention, next, tolerated) = (status.retention, status.next, Int(status.messages))
+            messages = view.list(topic.messages).map { TopicMessage($0, of: topic) }.map {
+                ($0.offset, UInt64($0.payload.count), $0.milliseconds)
+            }
+            for (name, consumer) in TopicConsumer.all(of: topic, in: view) {
+                consumers[name] = Position(offset: consumer.offset, token: consumer.token)
+            }
+        }
+    }
+
+    /// A publish looks at the oldest messages only now and then.
+    private static let messagesBeyondRetentionMax = 128
+
+    private var topics: [Topic: State] = [:]
+    /// No offset below this is used by a new topic.
+    private var deletedEnd: Int64 = 1
+
+    init() {}
+
+    init(_ view: StoreView) { for topic in Topic.all(after: [], atMost: .max, in: view) { read(topic, view) } }
+
+    mutating func read(_ topic: Topic, _ view: StoreView) { topics[topic] = State(topic, in: view) }
+
+    /// Returns what is wrong. `view` is the store after the entry.
+    mutating func record(_ command: TopicCommand, _ outcome: Outcome, by user: UserName, _ view: StoreView) -> String? {
+        let topic =
+            switch command {
+            case .configure(let topic, _), .publish(let topic, _), .delete(let topic): topic
+            case .commit(let commit): commit.topic
+            }
+        guard !topic.isReserved else { return nil }
+        let obstacle = obstacle(to: command, topics[topic])
+        guard case .success(.registry(let whole)) = outcome.result, case .topic(let result)? = whole.result else {
+            return obstacle != nil && obstacle == outcome.rejection?.code
+                ? nil : "rejects a request to a topic with \(outcome.result)"
+        }
+        if let obstacle { return "does to topic \(topic.text) what it must reject as \(obstacle.name)" }
+        let expected: TopicResult
+        switch command {
+        case .configure(_, let retention):
+            expected = .configured(isNew: topics[topic] == nil)
+            if topics[topic] == nil { read(topic, view) }
+            guard var state = topics[topic],
+                expected == .configured(isNew: false)
+                    || (state.next >= deletedEnd && state.messages.isEmpty && state.consumers.isEmpty)
+            else {
+                return "creates topic \(topic.text) with offsets, messages or consumers of a deleted one"
+            }
+            (state.retention, state.tolerated) = (retention, state.messages.count)
+            topics[topic] = state
+        case .publish(_, let payloads):
+            expected = .published(first: topics[topic]?.next ?? 0)
+            if let finding = append(payloads, to: topic, by: user, view) { return finding }
+        case .commit(let commit):
+            let known = topics[topic]?.consumers[commit.consumer]?.offset ?? 0
+            let offset =
+                commit.change == .forget ? known : commit.change == .reset ? commit.offset : max(known, commit.offset)
+            topics[topic]?.consumers[commit.consumer] =
+                commit.change == .forget ? nil : Position(offset: offset, token: commit.token)
+            expected = .committed(offset)
+        case .delete:
+            deletedEnd = max(deletedEnd, topics.removeValue(forKey: topic)?.messages.last.map { $0.offset + 1 } ?? 1)
+            expected = .deleted
+            guard view.list(topic.keys).isEmpty else { return "leaves keys of the deleted topic \(topic.text)" }
+        }
+        return result == expected ? compare(topic, view) : "has the result \(result), and the model \(expected)"
+    }
+
+    private func obstacle(to command: TopicCommand, _ state: State?) -> RegistryError.Code? {
+        if case .configure = command { return nil }
+        guard let state else { return .notFound }
+        guard case .commit(let commit) = command else { return nil }
+        if commit.token < state.consumers[commit.consumer]?.token ?? .min { return .staleToken }
+        return commit.change == .forget || (0...state.next).contains(commit.offset) ? nil : .notFound
+    }
+
+    private mutating func append(_ payloads: [[UInt8]], to topic: Topic, by user: UserName, _ view: StoreView)
+        -> String?
+    {
+        guard var state = topics[topic] else { return nil }
+        for payload in payloads {
+            guard let message = view.get(topic.key(of: state.next)).map({ TopicMessage($0, of: topic) }),
+                message.payload == payload[...], message.user == user.utf8
+            else { return "does not store its message at offset \(state.next) of \(topic.text)" }
+            state.messages.append((state.next, UInt64(payload.count), message.milliseconds))
+            state.next += 1
+        }
+        let retention = state.retention
+        while let oldest = state.messages.first, view.get(topic.key(of: oldest.offset)) == nil {
+            let (bytes, age) = (
+                state.messages.reduce(0) { $0 + $1.bytes },
+                (state.messages.last?.milliseconds ?? 0) - oldest.milliseconds
+            )
+            let limits = [
+                (UInt64(state.messages.count), retention.messages), (bytes, retention.bytes),
+                (age, retention.milliseconds),
+            ]
+            guard limits.contains(where: { $1 > 0 && $0 > $1 }) else {
+                return "deletes offset \(oldest.offset) of \(topic.text), which is within \(retention)"
+            }
+            state.messages.removeFirst()
+        }
+        state.tolerated = max(state.tolerated, payloads.count)
+        topics[topic] = state
+        let most =
+            max(state.tolerated, Int(clamping: retention.messages))
+            + (retention.messages < 1_024 ? 16 : Self.messagesBeyondRetentionMax)
+        return retention.messages > 0 && state.messages.count > most
+            ? "keeps \(state.messages.count) messages with \(retention)" : nil
+    }
+
+    private func compare(_ topic: Topic, _ view: StoreView) -> String? {
+        guard let expected = topics[topic] else { return nil }
+        let status = TopicStatus(of: topic, in: view)
+        let consumers = TopicConsumer.all(of: topic, in: view).map {
+            ($0.name, Position(offset: $0.consumer.offset, token: $0.consumer.token))
+        }
+        guard status?.retention == expected.retention, status?.next == expected.next,
+            status?.first == expected.messages.first?.offset ?? expected.next,
+            status?.messages == Int64(expected.messages.count),
+            status?.bytes == expected.messages.reduce(0, { $0 + $1.bytes }),
+            Dictionary(uniqueKeysWithValues: consumers) == expected.consumers
+        else {
+            return
+                "leaves topic \(topic.text) with \(status as Any) and \(consumers.map(\.1)), which the model does not have"
+        }
+        return nil
+    }
+}

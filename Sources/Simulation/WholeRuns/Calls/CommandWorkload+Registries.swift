@@ -1,0 +1,141 @@
+internal import Coordination
+internal import Holdfast
+internal import HoldfastAPI
+internal import MVCC
+internal import ResponseChecks
+internal import Simulation
+internal import Workloads
+
+/// The commands for unique names and topics.
+extension CommandWorkload {
+    static let namespace = "commands"
+
+    func onNames(_ worker: Worker) -> CommandLineCall {
+        var change = draw.claimChange(in: Self.namespace, worker)
+        let (value, name) = (Array(change.value.lowercased().utf8), [Self.namespace, change.value])
+        // A restore may have lost the namespace.
+        func call(
+            _ words: [String], changesData: Bool = false, _ endings: @escaping (Window) -> [CommandLineCall.Ending]
+        ) -> CommandLineCall {
+            CommandLineCall(["unique"] + words, changesData: changesData) {
+                $0.lacks(ClaimName.namespaceKey(Array(Self.namespace.utf8))) ? nil : endings($0)
+            }
+        }
+        func owners(_ window: Window) -> [String?] {
+            window.claims(in: Self.namespace).map { $0.first { $0.name.value == value }?.record.owner.string }
+        }
+        switch worker.draw(below: 8) {
+        case 0: return call(["get"] + name) { owners($0).map { $0.map { .done("\($0)\n") } ?? .failed } }
+        case 1: return call(["check"] + name) { owners($0).map { CommandLineCall.Ending(code: $0 == nil ? 0 : 1) } }
+        default: break
+        }
+        if change.action == .rename { (change.lease, change.milliseconds) = (0, 0) }
+        var words: [String]
+        switch change.action {
+        case .claim, .confirm:
+            words = ["claim"] + name + [change.owner] + (change.action == .confirm ? ["--confirm"] : [])
+            if change.lease != 0 { words += ["--lease", String(change.lease, radix: 16)] }
+            if change.milliseconds != 0 { words += ["--for", "\(change.milliseconds)ms"] }
+            if !change.metadata.isEmpty { words += ["--metadata", change.metadata.string] }
+        case .transfer: words = ["transfer"] + name + [change.owner, change.newOwner]
+        case .rename: words = ["rename"] + name + [change.newValue, change.owner]
+        default: words = ["release"] + name + [change.owner]
+        }
+        return call(words, changesData: true) { [change] window in
+            window.claims(after: change).map { claims in
+                guard let claims else { return .failed }
+                return .done(
+                    words[0] == "claim" ? claims.first.map { "claim/\($0.name)=\($0.record.token.number)\n" } : nil)
+            }
+        }
+    }
+
+    /// Each client has a topic of its own, so that it knows where a subscription ends. A write of an earlier command may still arrive.
+    func onTopics(_ worker: Worker) -> CommandLineCall {
+        let name = "commands-\(worker.name)"
+        guard let topic = Coordination.Topic(Array(name.utf8)) else { return put(worker) }
+        func write(_ words: [String], _ isMeant: @escaping (TopicCommand) -> Bool) -> CommandLineCall {
+            CommandLineCall(["topic", words[0], name] + words.dropFirst(), changesData: true) { window in
+                window.outputs { if case .topic(let command) = $0 { isMeant(command) } else { false } }.map { output in
+                    if case .topic(.published(let first)) = output {
+                        .done("\(first)\n")
+                    } else {
+                        output == nil ? .failed : .done()
+                    }
+                }
+            }
+        }
+        let keys = worker.beginWindow().history?.keys
+        let offsets = keys.map { $0.list(topic.messages, at: $0.last).map { TopicMessage($0, of: topic).offset } } ?? []
+        switch keys.flatMap({ $0[topic.recordKey, at: $0.last] }) == nil
+            ? worker.pick([0, 0, 2]) : worker.draw(below: 14)
+        {
+        case 0:
+            let (count, age) = (worker.pick([0, 2, 20]), worker.pick([nil, 0, 2_500]))
+            return write(["configure", "--messages", "\(count)"] + (age.map { ["--age", "\($0)ms"] } ?? [])) {
+                command in
+                guard case .configure(topic, let retention) = command else { return false }
+                return retention.messages == count
+                    && retention.milliseconds == age.map(UInt64.init) ?? retention.milliseconds
+            }
+        case 1 where worker.happens(oneIn: 3): return write(["delete"]) { $0 == .delete(topic) }
+        case 1..<4:
+            let mark = draw.mark()
+            return write(["publish", mark]) { $0 == .publish(topic, [Array(mark.utf8)]) }
+        case 4..<7:
+            let lines =
+                [draw.mark()] + (0..<worker.pick([0, 2, 17])).map { _ in worker.pick(["", "x", " y "]) } + [draw.mark()]
+            var call = write(["publish", "--lines"]) { $0 == .publish(topic, lines.map { Array($0.utf8) }) }
+            call.input = lines.joined(separator: "\n") + worker.pick(["", "\n"])
+            return call
+        case 7 where !offsets.isEmpty:
+            let (offset, key) = (worker.pick(offsets), topic.key(ofConsumer: Array("reader".utf8)))
+            return CommandLineCall(["topic", "reset", name, "reader", "--to", "\(offset)"], changesData: true) {
+                window in
+                guard !window.lacks(key), !window.lacks(topic.key(of: offset)) else { return nil }
+                return window.revisions.contains { Self.offset(in: window.history?.keys[key, at: $0]) == offset }
+                    ? [.done()] : []
+            }
+        default:
+            let start = worker.pick([
+                ["--from", "oldest"], ["--consumer", "reader"],
+                ["--from", "\(max(1, worker.pick(offsets + [2]) - Int64(worker.draw(below: 2))))"],
+            ])
+            return subscribe(to: topic, from: start, limit: worker.pick([nil, nil, 1, 3]))
+        }
+    }
+
+    private func subscribe(to topic: Coordination.Topic, from start: [String], limit: Int?) -> CommandLineCall {
+        let consumer = topic.key(ofConsumer: Array("reader".utf8))
+        return CommandLineCall(
+            ["topic", "subscribe", topic.text, "--no-follow"] + start + (limit.map { ["--limit", "\($0)"] } ?? [])
+        ) { window in
+            guard let keys = window.history?.keys, case let first = window.revisions.lowerBound else { return nil }
+            guard !window.lacks(topic.recordKey) else { return nil }
+            let (stored, position) = (keys.list(topic.messages, at: first), Self.offset(in: keys[consumer, at: first]))
+            let lateCommits = window.outputs {
+                if case .topic(.commit(let commit)) = $0 {
+                    commit.topic == topic && (commit.change == .reset || commit.offset <= position ?? 0)
+                } else {
+                    false
+                }
+            }
+            guard stored == keys.list(topic.messages, at: keys.last), lateCommits.isEmpty, let newest = stored.last,
+                newest.modified.number > keys.first
+            else { return nil }
+            let messages = stored.map { TopicMessage($0, of: topic) }
+            let from = Int64(start[1]) ?? (start[0] == "--consumer" ? position : nil) ?? messages[0].offset
+            // Offsets jump in a new history.
+            guard from >= messages[0].offset else { return keys.first > 1 ? nil : [.failed] }
+            guard from <= TopicMessage(newest, of: topic).offset + 1 else { return [.failed] }
+            let printed = messages.filter { $0.offset >= from }.prefix(limit ?? .max)
+            let committed = Self.offset(in: keys[consumer, at: keys.last])
+            if start[0] == "--consumer", let last = printed.last, committed != last.offset + 1 { return [] }
+            return [.done(printed.map { Array($0.payload).string + "\n" }.joined())]
+        }
+    }
+
+    private static func offset(in consumer: MVCC.KeyValue?) -> Int64? {
+        consumer?.value.prefix(8).reduce(0) { $0 << 8 | Int64($1) }
+    }
+}

@@ -1,0 +1,50 @@
+internal import Coordination
+internal import Raft
+package import Simulation
+
+/// Feeds the model of one cluster from its members. A restore or a forced cluster gets a new one.
+final class ClusterModel {
+    private unowned let kernel: Kernel
+    private let electionNanoseconds: UInt64
+    /// Nil until the first member has read its log.
+    private(set) var history: CommittedHistory?
+
+    init(in world: WholeWorld) { (kernel, electionNanoseconds) = (world.kernel, world.options.electionNanoseconds) }
+
+    func started(with state: CoordinationState) {
+        guard history == nil else { return }
+        history = CommittedHistory(from: state, electionNanoseconds: electionNanoseconds) { [unowned kernel] in
+            kernel.violate($0, $1)
+        }
+    }
+}
+
+extension WholeWorld {
+    /// Nil unless the run has models.
+    func makeModel() -> ClusterModel? { hasModels ? ClusterModel(in: self) : nil }
+
+    /// The model of the members.
+    package var history: CommittedHistory? { members.first?.model?.history }
+
+    package var historyOfSecondSite: CommittedHistory? { secondSite?.model?.history }
+
+    package func history(at endpoints: [String]) -> CommittedHistory? {
+        endpoints.first == secondSite?.endpoint ? historyOfSecondSite : history
+    }
+
+    /// Since when the members have been calm, if these are all of their endpoints.
+    package func servingSince(at endpoints: [String]) -> Duration? {
+        secondSite == nil && endpoints.count == members.count ? calmSince : nil
+    }
+
+    /// Whether memory or disk space has been short, or requests too many.
+    package var hasHadShortage: Bool {
+        features.quotaBytes != nil
+            || phases.contains { phase in
+                switch phase.fault {
+                case .memoryShortage, .burst, .full: true
+                default: false
+                }
+            }
+    }
+}
