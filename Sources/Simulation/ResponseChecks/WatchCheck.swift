@@ -17,8 +17,10 @@ struct WatchCheck: StreamCheck {
     private var next: Int64 = 0
     private var isCancelled = false
     private var fragments: [Event] = []
+    private let user: String?
 
-    init(_ first: WatchRequest) {
+    init(_ first: WatchRequest, of user: String?) {
+        self.user = user
         if case .create(let create) = first.request { (request, next) = (create, create.startRevision) }
     }
 
@@ -40,7 +42,12 @@ struct WatchCheck: StreamCheck {
                 "is cancelled at \(next) for a compaction to \(response.compactRevision), and the model has \(compacted)"
             )
         }
-        guard !response.created else { return next = next == 0 ? revision + 1 : next }
+        guard !response.created else {
+            if next == 0 { next = revision + 1 }
+            let (range, moments) = (KeyRange(key: request.key, end: request.rangeEnd), history.moments(at: revision))
+            let isPermitted = moments.isEmpty || moments.contains { history.mayRead(range, as: user, at: $0) }
+            return try require(isPermitted, .r1, "lets \(user ?? "a client without a user") watch \(request.key.text)")
+        }
         fragments += response.events
         guard !response.fragment else { return }
         let (events, last) = (fragments, fragments.last?.kv?.modRevision ?? revision)

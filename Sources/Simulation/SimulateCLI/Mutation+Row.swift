@@ -477,8 +477,8 @@
                 Row("a member keeps a subscription that was cancelled", whole: "leftovers", seeds: 40)
             case .backupFromStaleMember:
                 Row(
-                    "`snapshot save` takes a member that has not proved to be current", whole: "commands,outage",
-                    seeds: 200)
+                    "`snapshot save` takes a member that has not proved to be current", minority: "commands,cut-links",
+                    seeds: 60)
             case .descendingRangeHidesRest:
                 Row("a descending range says that there are no more keys", whole: "key-calls", seeds: 40)
             case .keepAliveIgnoresRevocation:

@@ -67,6 +67,7 @@ extension WorkloadKind {
         all + [
             WorkloadKind("key-calls", KeyCallWorkload.self, percent: 45),
             WorkloadKind("registry-calls", RegistryCallWorkload.self, percent: 45),
+            WorkloadKind("permission-calls", PermissionCallWorkload.self, percent: 15),
             WorkloadKind("commands", CommandWorkload.self, percent: 45),
             WorkloadKind("leftovers", LeftoverWorkload.self, percent: 30),
         ]

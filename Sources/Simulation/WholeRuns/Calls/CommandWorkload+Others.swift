@@ -11,15 +11,19 @@ internal import Workloads
 /// Commands that go on, that belong together, or that depend on a lock.
 extension CommandWorkload {
     func runOthers(_ worker: Worker) async throws {
-        switch worker.draw(below: 15) {
+        switch worker.draw(below: 24) {
         case 0..<3: try await watch(worker)
         case 3..<6: try await repeatWrite(worker)
         case 6..<9: try await writeUnderLock(worker)
         case 9..<11: try await useQueue(worker)
         case 11..<14: try await readWhilePublishing(worker)
+        case 14..<19: try await run(list(worker), worker)
+        case 19..<23: if isRoot(worker) { try await run(administer(worker), worker) }
         default: try await saveSnapshot(worker)
         }
     }
+
+    private func isRoot(_ worker: Worker) -> Bool { worker.client.configuration.user == worker.root.configuration.user }
 
     /// Starts at a change that has happened, and reads as far as the model knows.
     private func watch(_ worker: Worker) async throws {
@@ -66,7 +70,7 @@ extension CommandWorkload {
     /// A write with a request ID has one effect, and `outcome` says so.
     private func repeatWrite(_ worker: Worker) async throws {
         let (value, window) = (draw.mark(), worker.beginWindow())
-        let (key, id) = (draw.key(worker), "command-" + value.filter(\.isNumber))
+        let (key, id) = ("commands-repeated", "command-" + value.filter(\.isNumber))
         func revisions(_ window: Window) -> [Int64] {
             window.revisions.filter { window.history?.keys.changes(at: $0).first?.current.value.string == value }
         }
@@ -140,7 +144,7 @@ extension CommandWorkload {
 
     /// D1 and D2: the file has a whole state, and one that is current unless the command warns.
     private func saveSnapshot(_ worker: Worker) async throws {
-        guard worker.client.configuration.user == worker.root.configuration.user, worker.happens(oneIn: 3) else {
+        guard isRoot(worker) else {
             return
         }
         var call = CommandLineCall(["snapshot", "save", "/backup"]) { _ in nil }

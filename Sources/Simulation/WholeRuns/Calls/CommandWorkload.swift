@@ -57,7 +57,7 @@ final class CommandWorkload: ModelWorkload {
 
     func work(_ worker: Worker) async throws {
         try await worker.makeCalls(every: .milliseconds(400)) {
-            switch worker.draw(below: 20) {
+            switch worker.draw(below: 23) {
             case 0..<8: try await run(onKeys(worker), worker)
             case 8..<11: try await run(onLeases(worker), worker)
             case 11..<14: try await run(onNames(worker), worker)

@@ -50,7 +50,8 @@ final class MemberObserver: @unchecked Sendable {
         guard let history = model?.history, index != checked, index <= committed, !services.node.state.isApplying else {
             return
         }
-        let isWhole = compared.map { index >= $0 + Self.entriesBetweenComparisons } ?? true
+        let isWhole =
+            index == history.lastIndex && compared.map { index >= $0 + Self.entriesBetweenComparisons } ?? true
         history.check(services.node.state, of: name, isWhole: isWhole)
         (checked, compared) = (index, isWhole ? index : compared)
     }

@@ -13,6 +13,7 @@ extension CommittedHistory {
         return Self.difference(state.view.everything, keys.everything(at: revision))
             ?? (moments(at: revision).contains { leases(at: $0) == leased } ? nil : "has leases of another moment")
             ?? difference(ofRules: PermissionModel(state.auth), from: moments(at: revision).lowerBound)
+            ?? difference(ofQuotas: Set(state.quotas.quotas))
     }
 
     /// What is wrong with the first state of a history that goes on from a revision of this one.
@@ -25,6 +26,11 @@ extension CommittedHistory {
         )
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
         return Self.difference(found, source) ?? rules.flatMap { difference(ofRules: $0, from: nil) }
+            ?? difference(ofQuotas: other.quotas.versions[0])
+    }
+
+    private func difference(ofQuotas found: Set<Quota>) -> String? {
+        quotas.versions.contains(found) ? nil : "has quotas that its source did not have"
     }
 
     /// The same for a cluster that was forced from one member's log, which has at least this revision.

@@ -44,8 +44,17 @@ extension CommittedHistory {
         guard state.hash == hash else {
             return violate(.s13, "\(member) has another hash at entry \(state.appliedIndex)")
         }
-        if isWhole, moment >= firstMoment, !state.isMigrating { checkWhole(state, at: moment, of: member) }
+        guard isWhole, moment >= firstMoment, !state.isMigrating else { return }
+        checkWhole(state, at: moment, of: member)
+        if state.appliedIndex == lastIndex,
+            ReferenceState.snapshot(of: state) != ReferenceState.snapshot(of: reference.state)
+        {
+            violate(.s13, "\(member) has other bytes than the model at entry \(lastIndex)")
+        }
     }
+
+    /// The last entry that any member has committed.
+    package var lastIndex: UInt64 { reference.state.appliedIndex }
 
     func checkWhole(_ state: CoordinationState, at moment: Int, of owner: String) {
         let (stored, expected) = (state.view.everything, keys.everything(at: moments[moment].revision))

@@ -3,15 +3,18 @@ internal import MVCC
 
 /// R4: the quotas of prefixes, and their usage by a recount.
 struct QuotaModel {
-    private(set) var quotas: [Quota]
+    private var quotas: [Quota]
+    /// All that there have been at one time, the first ones first.
+    private(set) var versions: [Set<Quota>]
 
-    init(_ state: CoordinationState) { quotas = state.quotas.quotas }
+    init(_ state: CoordinationState) { (quotas, versions) = (state.quotas.quotas, [Set(state.quotas.quotas)]) }
 
     /// Returns what is wrong. `keys` has the changes of the command already.
     mutating func record(_ command: Command, _ outcome: Outcome, _ keys: KeyVersions) -> String? {
         if case .policy(.quota(let quota)) = command, outcome.result == .success(.policy) {
             quotas.removeAll { $0.subject == quota.subject }
             if quota != Quota(quota.subject) { quotas.append(quota) }
+            versions.append(Set(quotas))
         }
         if outcome.isOverQuota {
             let puts = Self.puts(of: command)

@@ -1,0 +1,103 @@
+internal import Coordination
+internal import Holdfast
+internal import MVCC
+internal import ResponseChecks
+internal import Simulation
+internal import Workloads
+
+/// The commands that list, and those that need root.
+extension CommandWorkload {
+    func list(_ worker: Worker) -> CommandLineCall {
+        switch worker.draw(below: 3) {
+        case 0:
+            var call = CommandLineCall(["lease", "list"]) { _ in nil }
+            call.endings = { window, output, _ in
+                let listed = output.split(separator: "\n").compactMap { Int64($0, radix: 16) }.sorted()
+                return window.moments.contains { window.history?.leases(at: $0).map(\.rawValue).sorted() == listed }
+                    ? [.done()] : []
+            }
+            return call
+        case 1:
+            let (prefix, owner, limit) = (
+                worker.pick(["", "ann"]), worker.pick([nil, "x"]), worker.pick([nil, 1, 2])
+            )
+            let flags =
+                (prefix.isEmpty ? [] : ["--prefix", prefix]) + (owner.map { ["--owner", $0] } ?? [])
+                + (limit.map { ["--limit", "\($0)"] } ?? [])
+            return CommandLineCall(["unique", "list", Self.namespace] + flags) { window in
+                let texts = window.claims(in: Self.namespace).map { claims in
+                    claims.filter {
+                        $0.name.value.starts(with: prefix.utf8)
+                            && $0.record.owner.string == owner ?? $0.record.owner.string
+                    }
+                    .prefix(limit ?? .max).map { "\($0.record.original.string), \($0.record.owner.string)\n" }.joined()
+                }
+                // Its pages may be from different moments.
+                return Set(texts).count > 1 || window.lacks(ClaimName.namespaceKey(Array(Self.namespace.utf8)))
+                    ? nil : [.done(texts[0])]
+            }
+        default:
+            let lease = MVCC.LeaseID(draw.lease(worker))
+            var call = CommandLineCall(["lease", "timetolive", String(lease.rawValue, radix: 16), "--keys"]) { _ in nil
+            }
+            call.endings = { window, output, _ in
+                guard !output.isEmpty else { return window.lacks(lease) ? [.failed] : [] }
+                let listed = output.split(separator: "\n").dropFirst().map { Array($0.utf8) }
+                let keys = window.history?.keys
+                return window.revisions.contains {
+                    keys?.list(.all, at: $0).filter { $0.lease == lease }.map(\.key) == listed
+                } ? [.done()] : []
+            }
+            return call
+        }
+    }
+
+    /// Each must end as the entry that it means.
+    func administer(_ worker: Worker) -> CommandLineCall {
+        func call(_ arguments: [String], meaning expected: Command) -> CommandLineCall {
+            CommandLineCall(arguments, changesData: true) { window in
+                window.applied.filter { $0.command == expected }.map { _, outcome in
+                    switch outcome.result {
+                    case .success(.rejected), .success(.denied), .failure: .failed
+                    case .success: .done()
+                    }
+                }
+            }
+        }
+        let (role, key) = (RoleName("commands"), draw.key(worker))
+        switch worker.draw(below: 6) {
+        case 0:
+            let revision = worker.drawRevision()
+            return call(
+                ["compaction", "\(revision)"], meaning: .compact(Compaction(revision: MVCC.Revision(revision))))
+        case 1:
+            var quota = Quota(.prefix(Array("commands-unused/".utf8)))
+            (quota.keys, quota.bytes, quota.writesPerSecond) = (
+                worker.pick([1, 7]), worker.pick([100, 5_000]), worker.pick([20, 30])
+            )
+            let limits = [
+                "--keys", "\(quota.keys)", "--bytes", "\(quota.bytes)", "--writes", "\(quota.writesPerSecond)",
+            ]
+            return call(["quota", "set", "prefix", "commands-unused/"] + limits, meaning: .policy(.quota(quota)))
+        case 2: return call(["role", "add", role.text], meaning: .auth(.addRole(role)))
+        default:
+            let (word, access) = worker.pick([
+                ("read", KeyPermission.Access.read), ("write", .write), ("readwrite", .readWrite),
+            ])
+            let bytes = Array(key.utf8)
+            let choices: [([String], MVCC.KeyRange)] = [
+                ([], MVCC.KeyRange(key: bytes)), (["--prefix"], .prefix(bytes)), (["--from-key"], .from(bytes)),
+                (["d"], MVCC.KeyRange(key: bytes, end: Array("d".utf8))),
+            ]
+            let (flags, range) = worker.pick(choices)
+            guard worker.happens(oneIn: 3) else {
+                return call(
+                    ["role", "grant-permission", role.text, word, key] + flags,
+                    meaning: .auth(.grantPermission(KeyPermission(access, range), to: role)))
+            }
+            return call(
+                ["role", "revoke-permission", role.text, key] + flags,
+                meaning: .auth(.revokePermission(range, from: role)))
+        }
+    }
+}
