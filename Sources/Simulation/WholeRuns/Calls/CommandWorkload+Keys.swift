@@ -20,7 +20,7 @@ extension CommandWorkload {
 
     private func call(
         _ operation: RequestOp, adding flags: [String] = [],
-        print: @escaping (ResponseOp) -> String = CommandWorkload.text
+        printed: @escaping (ResponseOp) -> String = CommandWorkload.text
     ) -> CommandLineCall {
         let isRead = if case .range = operation.request { true } else { false }
         var call = CommandLineCall(Self.words(of: operation) + flags, changesData: !isRead) { _ in nil }
@@ -29,7 +29,7 @@ extension CommandWorkload {
             window.isOpenEnded = flags.contains("--consistency=s")
             let results = window.results(of: operation, order: output.split(separator: "\n").map { Array($0.utf8) })
             guard !results.contains(where: { $0.response == nil && $0.errors.isEmpty }) else { return nil }
-            return results.map { $0.response.map { .done(print($0)) } ?? .failed }
+            return results.map { $0.response.map { .done(printed($0)) } ?? .failed }
         }
         return call
     }
