@@ -79,11 +79,9 @@ extension CallCheck {
         if message == EtcdError.noSpace.message, window.moments.contains(where: { history.moments[$0].hasNoSpace }) {
             return true
         }
-        // The moves of a new policy must fit into a request, which some runs make small.
-        return says("larger than max")
-            || (call.method == .uniqueDefine
-                && history.keys.list(.prefix(SystemKeyspace.prefix), at: history.keys.last).count > 50)
-            || checker.run?.hasHadShortage == true
+        // The moves of a new policy must fit into a request.
+        if call.method == .uniqueDefine, checker.run?.hasSmallRequests == true { return true }
+        return says("larger than max") || checker.run?.hasHadShortage == true
     }
 
     private func isDenialJustified(_ history: CommittedHistory) throws -> Bool {

@@ -11,6 +11,8 @@ package protocol CheckedRun: AnyObject {
     func servingSince(at endpoints: [String]) -> Duration?
     /// Whether memory or disk space has been short, or requests too many.
     var hasHadShortage: Bool { get }
+    /// Whether members accept only requests of some kilobytes.
+    var hasSmallRequests: Bool { get }
     var isCallerDead: Bool { get }
     func violate(_ invariant: Invariant, _ finding: String)
 }

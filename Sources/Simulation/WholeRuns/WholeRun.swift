@@ -129,6 +129,8 @@ package final class WholeRun: WorkloadSite {
 
     package var requestBytesMax: Int? { composition.requestBytesMax }
 
+    package var lastChangeOfUsers: Duration? { world.lastChangeOfUsers }
+
     package var restrictedUser: HoldfastClient.Configuration.User? { composition.isRestricted ? Self.application : nil }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool {

@@ -169,7 +169,8 @@ package final class AvailabilityWorkload: Workload {
         guard let phase = host.healthyPhase(at: began) else { return }
         let adapted = phase.lowerBound + Self.adaptationTime
         let latency = phase.upperBound - max(began, adapted)
-        if latency > Self.latencyMax {
+        // Each change of users makes a call log in again, after a pause, also without a fault.
+        if latency > Self.latencyMax, host.lastChangeOfUsers ?? .zero <= began {
             host.violate(
                 .available,
                 "\(activity.rawValue) took \(host.now - began), \(began - phase.lowerBound) after the last change")

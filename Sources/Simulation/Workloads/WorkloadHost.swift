@@ -25,6 +25,8 @@ package protocol WorkloadSite: Sendable {
     var hasTinyStore: Bool { get }
     /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
     var requestBytesMax: Int? { get }
+    /// When users or roles last changed, which makes clients log in again; nil if that is not known.
+    var lastChangeOfUsers: Duration? { get }
     /// A user who may use all keys and registries, and nothing else; nil if there is none.
     var restrictedUser: HoldfastClient.Configuration.User? { get }
 
@@ -42,6 +44,8 @@ package protocol WorkloadSite: Sendable {
 }
 
 extension WorkloadSite {
+    package var lastChangeOfUsers: Duration? { nil }
+
     package var restrictedUser: HoldfastClient.Configuration.User? { nil }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }

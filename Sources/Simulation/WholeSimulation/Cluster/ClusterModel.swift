@@ -8,8 +8,21 @@ final class ClusterModel {
     private let electionNanoseconds: UInt64
     /// Nil until the first member has read its log.
     private(set) var history: CommittedHistory?
+    private(set) var lastChangeOfUsers: Duration?
 
     init(in world: WholeWorld) { (kernel, electionNanoseconds) = (world.kernel, world.options.electionNanoseconds) }
+
+    func record(_ entries: [Entry], at time: Duration) {
+        guard let history, case let before = history.now else { return }
+        history.record(entries)
+        for moment in history.moments[(before + 1)...] {
+            switch moment.command {
+            case .auth(.authenticate), .auth(.extendToken): break
+            case .auth: lastChangeOfUsers = time
+            default: break
+            }
+        }
+    }
 
     func started(with state: CoordinationState) {
         guard history == nil else { return }
@@ -25,6 +38,10 @@ extension WholeWorld {
 
     /// The model of the members.
     package var history: CommittedHistory? { members.first?.model?.history }
+
+    package var lastChangeOfUsers: Duration? { members.first?.model?.lastChangeOfUsers }
+
+    package var hasSmallRequests: Bool { features.flags.contains { $0.hasPrefix("--max-request-bytes") } }
 
     package var historyOfSecondSite: CommittedHistory? { secondSite?.model?.history }
 

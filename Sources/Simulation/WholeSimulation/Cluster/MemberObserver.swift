@@ -33,7 +33,7 @@ final class MemberObserver: @unchecked Sendable {
             guard !process.isDead else { return }
             if entries.first?.index.position != committed + 1 { compared = nil }
             committed = entries.last?.index.position ?? committed
-            model?.history?.record(entries)
+            model?.record(entries, at: member.world.elapsed)
         }
     }
 
