@@ -27,7 +27,13 @@ struct BackupSearch {
 
     /// The next source that proves to be current; nil when all probes have ended.
     mutating func nextCurrent() async throws -> BackupSource? {
-        try await withThrowingTaskGroup(of: Event.self) { [ignoresAlarm] group in
+        #if Mutations
+            if let first = sources.first ?? nil, hasMutation(.backupFromStaleMember) {
+                sources[0] = nil
+                return first
+            }
+        #endif
+        return try await withThrowingTaskGroup(of: Event.self) { [ignoresAlarm] group in
             defer { group.cancelAll() }
             var (latest, open) = (-1, 0)
             var isNextDue = true
@@ -66,11 +72,7 @@ struct BackupSearch {
         guard let source = sources[place].take() else { return nil }
         switch result {
         case .success(.current): return source
-        case .success(.unproved(let status)):
-            #if Mutations
-                if hasMutation(.backupFromStaleMember) { return source }
-            #endif
-            unproved.append((source, status))
+        case .success(.unproved(let status)): unproved.append((source, status))
         case .failure(let error as HoldfastError): failures.append(source.describe(error))
         case .failure(let error): throw error
         }
