@@ -126,7 +126,7 @@ extension CommandWorkload {
         try await write(under: token)
     }
 
-    /// Nobody works on this queue.
+    /// This queue has no worker, so every item stays waiting.
     private func useQueue(_ worker: Worker) async throws {
         let (name, value) = ("commands-queue", draw.mark())
         func items(_ window: Window) -> [[MVCC.KeyValue]] {

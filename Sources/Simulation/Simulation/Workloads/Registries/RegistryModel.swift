@@ -60,7 +60,7 @@ struct RegistryModel {
         if let call = RegistryCall.number(of: parts.conditions.operation), !outcome.leavesIDFree,
             outcomes.updateValue(outcome, forKey: call) != nil
         {
-            return (.k6, "carries out registry request \(call) again")
+            return (.k6, "executes registry request \(call) again")
         }
         // L5: a write with fencing tokens is applied if and only if they are valid. A registry has tokens of its own.
         let (fences, isRejected) = (parts.conditions.fences, outcome.rejection?.code == .staleToken)
@@ -68,7 +68,7 @@ struct RegistryModel {
         if let stale = fences.first(where: { !isGranted($0, before) }) {
             return isRejected
                 ? nil
-                : (.l5, "lets somebody write under token \(stale.token) of \(stale.resource), which does not exist")
+                : (.l5, "applies a write with the stale token \(stale.token) of \(stale.resource)")
         }
         if isRejected, !parts.command.isOfRegistry {
             return (.l5, "rejects a write under \(fences.map(\.token)), which exist")
