@@ -55,8 +55,10 @@ struct CallParameters: Sendable {
     func add(lease: Int64) { leases.change { $0 = $0.suffix(8) + [lease] } }
 
     /// K5: no key may ever get the marks in this text.
-    func forbid(_ text: String) {
-        let marks = text.split(separator: "<").dropFirst().map { "<\($0.prefix { $0 != ">" })>" }
+    func forbid(_ text: String, except other: String = "") {
+        let marks = text.split(separator: "<").dropFirst().map { "<\($0.prefix { $0 != ">" })>" }.filter {
+            !other.contains($0)
+        }
         unapplied.change { $0 += marks }
     }
 

@@ -105,7 +105,7 @@ final class CommandWorkload: ModelWorkload {
         if code == 1, call.changesData {
             let isUnchanged = errors.contains("Nothing was changed")
             if isUnchanged {
-                draw.forbid(call.compared.reduce(call.arguments.joined() + call.input) { $0.replacing($1, with: "") })
+                draw.forbid(call.arguments.joined() + call.input, except: call.compared.joined())
             }
             worker.expect(.command, in: window, summary) { _ in
                 isUnchanged || errors.contains("may have been applied") || errors.contains("APPLIED")
