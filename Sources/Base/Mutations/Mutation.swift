@@ -255,6 +255,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case descendingRangeHidesRest = 419
     case keepAliveIgnoresRevocation = 420
     case noFollowWaitsForDeleted = 421
+    case cleanupIsNotRepeated = 422
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

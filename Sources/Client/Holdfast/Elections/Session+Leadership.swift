@@ -15,6 +15,7 @@ extension Session {
         _ body: (Leadership) async throws -> Result
     ) async throws -> Result {
         let name = "election \(election)"
+        try await awaitCleanups()
         try names.take(name)
         defer { names.release(name) }
         let candidate = ElectionCandidate(session: self, election: election)

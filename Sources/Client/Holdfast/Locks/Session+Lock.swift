@@ -138,6 +138,7 @@ struct EtcdLockEntry: LockEntry {
     static func enter(
         _ name: String, tryOnly: Bool, isBounded: Bool, _ session: Session
     ) async throws(HoldfastError) -> Self {
+        try await session.awaitCleanups()
         let candidate = ElectionCandidate(session: session, election: Key(name), isLock: true)
         if !tryOnly { try candidate.checkWaiting(isBounded: isBounded, "lock \(name)") }
         do throws(HoldfastError) {
@@ -172,30 +173,24 @@ struct FencedLockEntry: LockEntry {
     var condition: Transaction.Condition? { nil }
 
     static func enter(_ request: AcquireRequest, _ session: Session) async throws(HoldfastError) -> Self {
+        try await session.awaitCleanups()
         do throws(HoldfastError) {
-            return try await ask(request, session, FencingContext.current, isFinal: false)
+            return Self(request, try await session.client.write(.locksAcquire, request), session)
         } catch {
-            // The entry may exist, and would block other clients until the session ends. A second request returns the existing entry,
-            // so that it can be released.
-            if await session.settle(after: error), session.clock.isAlive,
-                let place = try? await ask(request, session, FencingContext(), isFinal: true)
-            {
-                await place.leave()
+            // The entry may exist. A second request returns the existing entry, so that it can be released.
+            await session.settle(after: error) {
+                let entry = Self(request, try await session.writeInCleanup(.locksAcquire, request), session)
+                try await session.writeInCleanup(.locksRelease, entry.message)
             }
             throw error
         }
     }
 
-    private static func ask(
-        _ request: AcquireRequest, _ session: Session, _ grants: FencingContext, isFinal: Bool
-    ) async throws(HoldfastError) -> Self {
-        let response: AcquireResponse = try await session.client.write(
-            .locksAcquire, request, within: isFinal ? session.remaining : nil, grants: grants, isFinal: isFinal)
+    private init(_ request: AcquireRequest, _ response: AcquireResponse, _ session: Session) {
         let token = FencingToken("held", Array(request.name.utf8), response.token)
         let name = String(decoding: request.name.utf8.dropFirst(session.client.prefix.utf8.count), as: UTF8.self)
-        return Self(
-            session: session, lock: HeldLock(name: name, token: token), isHeld: response.held,
-            behind: Int(clamping: response.behind))
+        (self.session, lock) = (session, HeldLock(name: name, token: token))
+        (isHeld, behind) = (response.held, Int(clamping: response.behind))
     }
 
     func wait(within time: Duration?) async throws {

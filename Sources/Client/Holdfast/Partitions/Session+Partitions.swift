@@ -64,15 +64,15 @@ extension Session {
         let timeLimit = HoldfastClock().now + timeToLive
         var request = request
         while true {
+            try await awaitCleanups()
             do throws(HoldfastError) {
-                return try await ask(request, FencingContext.current, isFinal: false)
+                return (try await client.write(.partitionsJoin, request) as PartitionsResponse).member
             } catch {
-                // The member may have joined, and would then own partitions without working on them until the session ends.
+                // The member may have joined, and would then own partitions without working on them.
                 // A second request returns its number, so that it can leave.
-                if await settle(after: error), clock.isAlive,
-                    let joined = try? await ask(request, FencingContext(), isFinal: true)
-                {
-                    await leave(group, joined)
+                await settle(after: error) { [request] in
+                    let joined: PartitionsResponse = try await writeInCleanup(.partitionsJoin, request)
+                    try await writeInCleanup(.partitionsRelease, leaving(group, joined.member))
                 }
                 if error.code == .policyRejected, request.member?.knowsRanges == false {
                     request.member?.knowsRanges = true
@@ -85,20 +85,16 @@ extension Session {
         }
     }
 
-    private func ask(
-        _ request: JoinPartitionsRequest, _ grants: FencingContext, isFinal: Bool
-    ) async throws(HoldfastError) -> Int64 {
-        let response: PartitionsResponse = try await client.write(
-            .partitionsJoin, request, within: isFinal ? remaining : nil, grants: grants, isFinal: isFinal)
-        return response.member
+    private func leave(_ group: PartitionGroup, _ member: Int64) async {
+        await giveUp(.partitionsRelease, leaving(group, member))
     }
 
-    private func leave(_ group: PartitionGroup, _ member: Int64) async {
+    private func leaving(_ group: PartitionGroup, _ member: Int64) -> ReleasePartitionsRequest {
         var request = ReleasePartitionsRequest()
         request.group = group.name
         request.member = member
         request.leave = true
-        await giveUp(.partitionsRelease, request)
+        return request
     }
 }
 

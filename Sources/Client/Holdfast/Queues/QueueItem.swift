@@ -36,6 +36,7 @@ public final class QueueItem: Sendable {
     {
         let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(WorkQueue.newID()))
         guard let request = taking(candidates[...], mark, session.lease) else { return nil }
+        try await session.awaitCleanups()
         do throws(HoldfastError) {
             let response: TxnResponse? =
                 if let line { try await line.leave(with: request) } else {
@@ -45,7 +46,7 @@ public final class QueueItem: Sendable {
             // A separate read, because the stored result of a repeated write lacks long values.
             let found = try await queue.get([candidates[index].item, candidates[index].attempts])
             guard let item = found[0], let count = found[1] else {
-                await release(candidates, mark, queue.client)
+                await release(candidates, mark, queue.client, session)
                 return nil
             }
             return QueueItem(
@@ -53,7 +54,7 @@ public final class QueueItem: Sendable {
                 takenAt: queue.client.revision(response.header))
         } catch {
             await session.settle(after: error)
-            await release(candidates, mark, queue.client)
+            await release(candidates, mark, queue.client, session)
             throw error
         }
     }
@@ -164,10 +165,12 @@ public final class QueueItem: Sendable {
         }
     }
 
-    func release() async { await Self.release([keys], mark, client) }
+    func release(in session: Session) async { await Self.release([keys], mark, client, session) }
 
-    /// Deletes the mark from whichever item has it. If this fails, the end of the session has the same effect.
-    private static func release(_ candidates: [ItemKeys], _ mark: Value, _ client: HoldfastClient) async {
+    /// Deletes the mark from whichever item has it.
+    private static func release(_ candidates: [ItemKeys], _ mark: Value, _ client: HoldfastClient, _ session: Session)
+        async
+    {
         var request = TxnRequest()
         request.success = candidates.map { keys in
             var transaction = Transaction()
@@ -175,7 +178,7 @@ public final class QueueItem: Sendable {
             transaction.then { $0.delete(.key(keys.taken)) }
             return RequestOp(request: .txn(transaction.request))
         }
-        let _: TxnResponse? = try? await client.write(.kvTxn, request, isFinal: true)
+        await session.withoutPrefix.giveUp(.kvTxn, client.addingPrefix(to: request))
     }
 
     /// Makes the operations if this attempt still has the item, and returns whether it had.

@@ -78,12 +78,12 @@ extension WorkQueue {
             guard !item.isComplete else { return true }
             // An attempt that was only interrupted is no reason to give up on the item, or to wait.
             guard !Task.isCancelled else {
-                await item.release()
+                await item.release(in: session)
                 throw error
             }
             client.configuration.log(
                 .warning, "an item of a queue failed", ["queue": "\(name)", "item": item.id, "reason": "\(error)"])
-            try await item.fail("\(error)", retries)
+            try await fail(item, "\(error)", retries, in: session)
             return false
         }
         do throws(HoldfastError) {
@@ -91,7 +91,17 @@ extension WorkQueue {
             if !item.isComplete { try await item.complete(isFinal: true) { _ in } }
             return true
         } catch {
-            await item.release()
+            await item.release(in: session)
+            throw error
+        }
+    }
+
+    /// If the failure cannot be recorded, the item comes back without its delay.
+    private func fail(_ item: QueueItem, _ reason: String, _ retries: Retries, in session: Session) async throws {
+        do throws(HoldfastError) {
+            try await item.fail(reason, retries)
+        } catch {
+            await item.release(in: session)
             throw error
         }
     }
@@ -103,7 +113,7 @@ extension WorkQueue {
             if item == nil { item = try await waitInLine(session, after: free) }
             guard let item else { continue }
             guard item.attempt > max(1, retries.attempts) else { return item }
-            try await item.fail("its worker was stopped or lost in attempt \(item.attempt - 1)", retries)
+            try await fail(item, "its worker was stopped or lost in attempt \(item.attempt - 1)", retries, in: session)
         }
     }
 

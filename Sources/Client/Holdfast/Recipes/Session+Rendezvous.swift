@@ -16,6 +16,7 @@ extension Session {
         func isPlace(_ found: KeyValue) -> Bool {
             found.lease.map { Key("\(places)\($0)") } == found.key
         }
+        try await awaitCleanups()
         do {
             try await client.put(place, "", lease: lease)
             // The first session that sees all participants creates the key `start`, which stays when some of them have left.

@@ -1,10 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
-internal import EtcdAPI
-internal import HoldfastAPI
-internal import Protobuf
 internal import Synchronization
 
 /// A lease that this client renews, and everything that depends on it: locks, leaderships and attached keys.
@@ -20,6 +13,7 @@ public struct Session: Sendable {
     let clock: SessionClock
     /// The locks and elections that the session holds or waits for. The cluster allows a lease only one entry in each queue.
     let names = Names()
+    let cleanups = Cleanups()
 
     final class Names: Sendable {
         private let taken = Mutex<Set<String>>([])
@@ -43,38 +37,4 @@ public struct Session: Sendable {
 
     /// How long the session stays valid if no further renewal succeeds.
     public var remaining: Duration { clock.remaining }
-}
-
-extension Session {
-    /// Call this before the cleanup after a write that attaches something to the lease. A write with an unknown outcome may still be on its way,
-    /// and would otherwise be applied after the cleanup. Returns false if the write is not applied.
-    @discardableResult
-    func settle(after error: HoldfastError) async -> Bool {
-        guard error.outcome == .unknown else { return false }
-        #if Mutations
-            if error.request != nil, hasMutation(.cleanupOvertakesWrite) { return true }
-        #endif
-        guard clock.isAlive, let id = error.request else { return true }
-        var query = OutcomeRequest()
-        query.id = id.text
-        let request = CallRequest(
-            method: .operationsOutcome, message: query.encoded(), timeout: remaining, grants: FencingContext())
-        guard let response = try? await client.runtime.perform(request, isFinal: true) else { return true }
-        return (try? OutcomeResponse(decoding: response.message))?.state != .notApplied
-    }
-
-    /// Releases something for which other clients may wait, even if the task has been cancelled.
-    ///
-    /// The client retries this while the session is valid. If it fails, the end of the session has the same effect.
-    func giveUp<Request, Response>(
-        _ method: Method<Request, Response>, _ message: Request
-    ) async {
-        _ = try? await client.write(
-            method, message, within: max(remaining, .milliseconds(100)), grants: FencingContext(), isFinal: true)
-    }
-
-    /// Deletes a key that is attached to the session's lease.
-    func giveUp(_ key: Key) async {
-        await giveUp(.kvDeleteRange, DeleteRangeRequest(key: key.bytes))
-    }
 }
