@@ -112,7 +112,7 @@ extension CallCheck {
                 window.lacks(ClaimName.namespaceKey(Array($0.namespace.utf8)))
             }
         // A member checks the tokens of a transaction that only reads.
-        case .kvTxn: return try call.hasFences && operation()?.reads != nil
+        case .kvTxn: return try !call.fences.isEmpty && operation()?.reads != nil
         default: return call.method.effect != .conditionalWrite
         }
     }

@@ -127,9 +127,18 @@ final class CallCheck: CallObservation {
         try require(
             execution.outcome.revision.number == revision, .k6,
             "has revision \(revision), and its entry \(execution.outcome.revision.number)")
-        if !isShortened, execution.moment > history.firstMoment {
-            try checkRegistryWrite(message, at: execution.moment, history)
-        }
+        guard execution.moment > history.firstMoment else { return }
+        // The first write with a named ID may be from another call.
+        if requestID.hasPrefix("c/") { try checkFences(history.moments[execution.moment].conditions.fences) }
+        if !isShortened { try checkRegistryWrite(message, at: execution.moment, history) }
+    }
+
+    /// The model says whether the tokens of an entry are valid. So the entry must have all those of its call.
+    private func checkFences(_ logged: [Fence]) throws {
+        let sent = call.fences.compactMap { $0.split(separator: "=").last.flatMap { Int64($0) } }
+        try require(
+            Set(sent) == Set(logged.map(\.token)), .l5,
+            "has the tokens \(call.fences), and its entry \(logged.map(\.token))")
     }
 
     private func check(_ operation: RequestOp, _ message: [UInt8], at revision: Int64, _ history: CommittedHistory)

@@ -1,5 +1,6 @@
 package import ClientCore
 package import EtcdAPI
+internal import HoldfastAPI
 package import Simulation
 
 /// The run whose calls are checked.
@@ -30,6 +31,12 @@ package final class ResponseChecker: CallObserver, @unchecked Sendable {
     package init() {}
 
     package func begin(_ call: ObservedCall) -> any CallObservation {
+        // The table of client IDs is shared, so each one that a client gets in vain may remove that of another.
+        if call.method == .operationsOpen, run?.isCallerDead == false,
+            open.values.contains(where: { $0.method == call.method && $0.client == call.client })
+        {
+            run?.violate(.v6, "a client asks for a client ID while it waits for another")
+        }
         lastCall += 1
         open[lastCall] = call
         return CallCheck(call, self) { [self, lastCall] in open[lastCall] = nil }

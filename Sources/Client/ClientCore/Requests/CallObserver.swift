@@ -26,16 +26,20 @@ package struct ObservedCall: Sendable {
 
     package let method: AnyMethod
     package let message: [UInt8]
+    /// Tells apart the clients that exist at the same time.
+    package let client: ObjectIdentifier
     package let endpoints: [String]
     package let user: String?
     /// 0 for none.
     package let minRevision: Int64
-    package let hasFences: Bool
+    /// As in the metadata `holdfast-fence`.
+    package let fences: [String]
 
     package init(
-        _ method: AnyMethod, _ message: [UInt8], endpoints: [String], user: String?, minRevision: Int64, hasFences: Bool
+        _ method: AnyMethod, _ message: [UInt8], of client: ObjectIdentifier, endpoints: [String], user: String?,
+        minRevision: Int64, fences: [String]
     ) {
-        (self.method, self.message, self.endpoints) = (method, message, endpoints)
-        (self.user, self.minRevision, self.hasFences) = (user, minRevision, hasFences)
+        (self.method, self.message, self.client, self.endpoints) = (method, message, client, endpoints)
+        (self.user, self.minRevision, self.fences) = (user, minRevision, fences)
     }
 }

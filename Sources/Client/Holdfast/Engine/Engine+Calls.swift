@@ -15,7 +15,7 @@ extension Engine {
     func begin(_ call: PendingCall, until deadline: Instant? = nil) {
         calls[call.ticket] = call
         if let observer = configuration.instruments.observer, call.observation == nil {
-            call.beginObservation(by: observer, configuration)
+            call.beginObservation(by: observer, in: self)
         }
         call.deadline = deadline ?? loop.readClock() + call.request.timeout
         if let user = configuration.user, call.request.method != .authenticate {

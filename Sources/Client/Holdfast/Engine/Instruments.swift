@@ -17,11 +17,12 @@ package struct Instruments: Sendable {
 }
 
 extension PendingCall {
-    func beginObservation(by observer: any CallObserver, _ configuration: HoldfastClient.Configuration) {
+    func beginObservation(by observer: any CallObserver, in engine: Engine) {
+        let configuration = engine.configuration
         observation = observer.begin(
             ObservedCall(
-                request.method, request.message, endpoints: configuration.endpoints, user: configuration.user?.name,
-                minRevision: request.minRevision?.number ?? 0, hasFences: !fences.isEmpty))
+                request.method, request.message, of: ObjectIdentifier(engine), endpoints: configuration.endpoints,
+                user: configuration.user?.name, minRevision: request.minRevision?.number ?? 0, fences: fences))
     }
 
     /// Gives the result to the owner of the call.

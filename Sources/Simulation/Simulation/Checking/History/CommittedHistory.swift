@@ -15,6 +15,8 @@ package final class CommittedHistory {
         package let hasNoSpace: Bool
         /// The command that has led to it, without its user and conditions.
         package let command: Command?
+        /// Its request ID and fencing tokens.
+        package let conditions: Conditions
         package let outcome: Outcome?
     }
 
@@ -90,14 +92,15 @@ package final class CommittedHistory {
         checkWhole(state, at: now, of: "the start of a history")
     }
 
-    private func addMoment(_ state: CoordinationState, after command: Command? = nil, _ outcome: Outcome? = nil) {
+    private func addMoment(_ state: CoordinationState, after parts: CommandParts? = nil, _ outcome: Outcome? = nil) {
         let view = state.view
         moments.append(
             Moment(
                 revision: view.revision.number,
                 compacted: (view.compacted.number, view.changesFloor(ofKeysLike: SystemKeyspace.prefix).number),
                 time: state.time,
-                hasNoSpace: state.alarms.isRaised(.noSpace), command: command, outcome: outcome))
+                hasNoSpace: state.alarms.isRaised(.noSpace), command: parts?.command,
+                conditions: parts?.conditions ?? Conditions(), outcome: outcome))
     }
 
     // MARK: Entries
@@ -111,7 +114,7 @@ package final class CommittedHistory {
         guard let outcome = entry.outcome, let nested = entry.decodeCommand() else { return addMoment(state) }
         let parts = CommandParts(nested)
         if replacesKeys(parts.command, state) { return load(state) }
-        defer { addMoment(state, after: parts.command, outcome) }
+        defer { addMoment(state, after: parts, outcome) }
         guard !state.isMigrating else { return }
         report(.r1, checkPermission(nested, outcome, entry.index, state))
         report(.k6, requests.record(parts, outcome, at: moments.count))
