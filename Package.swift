@@ -259,7 +259,7 @@ let simulation = inFolder(
                 "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
                 "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration",
                 "Simulation", "WholeSimulation", "Workloads", "ClientCommands", "ClientCore", "Protobuf",
-                "ResponseChecks", "ServerCommands",
+                "ResponseChecks", "ServerCommands", "Bytes", "JSON",
             ]
         ).unoptimised,
         module(

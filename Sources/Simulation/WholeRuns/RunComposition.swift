@@ -14,6 +14,8 @@ struct RunComposition: Sendable {
     let isRestricted: Bool
     /// The most items in a page, a batch or a turn.
     let sliceMax: Int
+    /// Nil unless the members compact by themselves.
+    let compaction: CompactionSetting?
 
     init(_ options: RunOptions) {
         plan = OperatorPlan.draw(for: options)
@@ -29,6 +31,10 @@ struct RunComposition: Sendable {
             || (plan.keepsUsers && options.has(.authentication))
         var random = options.stream(named: "slices")
         sliceMax = options.profile == .whole && options.has(.smallSlices) ? random.pick([1, 2, 3, 8]) : .max
+        let hasFeeds = kinds.contains { $0.type == FeedCallWorkload.self }
+        random = options.stream(named: "automatic compaction")
+        compaction =
+            hasFeeds && plan == .nothing && options.profile == .whole ? random.pick(CompactionSetting.allCases) : nil
     }
 
     private static func kinds(for plan: OperatorPlan, _ options: RunOptions) -> [WorkloadKind] {
@@ -67,6 +73,8 @@ extension WorkloadKind {
         all + [
             WorkloadKind("key-calls", KeyCallWorkload.self, percent: 45),
             WorkloadKind("registry-calls", RegistryCallWorkload.self, percent: 45),
+            WorkloadKind("library-calls", LibraryCallWorkload.self, percent: 25),
+            WorkloadKind("feed-calls", FeedCallWorkload.self, percent: 25),
             WorkloadKind("permission-calls", PermissionCallWorkload.self, percent: 15),
             WorkloadKind("commands", CommandWorkload.self, percent: 45),
             WorkloadKind("leftovers", LeftoverWorkload.self, percent: 30),

@@ -34,6 +34,7 @@ package final class WholeRun: WorkloadSite {
         let composition = RunComposition(options)
         if options.profile != .minority { composition.plan.adjust(&features, for: options) }
         if let bytes = composition.requestBytesMax { features.flags.append("--max-request-bytes=\(bytes)") }
+        features.flags += composition.compaction?.flags ?? []
         features.sliceMax = composition.sliceMax
         let checker = ResponseChecker()
         let world = Instruments.$current.withValue(Instruments(observer: checker, sliceMax: composition.sliceMax)) {
@@ -80,6 +81,7 @@ package final class WholeRun: WorkloadSite {
             .play(plan, for: .nanoseconds(world.options.faultNanoseconds))
         stopping.change { $0 = true }
         try await world.withRecoveredCluster { try await workloads.finish(within: Self.finishingTimeMax, $0) }
+        if let setting = composition.compaction { try await checkCompactions(setting) }
         for (table, methods) in Self.callsOfTables {
             try await world.checkNothingRemains(in: table) {
                 checker.count(methods) * (table == "subscriptions" ? Self.topicsPerSubscriptionMax : 1)

@@ -28,12 +28,30 @@ package final class CacheWorkload: Workload {
 
     private func change(_ client: HoldfastClient, _ worker: Worker) async throws {
         let key = Key("settings/\(worker.draw(below: 4))")
-        switch worker.draw(below: 8) {
+        switch worker.draw(below: 11) {
         case 0: try await client.delete(.key(key))
         case 1: try await client.delete(.key(Key(worker.name)))
+        case 2..<5: try await replaceRelease(client, worker)
         default:
             let revision = try await client.put(key, Value("\(lastNumber.next())"))
             writes.change { $0.append((host.now, revision)) }
+        }
+    }
+
+    /// Deletes keys that never come back. If a cache does not get that at once, the deletion is compacted, so that it must read all keys again.
+    private func replaceRelease(_ client: HoldfastClient, _ worker: Worker) async throws {
+        let deleted = try await client.delete(.prefix("releases/"))
+        let revision = try await client.put(Key("releases/\(lastNumber.next())"), "")
+        try await client.clock.sleep(for: .milliseconds(100))
+        guard host.allowsCompaction, caches.value.values.contains(where: { $0.cache.revision < deleted.revision })
+        else {
+            return
+        }
+        do throws(HoldfastError) {
+            try await worker.root.compact(to: revision)
+        } catch {
+            // A restored cluster may not have reached the revision.
+            guard error.code == .invalidArgument else { throw error }
         }
     }
 

@@ -2,7 +2,7 @@ internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 
-/// Changes roles, users, quotas and namespaces under a lock, and again with its token after the release.
+/// Changes roles, users, quotas and namespaces under a lock, and again with its token after the release, beside valid ones.
 package final class FencedChangeWorkload: Workload {
     package static let needsNewestLevel = true
     package static let needsRoot = true
@@ -22,8 +22,10 @@ package final class FencedChangeWorkload: Workload {
                 // The release may have failed, and then the lock lasts as long as the session.
                 guard try await worker.client.lockStatus(name).holders.isEmpty else { return }
                 do {
-                    try await withFencingTokens([token]) {
-                        try await change(kind, named: "\(name)-late", worker.client)
+                    try await session.withLock("\(name)-other") { other in
+                        try await withFencingTokens(worker.pick([[token], [token, other.token]])) {
+                            try await change(kind, named: "\(name)-late", worker.client)
+                        }
                     }
                     host.violate(.fencing, "change \(kind) was applied with \(token), after its release")
                 } catch let error as HoldfastError where error.code == .staleToken {

@@ -57,32 +57,7 @@ final class KeyCallWorkload: ModelWorkload {
 
     // MARK: The library
 
-    /// Some calls go through a client with the prefix.
-    private struct Scope {
-        let client: HoldfastClient
-        let prefix: [UInt8]
-
-        func relative(_ key: [UInt8]) -> Key { Key(Array(key.dropFirst(prefix.count))) }
-
-        func relative(_ range: Holdfast.KeyRange) -> Holdfast.KeyRange {
-            let (key, end) = range.bounds
-            guard !prefix.isEmpty else { return range }
-            return end.isEmpty
-                ? .key(relative(key)) : end.starts(with: prefix) ? .range(relative(key)..<relative(end)) : .all
-        }
-
-        func absolute(_ found: Holdfast.KeyValue) -> EtcdAPI.KeyValue {
-            var message = found.message
-            message.key = prefix + message.key
-            return message
-        }
-    }
-
-    private func scope(_ worker: Worker) -> Scope {
-        worker.happens(oneIn: 3)
-            ? Scope(client: worker.client.withPrefix(draw.prefix), prefix: Array(draw.prefix.utf8))
-            : Scope(client: worker.client, prefix: [])
-    }
+    private func scope(_ worker: Worker) -> ClientScope { ClientScope(worker, mayUse: draw.prefix) }
 
     private func useLibrary(_ worker: Worker) async throws {
         let scope = scope(worker)
@@ -102,7 +77,7 @@ final class KeyCallWorkload: ModelWorkload {
         }
     }
 
-    private func read(_ scope: Scope, _ worker: Worker) async throws {
+    private func read(_ scope: ClientScope, _ worker: Worker) async throws {
         let (range, revision) = (
             draw.range(worker), worker.happens(oneIn: 3) ? Holdfast.Revision(worker.drawRevision()) : nil
         )
@@ -143,7 +118,8 @@ final class KeyCallWorkload: ModelWorkload {
     }
 
     /// Returns the revision of the write, if it has changed something.
-    private func write(_ value: String, _ scope: Scope, _ window: Window, _ worker: Worker) async throws -> Holdfast
+    private func write(_ value: String, _ scope: ClientScope, _ window: Window, _ worker: Worker) async throws
+        -> Holdfast
         .Revision?
     {
         let (key, lease, range) = (Array(draw.key(worker).utf8), draw.leaseOrNone(worker), draw.range(worker))

@@ -42,7 +42,7 @@ final class RegistryCallWorkload: ModelWorkload {
             { try await worker.makeCalls(every: .milliseconds(400)) { try await self.useNames(worker) } },
             { try await worker.makeCalls(every: .milliseconds(500)) { try await self.useLock(worker) } },
             { try await worker.makeCalls(every: .milliseconds(700)) { try await self.usePartitions(worker) } },
-            { try await worker.makeCalls(every: .milliseconds(500)) { try await self.useOthers(worker) } },
+            { try await worker.makeCalls(every: .milliseconds(400)) { try await self.useOthers(worker) } },
         ])
     }
 
@@ -55,7 +55,7 @@ final class RegistryCallWorkload: ModelWorkload {
 
     private func useOthers(_ worker: Worker) async throws {
         let client = worker.client
-        switch worker.draw(below: 16) {
+        switch worker.draw(below: 22) {
         case 0..<4:
             draw.add(
                 lease: try await client.grantLease(timeToLive: worker.pick([.seconds(2), .seconds(3), .seconds(8)])).id
@@ -81,15 +81,8 @@ final class RegistryCallWorkload: ModelWorkload {
             )
             _ = try await worker.root.change(.quotasSet, quota)
         case 8..<11: _ = try await client.change(.kvTxn, draw.transaction(worker, depth: 1))
-        default:
-            let known = tokens.value
-            let chosen =
-                known.isEmpty
-                ? []
-                : (0...worker.draw(below: 2)).compactMap { _ in
-                    FencingToken(worker.pick(known.suffix(worker.pick([1, 8]))))
-                }
-            try await withFencingTokens(chosen) { _ = try await client.change(.kvPut, draw.putRequest(worker)) }
+        case 11..<16: try await write(withSomeOf: tokens.value, worker)
+        default: try await fillQuota(worker)
         }
         host.log("made a call")
     }

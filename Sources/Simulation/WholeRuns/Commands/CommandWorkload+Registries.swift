@@ -21,12 +21,19 @@ extension CommandWorkload {
                 $0.lacks(ClaimName.namespaceKey(Array(Self.namespace.utf8))) ? nil : endings($0)
             }
         }
-        func owners(_ window: Window) -> [String?] {
-            window.claims(in: Self.namespace).map { $0.first { $0.name.value == value }?.record.owner.string }
+        func claims(_ window: Window) -> [Coordination.Claim?] {
+            window.claims(in: Self.namespace).map { $0.first { $0.name.value == value } }
         }
         switch worker.draw(below: 8) {
-        case 0: return call(["get"] + name) { owners($0).map { $0.map { .done("\($0)\n") } ?? .failed } }
-        case 1: return call(["check"] + name) { owners($0).map { CommandLineCall.Ending(code: $0 == nil ? 0 : 1) } }
+        case 0:
+            return call(["get"] + name) { window in
+                claims(window).map { claim in
+                    guard let claim else { return .failed }
+                    return .done(
+                        "\(claim.record.owner.string)\n", json: claim.json.below("claim"), table: claim.json.below("0"))
+                }
+            }
+        case 1: return call(["check"] + name) { claims($0).map { CommandLineCall.Ending(code: $0 == nil ? 0 : 1) } }
         default: break
         }
         if change.action == .rename { (change.lease, change.milliseconds) = (0, 0) }
@@ -44,8 +51,10 @@ extension CommandWorkload {
         return call(words, changesData: true) { [change] window in
             window.claims(after: change).map { claims in
                 guard let claims else { return .failed }
+                guard words[0] == "claim", let claim = claims.first else { return .done() }
                 return .done(
-                    words[0] == "claim" ? claims.first.map { "claim/\($0.name)=\($0.record.token.number)\n" } : nil)
+                    "claim/\(claim.name)=\(claim.record.token.number)\n", json: claim.json, table: claim.json.below("0")
+                )
             }
         }
     }
@@ -55,15 +64,7 @@ extension CommandWorkload {
         let name = "commands-\(worker.name)"
         guard let topic = Coordination.Topic(Array(name.utf8)) else { return put(worker) }
         func write(_ words: [String], _ isMeant: @escaping (TopicCommand) -> Bool) -> CommandLineCall {
-            CommandLineCall(["topic", words[0], name] + words.dropFirst(), changesData: true) { window in
-                window.outputs { if case .topic(let command) = $0 { isMeant(command) } else { false } }.map { output in
-                    if case .topic(.published(let first)) = output {
-                        .done("\(first)\n")
-                    } else {
-                        output == nil ? .failed : .done()
-                    }
-                }
-            }
+            Self.write(to: name, words, isMeant)
         }
         let keys = worker.beginWindow().history?.keys
         let offsets = keys.map { $0.list(topic.messages, at: $0.last).map { TopicMessage($0, of: topic).offset } } ?? []
@@ -79,21 +80,13 @@ extension CommandWorkload {
                     && retention.milliseconds == age.map(UInt64.init) ?? retention.milliseconds
             }
         case 1 where worker.happens(oneIn: 3): return write(["delete"]) { $0 == .delete(topic) }
-        case 1..<4:
-            let mark = draw.mark()
-            return write(["publish", mark]) { $0 == .publish(topic, [Array(mark.utf8)]) }
-        case 4..<7:
-            let lines =
-                [draw.mark()] + (0..<worker.pick([0, 2, 17])).map { _ in worker.pick(["", "x", " y "]) } + [draw.mark()]
-            var call = write(["publish", "--lines"]) { $0 == .publish(topic, lines.map { Array($0.utf8) }) }
-            call.input = lines.joined(separator: "\n") + worker.pick(["", "\n"])
-            return call
+        case 1..<7: return publish(worker)
         case 7 where !offsets.isEmpty:
             let (offset, key) = (worker.pick(offsets), topic.key(ofConsumer: Array("reader".utf8)))
             return CommandLineCall(["topic", "reset", name, "reader", "--to", "\(offset)"], changesData: true) {
                 window in
                 guard !window.lacks(key), !window.lacks(topic.key(of: offset)) else { return nil }
-                return window.revisions.contains { Self.offset(in: window.history?.keys[key, at: $0]) == offset }
+                return window.revisions.contains { window.history?.keys[key, at: $0]?.consumerOffset == offset }
                     ? [.done()] : []
             }
         default:
@@ -105,14 +98,39 @@ extension CommandWorkload {
         }
     }
 
+    func publish(_ worker: Worker) -> CommandLineCall {
+        let (name, mark) = ("commands-\(worker.name)", draw.mark())
+        guard let topic = Coordination.Topic(Array(name.utf8)) else { return put(worker) }
+        guard worker.happens(oneIn: 2) else {
+            var call = Self.write(to: name, ["publish", mark]) { $0 == .publish(topic, [Array(mark.utf8)]) }
+            if worker.happens(oneIn: 3) { call.input = call.arguments.removeLast() }
+            return call
+        }
+        let lines = [mark] + (0..<worker.pick([0, 2, 17])).map { _ in worker.pick(["", "x", " y "]) } + [draw.mark()]
+        var call = Self.write(to: name, ["publish", "--lines"]) { $0 == .publish(topic, lines.map { Array($0.utf8) }) }
+        call.input = lines.joined(separator: "\n") + worker.pick(["", "\n"])
+        return call
+    }
+
+    private static func write(to topic: String, _ words: [String], _ isMeant: @escaping (TopicCommand) -> Bool)
+        -> CommandLineCall
+    {
+        CommandLineCall(["topic", words[0], topic] + words.dropFirst(), changesData: true) { window in
+            window.outputs { if case .topic(let command) = $0 { isMeant(command) } else { false } }.map { output in
+                guard case .topic(.published(let first)) = output else { return output == nil ? .failed : .done() }
+                return .done("\(first)\n", json: ["offset": "\(first)"], table: ["0.offset": "\(first)"])
+            }
+        }
+    }
+
     private func subscribe(to topic: Coordination.Topic, from start: [String], limit: Int?) -> CommandLineCall {
         let consumer = topic.key(ofConsumer: Array("reader".utf8))
-        return CommandLineCall(
+        var call = CommandLineCall(
             ["topic", "subscribe", topic.text, "--no-follow"] + start + (limit.map { ["--limit", "\($0)"] } ?? [])
         ) { window in
             guard let keys = window.history?.keys, case let first = window.revisions.lowerBound else { return nil }
             guard !window.lacks(topic.recordKey) else { return nil }
-            let (stored, position) = (keys.list(topic.messages, at: first), Self.offset(in: keys[consumer, at: first]))
+            let (stored, position) = (keys.list(topic.messages, at: first), keys[consumer, at: first]?.consumerOffset)
             let lateCommits = window.outputs {
                 if case .topic(.commit(let commit)) = $0 {
                     commit.topic == topic && (commit.change == .reset || commit.offset <= position ?? 0)
@@ -129,13 +147,19 @@ extension CommandWorkload {
             guard from >= messages[0].offset else { return keys.first > 1 ? nil : [.failed] }
             guard from <= TopicMessage(newest, of: topic).offset + 1 else { return [.failed] }
             let printed = messages.filter { $0.offset >= from }.prefix(limit ?? .max)
-            let committed = Self.offset(in: keys[consumer, at: keys.last])
+            let committed = keys[consumer, at: keys.last]?.consumerOffset
             if start[0] == "--consumer", let last = printed.last, committed != last.offset + 1 { return [] }
-            return [.done(printed.map { Array($0.payload).string + "\n" }.joined())]
+            let json = printed.map { ["offset": "\($0.offset)", "value": Array($0.payload).base64] }
+            return [.done(printed.map { Array($0.payload).string + "\n" }.joined(), json: .list(json))]
         }
+        call.isStream = true
+        return call
     }
+}
 
-    private static func offset(in consumer: MVCC.KeyValue?) -> Int64? {
-        consumer?.value.prefix(8).reduce(0) { $0 << 8 | Int64($1) }
+extension Coordination.Claim {
+    /// What JSON and tables both show.
+    var json: [String: String] {
+        ["value": record.original.string, "owner": record.owner.string, "token": "\(record.token.number)"]
     }
 }

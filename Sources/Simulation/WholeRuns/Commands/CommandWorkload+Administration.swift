@@ -8,15 +8,20 @@ internal import Workloads
 /// The commands that list, and those that need root.
 extension CommandWorkload {
     func list(_ worker: Worker) -> CommandLineCall {
-        switch worker.draw(below: 3) {
+        switch worker.draw(below: 4) {
         case 0:
-            var call = CommandLineCall(["lease", "list"]) { _ in nil }
-            call.endings = { window, output, _ in
-                let listed = output.split(separator: "\n").compactMap { Int64($0, radix: 16) }.sorted()
-                return window.moments.contains { window.history?.leases(at: $0).map(\.rawValue).sorted() == listed }
-                    ? [.done()] : []
+            return CommandLineCall(["lease", "list"], formats: [.simple, .json]) { window, result in
+                let listed =
+                    result.format == .json
+                    ? result.column("id", of: "leases.").compactMap { Int64($0) }
+                    : result.output.split(separator: "\n").compactMap { Int64($0, radix: 16) }
+                return window.moments.contains {
+                    window.history?.leases(at: $0).map(\.rawValue).sorted() == listed.sorted()
+                } ? [.done()] : []
             }
-            return call
+        case 3:
+            let command = worker.pick([["member", "list"], ["alarm", "list"], ["auth", "status"]])
+            return CommandLineCall(command) { _ in [.done()] }.inAllFormats
         case 1:
             let (prefix, owner, limit) = (
                 worker.pick(["", "ann"]), worker.pick([nil, "x"]), worker.pick([nil, 1, 2])
@@ -25,30 +30,34 @@ extension CommandWorkload {
                 (prefix.isEmpty ? [] : ["--prefix", prefix]) + (owner.map { ["--owner", $0] } ?? [])
                 + (limit.map { ["--limit", "\($0)"] } ?? [])
             return CommandLineCall(["unique", "list", Self.namespace] + flags) { window in
-                let texts = window.claims(in: Self.namespace).map { claims in
+                let lists = window.claims(in: Self.namespace).map { claims in
                     claims.filter {
                         $0.name.value.starts(with: prefix.utf8)
                             && $0.record.owner.string == owner ?? $0.record.owner.string
                     }
-                    .prefix(limit ?? .max).map { "\($0.record.original.string), \($0.record.owner.string)\n" }.joined()
+                    .prefix(limit ?? .max).map(\.json)
                 }
                 // Its pages may be from different moments.
-                return Set(texts).count > 1 || window.lacks(ClaimName.namespaceKey(Array(Self.namespace.utf8)))
-                    ? nil : [.done(texts[0])]
+                guard Set(lists).count == 1, !window.lacks(ClaimName.namespaceKey(Array(Self.namespace.utf8))) else {
+                    return nil
+                }
+                let (text, values) = (
+                    lists[0].map { "\($0["value"] ?? ""), \($0["owner"] ?? "")\n" }.joined(),
+                    [String: String].list(lists[0])
+                )
+                return [.done(text, json: values.below("claims"), table: values)]
             }
         default:
             let lease = MVCC.LeaseID(draw.lease(worker))
-            var call = CommandLineCall(["lease", "timetolive", String(lease.rawValue, radix: 16), "--keys"]) { _ in nil
-            }
-            call.endings = { window, output, _ in
-                guard !output.isEmpty else { return window.lacks(lease) ? [.failed] : [] }
-                let listed = output.split(separator: "\n").dropFirst().map { Array($0.utf8) }
+            let arguments = ["lease", "timetolive", String(lease.rawValue, radix: 16), "--keys"]
+            return CommandLineCall(arguments, formats: [.simple]) { window, result in
+                guard !result.output.isEmpty else { return window.lacks(lease) ? [.failed] : [] }
+                let listed = result.output.split(separator: "\n").dropFirst().map { Array($0.utf8) }
                 let keys = window.history?.keys
                 return window.revisions.contains {
                     keys?.list(.all, at: $0).filter { $0.lease == lease }.map(\.key) == listed
                 } ? [.done()] : []
             }
-            return call
         }
     }
 

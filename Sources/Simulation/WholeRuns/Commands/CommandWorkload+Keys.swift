@@ -1,4 +1,4 @@
-internal import Coordination
+internal import Bytes
 internal import EtcdAPI
 internal import Holdfast
 internal import MVCC
@@ -6,39 +6,61 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// The commands for keys and leases. Each is drawn as a request, and then written as the manual says.
+/// The commands for keys. Each is drawn as a request, and then written as the manual says.
 extension CommandWorkload {
     func onKeys(_ worker: Worker) -> CommandLineCall {
         switch worker.draw(below: 12) {
         case 0..<4: return get(worker)
         case 4..<7: return put(worker)
-        case 7: return call(RequestOp(request: .deleteRange(draw.deleteRequest(worker))))
+        case 7: return delete(worker)
         case 8..<10: return compareAndSet(worker)
         default: return transaction(worker)
         }
     }
 
+    /// - Parameter printed: the output in the format `simple`, if that is not the whole response.
     private func call(
-        _ operation: RequestOp, adding flags: [String] = [],
-        printed: @escaping (ResponseOp) -> String = CommandWorkload.text
+        _ operation: RequestOp, in notation: Notation = .text, adding flags: [String] = [],
+        printed: ((ResponseOp) -> String)? = nil
     ) -> CommandLineCall {
-        let isRead = if case .range = operation.request { true } else { false }
-        var call = CommandLineCall(Self.words(of: operation) + flags, changesData: !isRead) { _ in nil }
-        call.endings = { window, output, _ in
+        let arguments = Self.words(of: operation, notation) + notation.flags + flags
+        var call = CommandLineCall(arguments, formats: notation == .text ? CommandOutput.Format.allCases : [.simple]) {
+            window, printing in
             var window = window
             window.isOpenEnded = flags.contains("--consistency=s")
-            let results = window.results(of: operation, order: output.split(separator: "\n").map { Array($0.utf8) })
+            let order =
+                printing.format == .json
+                ? printing.column("key", of: "kvs.").compactMap { Base64.standard.decode(Array($0.utf8)) }
+                : printing.output.split(separator: "\n").map { Array($0.utf8) }
+            let results = window.results(of: operation, order: order)
             guard !results.contains(where: { $0.response == nil && $0.errors.isEmpty }) else { return nil }
-            return results.map { $0.response.map { .done(printed($0)) } ?? .failed }
+            return results.map { result in
+                guard let response = result.response else { return .failed }
+                return CommandLineCall.Ending(code: 0, output: printed?(response) ?? response.text(notation)) {
+                    response.values(in: $0, for: operation, at: result.revision)
+                }
+            }
+        }
+        call.changesData = arguments[0] != "get"
+        return call
+    }
+
+    private func drawNotation(_ worker: Worker) -> Notation {
+        worker.happens(oneIn: 6) ? worker.pick([.hex, .base64]) : .text
+    }
+
+    func put(_ worker: Worker) -> CommandLineCall {
+        let (request, notation) = (draw.putRequest(worker), drawNotation(worker))
+        var call = call(RequestOp(request: .put(request)), in: notation)
+        if !request.value.isEmpty, worker.happens(oneIn: 4) {
+            call.arguments.remove(at: 2)
+            call.input = request.value.string
         }
         return call
     }
 
-    func put(_ worker: Worker) -> CommandLineCall {
-        let request = draw.putRequest(worker)
-        var call = call(RequestOp(request: .put(request)))
-        if !request.value.isEmpty, worker.happens(oneIn: 4) { call.input = call.arguments.remove(at: 2) }
-        return call
+    func delete(_ worker: Worker) -> CommandLineCall {
+        call(RequestOp(request: .deleteRange(draw.deleteRequest(worker))), in: drawNotation(worker))
     }
 
     private func get(_ worker: Worker) -> CommandLineCall {
@@ -47,19 +69,27 @@ extension CommandWorkload {
             0, 0, 0, 0
         )
         request.keysOnly = request.keysOnly && !request.countOnly
-        let isValueOnly =
-            !request.keysOnly && !request.countOnly && request.sortTarget == .key && worker.happens(oneIn: 4)
-        let flags = (isValueOnly ? ["--print-value-only"] : []) + (worker.happens(oneIn: 6) ? ["--consistency=s"] : [])
-        return call(RequestOp(request: .range(request)), adding: flags) { [request] response in
+        let (isByKey, isLocal) = (request.sortTarget == .key, worker.happens(oneIn: 6))
+        if !isLocal, isByKey, worker.happens(oneIn: 12) {
+            (request.rangeEnd, request.limit, request.keysOnly, request.countOnly) = ([0], 3, true, false)
+        }
+        let isValueOnly = !request.keysOnly && !request.countOnly && isByKey && worker.happens(oneIn: 4)
+        let flags = (isValueOnly ? ["--print-value-only"] : []) + (isLocal ? ["--consistency=s"] : [])
+        let notation = isByKey ? drawNotation(worker) : .text
+        var call = call(RequestOp(request: .range(request)), in: notation, adding: flags) { [request] response in
             guard case .range(let found) = response.response else { return "" }
             if request.countOnly { return "\(found.count)\n" }
             return found.kvs.map {
-                (isValueOnly ? "" : "\($0.key.string)\n") + (request.keysOnly ? "" : "\($0.value.string)\n")
+                (isValueOnly ? "" : "\(notation.write($0.key))\n")
+                    + (request.keysOnly ? "" : "\(notation.write($0.value))\n")
             }.joined()
         }
+        // The order of keys that a sort finds equal is taken from the output.
+        if !isByKey { call.formats = [.simple, .json] }
+        return call
     }
 
-    private func compareAndSet(_ worker: Worker) -> CommandLineCall {
+    func compareAndSet(_ worker: Worker) -> CommandLineCall {
         let put = PutRequest(
             key: Array(draw.key(worker).utf8), value: Array(draw.value(worker).utf8), lease: draw.leaseOrNone(worker))
         let stored = draw.stored(put.key, worker)
@@ -79,14 +109,21 @@ extension CommandWorkload {
         {
             [request] window in
             window.results(of: RequestOp(request: .txn(request))).map { result in
-                if case .txn(let done) = result.response?.response, done.succeeded { .done("OK\n") } else { .failed }
+                guard case .txn(let done) = result.response?.response else { return .failed }
+                guard done.succeeded else {
+                    let found = window.history?.keys[put.key, at: result.revision]?.message ?? EtcdAPI.KeyValue()
+                    return CommandLineCall.Ending(code: 1, output: "") { $0 == .json ? found.json.below("kv") : [:] }
+                }
+                let revision = "\(result.revision)"
+                return .done(
+                    "OK\n", json: ["succeeded": "true", "header.revision": revision], table: ["0.revision": revision])
             }
         }
         call.compared = value.isEmpty ? [] : [value.string]
         return call
     }
 
-    private func transaction(_ worker: Worker) -> CommandLineCall {
+    func transaction(_ worker: Worker) -> CommandLineCall {
         let (key, other) = (Array(draw.key(worker).utf8), Array("\(draw.prefix)other".utf8))
         var request = TxnRequest()
         request.compares = (0...worker.draw(below: 2)).map { _ in draw.compare(worker, ofRange: false) }
@@ -123,15 +160,16 @@ extension CommandWorkload {
         return "\(name)(\"\(compare.key.string)\") \(relation) \"\(operand)\""
     }
 
-    private static func words(of operation: RequestOp) -> [String] {
+    private static func words(of operation: RequestOp, _ notation: Notation = .text) -> [String] {
         func flags(_ all: (String, Bool)...) -> [String] { all.filter(\.1).map(\.0) }
         func selection(_ key: [UInt8], _ end: [UInt8]) -> [String] {
-            end.isEmpty
-                ? [key.string] : [key.string, end == key.dropLast() + [(key.last ?? 0) + 1] ? "--prefix" : end.string]
+            let isPrefix = end == Array(key.dropLast()) + [(key.last ?? 0) + 1]
+            return [notation.write(key)]
+                + (end.isEmpty ? [] : [end == [0] ? "--from-key" : isPrefix ? "--prefix" : notation.write(end)])
         }
         switch operation.request {
         case .put(let put):
-            return ["put", put.key.string] + (put.ignoreValue ? [] : [put.value.string])
+            return ["put", notation.write(put.key)] + (put.ignoreValue ? [] : [notation.write(put.value)])
                 + flags(
                     ("--lease=\(String(put.lease, radix: 16))", put.lease != 0), ("--prev-kv", put.prevKV),
                     ("--ignore-value", put.ignoreValue), ("--ignore-lease", put.ignoreLease))
@@ -148,68 +186,5 @@ extension CommandWorkload {
                     ("--order=DESCEND", range.sortOrder == .descend))
         case .txn, nil: return ["txn"]
         }
-    }
-
-    private static func text(of response: ResponseOp) -> String {
-        func pairs(_ all: [EtcdAPI.KeyValue]) -> String {
-            all.map { "\($0.key.string)\n\($0.value.string)\n" }.joined()
-        }
-        return switch response.response {
-        case .put(let put): "OK\n" + pairs(put.prevKV.map { [$0] } ?? [])
-        case .deleteRange(let deletion): "\(deletion.deleted)\n" + pairs(deletion.prevKVs)
-        case .range(let range): pairs(range.kvs)
-        case .txn(let done):
-            (done.succeeded ? "SUCCESS\n" : "FAILURE\n") + done.responses.map { "\n" + text(of: $0) }.joined()
-        case nil: ""
-        }
-    }
-
-    // MARK: Leases
-
-    func onLeases(_ worker: Worker) -> CommandLineCall {
-        let lease = MVCC.LeaseID(draw.lease(worker))
-        let id = Self.text(of: lease)
-        func lives(_ window: Window) -> [CommittedHistory.LeaseLife?] {
-            window.moments.map { window.history?.lease(lease, at: $0) }
-        }
-        switch worker.draw(below: 8) {
-        case 0..<3:
-            let (text, seconds) = worker.pick([("2", 2), ("2001ms", 3), ("2.5s", 3), ("5s", 5)])
-            var call = CommandLineCall(["lease", "grant", text], changesData: true) { _ in nil }
-            call.endings = { [draw] window, output, _ in
-                if let granted = output.split(separator: " ").dropFirst().first.flatMap({ Int64($0, radix: 16) }) {
-                    draw.add(lease: granted)
-                }
-                return window.applied.compactMap { command, _ in
-                    guard case .grantLease(let lease, let time) = command, time.wholeSeconds == seconds else {
-                        return nil
-                    }
-                    return .done("lease \(Self.text(of: lease)) granted with TTL(\(seconds)s)\n")
-                }
-            }
-            return call
-        case 3:
-            return CommandLineCall(["lease", "revoke", id], changesData: true) { window in
-                window.applied.filter { $0.command == .revokeLease(lease) }.map {
-                    $0.outcome.result == .success(.revokeLease) ? .done("lease \(id) revoked\n") : .failed
-                }
-            }
-        case 4..<6:
-            return CommandLineCall(["lease", "keep-alive", id, "--once"]) { window in
-                let isRenewed = window.applied.contains {
-                    if case .renewLeases(let all) = $0.command { all.contains(lease) } else { false }
-                }
-                return lives(window).compactMap { life in
-                    life.map { isRenewed ? .done("lease \(id) keepalived with TTL(\($0.seconds))\n") : nil } ?? .failed
-                }
-            }
-        default:
-            return CommandLineCall(["lease", "timetolive", id]) { lives($0).map { $0 == nil ? .failed : .done() } }
-        }
-    }
-
-    private static func text(of lease: MVCC.LeaseID) -> String {
-        let digits = String(lease.rawValue, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
     }
 }

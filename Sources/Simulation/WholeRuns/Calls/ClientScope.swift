@@ -1,0 +1,35 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import Workloads
+
+/// The client of a call. Some calls go through one with the prefix of their workload.
+struct ClientScope {
+    let client: HoldfastClient
+    let prefix: [UInt8]
+
+    init(_ worker: Worker, mayUse prefix: String) {
+        let isUsed = worker.happens(oneIn: 3)
+        (client, self.prefix) = isUsed ? (worker.client.withPrefix(prefix), Array(prefix.utf8)) : (worker.client, [])
+    }
+
+    func relative(_ key: [UInt8]) -> Key { Key(Array(key.dropFirst(prefix.count))) }
+
+    func relative(_ range: KeyRange) -> KeyRange {
+        let (key, end) = range.bounds
+        guard !prefix.isEmpty else { return range }
+        return end.isEmpty
+            ? .key(relative(key)) : end.starts(with: prefix) ? .range(relative(key)..<relative(end)) : .all
+    }
+
+    func absolute(_ found: Holdfast.KeyValue) -> EtcdAPI.KeyValue {
+        var message = found.message
+        message.key = prefix + message.key
+        return message
+    }
+
+    /// A deletion has only its key and revision.
+    func absolute(_ event: WatchEvent) -> EtcdAPI.KeyValue {
+        if case .put(let written, _) = event { return absolute(written) }
+        return EtcdAPI.KeyValue(key: prefix + event.key.bytes, modRevision: event.revision.number)
+    }
+}

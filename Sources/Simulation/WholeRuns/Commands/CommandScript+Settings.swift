@@ -1,0 +1,156 @@
+internal import Holdfast
+internal import Workloads
+
+/// What one command has set, another must show. Settings that a command does not name must stay.
+extension CommandScript {
+    /// A flag, the path at which its setting is shown, and some of its values, each with what is shown for it.
+    private typealias Setting = (flag: String, path: String, values: KeyValuePairs<String, String>)
+
+    private static var switches: KeyValuePairs<String, String> { ["true": "true", "false": ""] }
+
+    /// Changes some of the settings twice, and returns what must be shown.
+    private func configure(_ command: [String], first: [String] = [], _ settings: [Setting]) async throws -> [String:
+        String]
+    {
+        var shown: [String: String] = [:]
+        for flags in [first, []] {
+            var arguments = command + flags
+            for setting in settings where worker.happens(oneIn: 2) {
+                let (value, text) = worker.pick(Array(setting.values))
+                arguments.append("--\(setting.flag)=\(value)")
+                shown[setting.path] = text
+            }
+            try await change(arguments)
+        }
+        return shown
+    }
+
+    func configureTopic() async throws {
+        let shown = try await configure(
+            ["topic", "configure", name],
+            [
+                ("messages", "retention.messages", ["7": "7", "0": ""]),
+                ("bytes", "retention.bytes", ["900": "900", "0": ""]),
+                ("age", "retention.age", ["2h": "2h", "0s": ""]),
+            ])
+        try await change(["topic", "publish", name, "--lines"], input: "a\nbc\ndef\n")
+        let info = try await run(
+            CommandLineCall(["topic", "info", name], formats: [.json]) { _, _ in
+                [.done(json: shown.adding(["messages": "3", "bytes": "6"]))]
+            })
+        let first = info.values?["first"].flatMap { Int64($0) } ?? 1
+        try await worker.client.topic(name).commit(first + 1, of: "reader")
+        let (start, offset) = worker.pick([
+            ([], first + 1), (["--to=oldest"], first), (["--to=next"], first + 3), (["--to=\(first + 2)"], first + 2),
+        ])
+        try await change(["topic", "reset", name, "reader"] + start)
+        try await expect(
+            ["topic", "info", name], line: "consumer reader: next offset \(offset), \(first + 3 - offset) behind")
+        try await expect(["topic", "list"], line: name)
+        try await change(["topic", "delete", name])
+        try await expect(["topic", "info", name], .failed)
+    }
+
+    func configureGroup() async throws {
+        let shown = try await configure(
+            ["partition", "configure", name], first: worker.pick([["--partitions=3"], ["--boundaries=g,p"]]),
+            [
+                ("assignor", "assignor", ["range": "range", "rendezvous": "rendezvous", "sticky": "sticky"]),
+                ("approval", "approval", ["none": "none", "everything": "everything"]),
+                ("moves-max", "moves-max", ["2": "2", "0": ""]), ("pause", "pause", Self.switches),
+                ("cordon", "cordon", ["a,b": "a,b", "": ""]), ("drain", "drain", ["c": "c", "": ""]),
+                ("pins", "pins", ["0-1=d": "0-1=d", "2=e": "2=e"]), ("standbys", "standbys", ["1": "1", "0": ""]),
+                ("note", "note", ["x": "x", "y": "y"]),
+            ])
+        try await read(["partition", "show", name]) { $0.has(shown.adding(["partitions": "3"])) }
+        try await expect(["partition", worker.pick(["table", "members", "plan"]), name], .done())
+        try await expect(["partition", "list"], line: name)
+        try await change(["partition", "remove", name])
+        try await expect(["partition", "show", name], .failed)
+    }
+
+    func configureNamespace() async throws {
+        let shown = try await configure(
+            ["unique", "configure", name],
+            [
+                ("steps", "steps", ["trim": "trim", "ascii-lowercase": "ascii-lowercase"]),
+                ("allowed", "allowed", ["a-z": "a-z", "": ""]), ("bytes-min", "bytes-min", ["2": "2", "1": ""]),
+                ("bytes-max", "bytes-max", ["20": "20", "9": "9"]), ("reserved", "reserved", ["admin": "admin"]),
+                ("claims-max", "claims-max", ["5": "5", "0": ""]),
+                ("quarantine", "quarantine", ["2h": "2h", "0s": ""]),
+                ("hide-owners", "hide-owners", Self.switches), ("index-owners", "index-owners", Self.switches),
+                ("owners-are-users", "owners-are-users", Self.switches),
+            ])
+        try await expect(["unique", "configure", name, "--bytes-max=7", "--dry-run"], .done())
+        try await read(["unique", "namespaces", name]) {
+            $0.has(shown, below: "namespaces.0.") && !$0.has(["namespaces.0.bytes-max": "7"])
+        }
+        try await expect(["unique", "namespaces"], line: name)
+    }
+
+    /// Here the second command replaces all limits.
+    func setQuota() async throws {
+        let (prefix, limits) = (name + "/", ["keys": "keys", "bytes": "bytes", "writes": "writes_per_second"])
+        var shown: [String: String] = [:]
+        for _ in 0..<2 {
+            let chosen = limits.keys.sorted().filter { _ in worker.happens(oneIn: 2) } + ["watchers"]
+            let values = chosen.map { ($0, "\(100 + worker.draw(below: 900))") }
+            try await change(["quota", "set", "prefix", prefix] + values.map { "--\($0)=\($1)" })
+            shown = Dictionary(uniqueKeysWithValues: limits.values.map { ($0, "0") })
+            for (flag, value) in values { shown[limits[flag] ?? flag] = value }
+        }
+        try await worker.client.put(prefix + "a", "12")
+        shown = shown.adding(["used_keys": "1", "used_bytes": "\(prefix.utf8.count + 3)"])
+        let encoded = Array(prefix.utf8).base64
+        try await read(["quota", "list"]) { [shown] result in
+            result.element(of: "", with: "prefix", encoded).map { result.has(shown, below: $0) } == true
+        }
+        try await change(["quota", "delete", "prefix", prefix])
+        try await read(["quota", "list"]) { $0.element(of: "", with: "prefix", encoded) == nil }
+    }
+
+    func audit() async throws {
+        let (prefix, keepsValues) = (name + "/", worker.happens(oneIn: 2))
+        try await change(
+            ["audit", "configure", prefix, "--keep=2h", "--size=90000"] + (keepsValues ? ["--values"] : []))
+        try await read(["audit", "ranges"]) { result in
+            let shown = ["milliseconds": "7200000", "bytes": "90000", "values": "\(keepsValues)"]
+            return result.element(of: "", with: "prefix", Array(prefix.utf8).base64).map {
+                result.has(shown, below: $0)
+            }
+                == true
+        }
+        var records: [[String: String]] = []
+        for (key, action) in [("a", "create"), ("ab", "create"), ("a", "update")] {
+            let revision = try await worker.client.put(prefix + key, action)
+            let value = keepsValues ? Array(action.utf8).base64 : ""
+            records.insert(["action": action, "revision": "\(revision)", "value": value], at: 0)
+        }
+        try await change(["audit", "disable", prefix])
+        try await worker.client.delete(.prefix(prefix))
+        try await read(["audit", prefix + "a", "--exact"]) { [records] in $0.has(.list([records[0], records[2]])) }
+        try await read(["audit", "show", prefix + "a", "--limit=2"]) { [records] in
+            $0.has(.list(Array(records.prefix(2))))
+        }
+    }
+
+    func manageUser() async throws {
+        let kind = worker.pick(["queue", "feed", "topic", "lock", "namespace", "group", "fence"])
+        try await change(["role", "add", name])
+        try await change(["role", "grant-permission", name, "readwrite", "--\(kind)", "x"])
+        try await change(["user", "add", name, "--no-password"])
+        try await change(["user", "grant-role", name, name])
+        try await expect(["user", "get", name, "--detail"], line: "\t\(kind) x")
+        if worker.happens(oneIn: 2) {
+            try await change(["role", "revoke-permission", name, "--\(kind)", "x"])
+            try await read(["role", "get", name]) { $0.has(["perm.#": "0"]) }
+            try await change(["user", "revoke-role", name, name])
+            try await expect(["user", "get", name], .done("User: \(name)\nRoles:\n", json: ["roles.#": "0"]))
+        }
+        for kind in ["role", "user"] {
+            try await expect([kind, "list"], line: name)
+            try await change([kind, "delete", name])
+            try await expect([kind, "get", name], .failed)
+        }
+    }
+}

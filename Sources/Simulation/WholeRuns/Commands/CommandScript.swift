@@ -1,0 +1,50 @@
+internal import Holdfast
+internal import ResponseChecks
+internal import Workloads
+
+/// Commands that follow each other, on things with a new name. No other client changes those, so each result is known in advance.
+///
+/// It throws at the first outage, after which that is no longer true.
+struct CommandScript {
+    let name: String
+    let worker: Worker
+    private let workload: CommandWorkload
+    private let window: Window
+
+    init(_ workload: CommandWorkload, _ worker: Worker) {
+        (self.workload, self.worker, window) = (workload, worker, worker.beginWindow())
+        name = "script-" + workload.draw.mark().filter(\.isNumber)
+    }
+
+    @discardableResult
+    func run(_ call: CommandLineCall) async throws -> CommandOutput {
+        guard let result = try await workload.run(call, worker, since: window) else {
+            throw HoldfastError(.unavailable, .unknown, "the commands for \(name) end early")
+        }
+        return result
+    }
+
+    /// Runs a write that must succeed.
+    func change(_ arguments: [String], input: String = "") async throws {
+        var call = CommandLineCall(arguments, changesData: true) { _ in [.done()] }
+        call.input = input
+        try await run(call)
+    }
+
+    func expect(_ arguments: [String], _ ending: CommandLineCall.Ending) async throws {
+        try await run(CommandLineCall(arguments) { _ in [ending] })
+    }
+
+    /// Runs a read that must succeed, with JSON that agrees.
+    func read(_ arguments: [String], _ agrees: @escaping (CommandOutput) -> Bool) async throws {
+        try await run(CommandLineCall(arguments, formats: [.json]) { agrees($1) ? [.done()] : [] })
+    }
+
+    /// Runs a read whose output must have this line, or must lack it.
+    func expect(_ arguments: [String], line: String, isPrinted: Bool = true) async throws {
+        try await run(
+            CommandLineCall(arguments, formats: [.simple]) { _, result in
+                result.output.split(separator: "\n").contains(line[...]) == isPrinted ? [.done()] : []
+            })
+    }
+}
