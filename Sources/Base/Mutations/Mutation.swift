@@ -1,6 +1,6 @@
 /// A known bug of systems like this one. Each is a change of one or a few lines where the real defence is.
 ///
-/// The raw value is the bug's number, which is never reused. `Mutation+Row.swift` of `simulate` describes each, and the runs that detect it.
+/// The raw value is the bug's number, which is never reused. `Mutation+Row.swift` and `Mutation+CoreRow.swift` of `simulate` describe each, and the runs that detect it.
 public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     // Elections, terms, votes.
     case repliesToVoteBeforeDurable = 1
@@ -256,6 +256,14 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case keepAliveIgnoresRevocation = 420
     case noFollowWaitsForDeleted = 421
     case cleanupIsNotRepeated = 422
+    case quotaCountsOneNewKey = 423
+    case compactionSparesLastFeedOnly = 424
+    case checksLastFenceOnly = 425
+    case transactionReadsDeletedKey = 426
+    case reloadedCacheKeepsDeletedKeys = 427
+    case counterIgnoresLimitsAfterConflict = 428
+    case exitCodeDependsOnFormat = 429
+    case deleteOmitsRequestID = 430
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

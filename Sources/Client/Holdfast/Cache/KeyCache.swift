@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import LinuxSystem
 internal import Synchronization
 
@@ -58,6 +62,12 @@ public final class KeyCache: Sendable {
             return contents
         }
         goal.withLock { $0 = nil }
+        #if Mutations
+            let gone = old.keys.filter { keys[$0.key] == nil }
+            if !old.isFromFile, old.history == history, !gone.isEmpty, hasMutation(.reloadedCacheKeepsDeletedKeys) {
+                contents.withLock { $0.keys.merge(gone) { new, _ in new } }
+            }
+        #endif
         guard old.isFromFile || (old.changes > 0 && old.history != history) else { return [] }
         return old.keys.keys.filter { keys[$0] == nil }.sorted().map {
             .deleted($0, at: snapshot.revision, previous: nil)

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 /// A number to which many clients can add. Get it with ``HoldfastClient/counter(_:)``.
 public struct Counter: Sendable {
     let key: Key
@@ -28,6 +32,11 @@ public struct Counter: Sendable {
             case .set: return sum
             case .otherwise(let current): known = current
             }
+            #if Mutations
+                if limits != .min ... .max, hasMutation(.counterIgnoresLimitsAfterConflict) {
+                    return try await add(amount)
+                }
+            #endif
         }
     }
 

@@ -77,6 +77,13 @@ public final class TransactionScope: Sendable {
                 guard case .put(let value, let lease) = write else { return nil }
                 return KeyValue(EtcdAPI.KeyValue(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0))
             }
+            #if Mutations
+                if added.isEmpty, stored.contains(where: { own[$0.key] != nil }),
+                    hasMutation(.transactionReadsDeletedKey)
+                {
+                    return stored
+                }
+            #endif
             return (stored.filter { own[$0.key] == nil } + added).sorted { $0.key < $1.key }
         }
     }

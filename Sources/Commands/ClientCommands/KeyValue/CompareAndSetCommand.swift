@@ -76,6 +76,9 @@ struct CompareAndSetCommand: ClientCommand {
             try context.show(
                 Lines(), json: .members(["succeeded": .flag(false), "kv": found.map { JSONValue($0) }]),
                 table: notation.table(found.map { [$0] } ?? []))
+            #if Mutations
+                if hasMutation(.exitCodeDependsOnFormat) { return .done }
+            #endif
             return .failed
         }
     }

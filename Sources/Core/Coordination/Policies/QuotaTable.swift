@@ -121,6 +121,13 @@ public struct QuotaTable: Hashable, Sendable {
                 {
                     continue
                 }
+                let keysAfter: Int = usedKeys[position] + growth.keys
+                let bytesAfter: Int = usedBytes[position] + growth.bytes
+                let hasBytes = quota.bytes == 0 || bytesAfter <= quota.bytes
+                if hasBytes, usedKeys[position] < quota.keys, keysAfter > quota.keys, hasMutation(.quotaCountsOneNewKey)
+                {
+                    continue
+                }
             #endif
             if quota.keys > 0, growth.keys > 0, usedKeys[position] + growth.keys > quota.keys {
                 return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import HoldfastAPI
 internal import MVCC
 
@@ -31,6 +35,11 @@ struct FeedScan {
             if let position = FeedPosition.revision(in: value), (floor...view.revision.number).contains(position),
                 case let owner = FeedPosition.history(in: value), owner == 0 || owner == history
             {
+                #if Mutations
+                    if let known = current, known.number < position, hasMutation(.compactionSparesLastFeedOnly) {
+                        current = nil
+                    }
+                #endif
                 current = min(current ?? view.revision, Revision(position))
             }
             return true

@@ -98,6 +98,9 @@ extension ServiceHost {
                     "holdfast: the token of a queue item needs feature level \(Feature.queueItemTokens.level): run `holdfast upgrade finish`"
                 )
             }
+            #if Mutations
+                if !conditions.fences.isEmpty, hasMutation(.checksLastFenceOnly) { conditions.fences = [] }
+            #endif
             conditions.fences.append(fence)
         }
     }
