@@ -1,4 +1,6 @@
+internal import Coordination
 internal import Holdfast
+internal import ResponseChecks
 internal import Workloads
 
 /// What one command has set, another must show. Settings that a command does not name must stay.
@@ -88,25 +90,34 @@ extension CommandScript {
         try await expect(["unique", "namespaces"], line: name)
     }
 
-    /// Here the second command replaces all limits.
+    /// Here the second command replaces all limits. `quota list` shows the state of one member, which may be an earlier one.
     func setQuota() async throws {
-        let (prefix, limits) = (name + "/", ["keys": "keys", "bytes": "bytes", "writes": "writes_per_second"])
-        var shown: [String: String] = [:]
+        var quota = Quota(.prefix(Array("\(name)/".utf8)))
+        func write(_ verb: String, _ flags: [String] = []) async throws {
+            let arguments = ["quota", verb, "prefix", name + "/"] + flags
+            try await run(
+                CommandLineCall(arguments, changesData: true) { [quota] window in
+                    window.applied.contains { $0.command == .policy(.quota(quota)) } ? [.done()] : []
+                })
+        }
+        var states: [[String: String]] = []
         for _ in 0..<2 {
-            let chosen = limits.keys.sorted().filter { _ in worker.happens(oneIn: 2) } + ["watchers"]
-            let values = chosen.map { ($0, "\(100 + worker.draw(below: 900))") }
-            try await change(["quota", "set", "prefix", prefix] + values.map { "--\($0)=\($1)" })
-            shown = Dictionary(uniqueKeysWithValues: limits.values.map { ($0, "0") })
-            for (flag, value) in values { shown[limits[flag] ?? flag] = value }
+            (quota.keys, quota.bytes) = (worker.pick([0, 101, 102]), worker.pick([0, 201, 202]))
+            (quota.writesPerSecond, quota.watchers) = (worker.pick([0, 301, 302]), worker.pick([401, 402]))
+            let values = ["\(quota.keys)", "\(quota.bytes)", "\(quota.writesPerSecond)", "\(quota.watchers)"]
+            let flags = zip(["keys", "bytes", "writes", "watchers"], values).filter { $1 != "0" }
+            try await write("set", flags.map { "--\($0)=\($1)" })
+            let shown = zip(["keys", "bytes", "writes_per_second", "watchers"], values)
+            states.append(Dictionary(uniqueKeysWithValues: shown).adding(["used_keys": "0", "used_bytes": "0"]))
         }
-        try await worker.client.put(prefix + "a", "12")
-        shown = shown.adding(["used_keys": "1", "used_bytes": "\(prefix.utf8.count + 3)"])
-        let encoded = Array(prefix.utf8).base64
-        try await read(["quota", "list"]) { [shown] result in
-            result.element(of: "", with: "prefix", encoded).map { result.has(shown, below: $0) } == true
+        try await worker.client.put(name + "/a", "12")
+        states.append(states[1].adding(["used_keys": "1", "used_bytes": "\(name.utf8.count + 4)"]))
+        try await read(["quota", "list"]) { [states, quota] result in
+            guard let path = result.element(of: "", with: "prefix", quota.name.base64) else { return true }
+            return states.contains { result.has($0, below: path) }
         }
-        try await change(["quota", "delete", "prefix", prefix])
-        try await read(["quota", "list"]) { $0.element(of: "", with: "prefix", encoded) == nil }
+        quota = Quota(quota.subject)
+        try await write("delete")
     }
 
     func audit() async throws {
