@@ -28,7 +28,7 @@ final class CommandWorkload: ModelWorkload {
     }
 
     func work(_ worker: Worker) async throws {
-        try await worker.makeCalls(every: .milliseconds(600)) {
+        try await worker.makeCalls(every: .milliseconds(750)) {
             switch worker.draw(below: 25) {
             case 0..<8: try await run(onKeys(worker), worker)
             case 8..<11: try await run(onLeases(worker), worker)
