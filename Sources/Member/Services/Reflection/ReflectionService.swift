@@ -6,7 +6,8 @@ internal import Protobuf
 
 /// grpc.reflection, in both of its versions.
 final class ReflectionService: Service {
-    private let reflection = Reflection(served: AnyMethod.all)
+    /// Built for the first request, because that takes longer than the rest of a member's services.
+    private lazy var reflection = Reflection(served: AnyMethod.all)
 
     init(_ member: ServiceHost) {}
 
