@@ -65,13 +65,15 @@ def build(arguments: list[str], folder: str) -> Iterator[tuple[str, float]]:
 
 def run_suites(folder: str) -> Iterator[tuple[str, float]]:
     """Each suite's processor time. Tests outside a suite count for the next one."""
-    with subprocess.Popen(["swift", "test", "--skip-build", "--no-parallel"], cwd=folder, text=True, errors="replace",
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+    # `swift test` would pass the lines on late.
+    command = [".build/debug/holdfastPackageTests.xctest", "--testing-library", "swift-testing", "--no-parallel"]
+    with subprocess.Popen(command, cwd=folder, text=True, errors="replace", stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT) as process:
         before = 0.0
         for line in process.stdout or []:
             print(line, end="")
             if ended := re.match(r". Suite (.*) (passed|failed) after", line):
-                now = max(before, sum(map(seconds_of, descendants(process.pid))))
+                now = max(before, seconds_of(process.pid))
                 yield f"suite {ended[1]}", now - before
                 before = now
     if process.returncode != 0:
