@@ -11,8 +11,19 @@ let isChecked = Context.environment["STRICT_BUILD"] == "1"
 let checks: [SwiftSetting] =
     isChecked ? [.treatAllWarnings(as: .error)] : [.unsafeFlags(["-Xfrontend", "-disable-llvm-verify"])]
 
+/// A first debug build takes much less time with one compiler run for each module. The compiler remarks on that for each,
+/// so a package that depends on this one builds it as usual. `INCREMENTAL_BUILD=1` is for many small edits of a large module.
+let wholeModules: [SwiftSetting] =
+    Context.environment["INCREMENTAL_BUILD"] == "1" || Context.packageDirectory.contains("/checkouts/")
+    ? []
+    : [
+        .unsafeFlags(
+            ["-wmo", "-num-threads", "1", "-disable-batch-mode", "-no-emit-module-separately-wmo"],
+            .when(configuration: .debug))
+    ]
+
 let strict: [SwiftSetting] =
-    checks + [
+    checks + wholeModules + [
         .swiftLanguageMode(.v6),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
@@ -60,7 +71,8 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String? 
 func tests(_ name: String, _ dependencies: [Target.Dependency], path: String? = nil, exclude: [String] = []) -> Target {
     // The line tables are enough for failures and backtraces, and tests build faster without the rest.
     let settings = strict + [.unsafeFlags(["-Xfrontend", "-gline-tables-only"])]
-    return .testTarget(name: name, dependencies: dependencies, path: path, exclude: exclude, swiftSettings: settings)
+    return .testTarget(
+        name: name, dependencies: dependencies + ["SizeTestKit"], path: path, exclude: exclude, swiftSettings: settings)
 }
 
 /// Each of the targets has a folder with its name there.
@@ -312,6 +324,7 @@ let tools: [Target] = [
 let support = inFolder(
     "Tests/Support",
     [
+        module("SizeTestKit"),
         module("TimeTestKit"),
         module("TLSTestKit", ["TLS", "LinuxSystem"]),
         module("MVCCTestKit", ["MVCC"]),

@@ -1,6 +1,7 @@
 import EtcdAPI
 import HoldfastAPI
 import Protobuf
+import SizeTestKit
 import Testing
 
 @Suite struct MessageTests {
@@ -44,7 +45,7 @@ import Testing
 
     @Test(
         "what was decoded is encoded and decoded to the same, whatever is merged",
-        arguments: 1...40 as ClosedRange<UInt64>)
+        arguments: seeds(1...40 as ClosedRange<UInt64>))
     func fixpoint(_ seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         let lines = Dictionary(grouping: try GoldenFile().lines, by: \.name)
@@ -59,7 +60,7 @@ import Testing
         }
     }
 
-    @Test("damaged bytes give a message or an error", arguments: 1...40 as ClosedRange<UInt64>)
+    @Test("damaged bytes give a message or an error", arguments: seeds(1...40 as ClosedRange<UInt64>))
     func damage(_ seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         for line in try GoldenFile().lines {

@@ -1,5 +1,6 @@
 import Bytes
 import Credentials
+import SizeTestKit
 import Testing
 
 @Suite struct JSONWebTokenTests {
@@ -81,7 +82,7 @@ import Testing
         for claims in rejected { #expect(read(claims) == nil, "\(claims)") }
     }
 
-    @Test("nothing traps", arguments: 0..<20)
+    @Test("nothing traps", arguments: seeds(0..<20))
     func garbage(seed: UInt64) {
         var state = seed &* 0x9E37_79B9_7F4A_7C15
         func next(_ bound: Int) -> Int {

@@ -1,4 +1,5 @@
 import Determinism
+import SizeTestKit
 import Testing
 
 @testable import ClientCore
@@ -108,7 +109,7 @@ import Testing
     }
 
     /// Members fail at random. Every call must end once and before its timeout, and only calls that are safe to retry may be retried.
-    @Test(arguments: 0..<50) func `every call ends once`(seed: UInt64) {
+    @Test(arguments: seeds(0..<50)) func `every call ends once`(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         var router = CallRouter(endpoints: 3, seed: seed)
         var now = Self.start

@@ -1,6 +1,7 @@
 import Coordination
 import LiveMigration
 import MVCC
+import SizeTestKit
 import Synchronization
 import Testing
 
@@ -32,7 +33,7 @@ import Testing
         #expect(leases(target) == leases(source) && target.auth == source.auth)
     }
 
-    @Test("moves keys, history, leases and roles while clients write", arguments: 0..<10 as Range<UInt64>)
+    @Test("moves keys, history, leases and roles while clients write", arguments: seeds(0..<10 as Range<UInt64>))
     func moves(_ seed: UInt64) async throws {
         let clusters = Clusters(seed: seed)
         clusters.state.withLock { $0.reportsAuthRevision = seed % 2 == 0 }
@@ -49,7 +50,7 @@ import Testing
 
     @Test(
         "never has both sides open when calls fail or arrive late, also with two runs at once",
-        arguments: 0..<60 as Range<UInt64>)
+        arguments: seeds(0..<60 as Range<UInt64>))
     func faults(_ seed: UInt64) async throws {
         let clusters = Clusters(seed: seed)
         clusters.state.withLock { $0.faultRate = 40 }

@@ -1,6 +1,7 @@
 import Coordination
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 /// Checks random requests and policies against a simple model that knows only single keys.
@@ -73,7 +74,7 @@ import Testing
 
     @Test(
         "requests are permitted if and only if the naive policy permits them, and then change and return nothing else",
-        arguments: 0..<60)
+        arguments: seeds(0..<60))
     func commands(seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: 16)
         let permissions = Self.policy(&requests)
@@ -111,7 +112,7 @@ import Testing
         #expect(permissions.count < 4 || permitted > 0, "seed \(seed)")
     }
 
-    @Test("a range is covered if and only if all its boundary keys are", arguments: 0..<60)
+    @Test("a range is covered if and only if all its boundary keys are", arguments: seeds(0..<60))
     func ranges(seed: UInt64) {
         var requests = Requests(seed: seed &+ 1_000, keyCount: 12)
         let permissions = Self.policy(&requests)

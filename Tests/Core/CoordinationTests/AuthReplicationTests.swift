@@ -2,6 +2,7 @@ import Bytes
 import Coordination
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 /// Users and roles in the log, in the state hash and in snapshots.
@@ -84,7 +85,7 @@ import Testing
         return command
     }
 
-    @Test("a state from a snapshot continues like the one that applied the entries", arguments: 0..<30)
+    @Test("a state from a snapshot continues like the one that applied the entries", arguments: seeds(0..<30))
     func snapshots(seed: UInt64) throws {
         var random = Seeded(seed)
         var original = AuthStory()

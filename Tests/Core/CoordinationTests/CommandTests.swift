@@ -1,6 +1,7 @@
 import Coordination
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @Suite struct CommandTests {
@@ -139,7 +140,7 @@ import Testing
         #expect(Command.decode(Command.raiseFeatureLevel(1).encode() + [0]) == .failure(.malformed(kind: 6)))
     }
 
-    @Test("bytes that are cut off are rejected, and no bytes trap", arguments: 0..<20)
+    @Test("bytes that are cut off are rejected, and no bytes trap", arguments: seeds(0..<20))
     func damage(_ seed: UInt64) {
         var random = Seeded(seed)
         for command in commands(seed, count: 40) + [.publish(Self.attributes)] {

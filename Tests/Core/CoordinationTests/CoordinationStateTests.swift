@@ -1,6 +1,7 @@
 import Coordination
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @Suite struct CoordinationStateTests {
@@ -105,7 +106,7 @@ import Testing
 
     @Test(
         "members that apply the same entries are the same, in whatever slices and whenever they sweep",
-        arguments: 0..<40)
+        arguments: seeds(0..<40))
     func deterministic(_ seed: UInt64) throws {
         var random = Seeded(seed)
         var (whole, sliced) = (CoordinationState(), CoordinationState())
@@ -291,7 +292,7 @@ import Testing
         #expect(decoded.members == state.members)
     }
 
-    @Test("a snapshot that is cut off or changed is rejected, and never traps", arguments: 0..<8)
+    @Test("a snapshot that is cut off or changed is rejected, and never traps", arguments: seeds(0..<8))
     func damage(_ seed: UInt64) {
         var state = CoordinationState()
         for entry in Self.log(seed: seed, count: 60) { Self.apply(entry, to: &state) }

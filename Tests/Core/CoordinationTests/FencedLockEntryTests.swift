@@ -1,5 +1,6 @@
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -115,7 +116,7 @@ import Testing
         #expect(try #require(try acquire(&log, 4)).isHeld)
     }
 
-    @Test("holders are always compatible, and an entry is removed with its lease", arguments: 0..<40)
+    @Test("holders are always compatible, and an entry is removed with its lease", arguments: seeds(0..<40))
     func random(_ seed: UInt64) throws {
         var random = Seeded(seed)
         var log = Log()

@@ -1,5 +1,6 @@
 import Bytes
 import MVCC
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -183,7 +184,7 @@ import Testing
         #expect(deadline() == 17)
     }
 
-    @Test("among many leases with renewals at random, exactly those are found that are due", arguments: 0..<20)
+    @Test("among many leases with renewals at random, exactly those are found that are due", arguments: seeds(0..<20))
     func wheel(_ seed: UInt64) throws {
         var random = Generator(state: seed)
         var log = Log()

@@ -1,6 +1,7 @@
 import Bytes
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -183,7 +184,7 @@ import Testing
         #expect(try log.has(1))
     }
 
-    @Test("cached results of every kind round-trip", arguments: 0..<30)
+    @Test("cached results of every kind round-trip", arguments: seeds(0..<30))
     func results(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: 10)
         var (once, log) = (Log(), Log())

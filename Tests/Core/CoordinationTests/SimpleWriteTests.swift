@@ -1,6 +1,7 @@
 import Bytes
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -46,7 +47,7 @@ import Testing
         return state
     }
 
-    @Test("a put does to keys, leases, quotas and the audit log what a transaction does", arguments: 0..<8)
+    @Test("a put does to keys, leases, quotas and the audit log what a transaction does", arguments: seeds(0..<8))
     func likeTransaction(_ seed: UInt64) throws {
         var (random, reporting) = (Seeded(seed), try Self.prepared())
         var (member, other) = (reporting, reporting)
@@ -86,7 +87,7 @@ import Testing
         #expect(recounted == member.quotas)
     }
 
-    @Test("simple writes have the results, hashes and snapshots of writes in steps", arguments: 0..<8)
+    @Test("simple writes have the results, hashes and snapshots of writes in steps", arguments: seeds(0..<8))
     func likeSteps(_ seed: UInt64) throws {
         var (random, member) = (Seeded(seed), try Self.prepared())
         var stepping = member

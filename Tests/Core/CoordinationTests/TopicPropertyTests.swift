@@ -1,6 +1,7 @@
 import Bytes
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -34,7 +35,7 @@ import Testing
 
     @Test(
         "every subscriber receives one order without gaps or duplicates, through trims, snapshots and restores",
-        arguments: 0..<6 as Range<UInt64>)
+        arguments: seeds(0..<6 as Range<UInt64>))
     func random(eights: UInt64) throws {
         var seen = Seen()
         for seed in eights * 8..<eights * 8 + 8 {

@@ -1,5 +1,6 @@
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -104,7 +105,8 @@ import Testing
         }
     }
 
-    @Test("random changes come out as in the model, with time, leases and snapshots in between", arguments: 0..<30)
+    @Test(
+        "random changes come out as in the model, with time, leases and snapshots in between", arguments: seeds(0..<30))
     func random(_ seed: UInt64) throws {
         var random = Seeded(seed)
         var (log, model) = (ClaimLog(), Model())

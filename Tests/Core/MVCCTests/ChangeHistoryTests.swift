@@ -1,5 +1,6 @@
 import Bytes
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import MVCC
@@ -48,7 +49,8 @@ import Testing
     }
 
     @Test(
-        "each revision from the floor on returns its changes, while sweeping, and after a snapshot", arguments: 0..<60
+        "each revision from the floor on returns its changes, while sweeping, and after a snapshot",
+        arguments: seeds(0..<60)
     )
     func agrees(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: [3, 12, 60][Int(seed % 3)])

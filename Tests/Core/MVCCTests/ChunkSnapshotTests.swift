@@ -1,5 +1,6 @@
 import Bytes
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import MVCC
@@ -28,7 +29,8 @@ import Testing
     }
 
     @Test(
-        "a store that is read from chunks is the same, continues like it, and writes the same chunks", arguments: 0..<24
+        "a store that is read from chunks is the same, continues like it, and writes the same chunks",
+        arguments: seeds(0..<24)
     )
     func roundTrip(_ seed: UInt64) throws {
         var (requests, stores) = (Requests(seed: seed, keyCount: [3, 200][Int(seed % 2)]), [VersionedStore()])
@@ -70,7 +72,7 @@ import Testing
         #expect(read.get([1]) == nil && read.get([2])?.lease == LeaseID(9) && read.get([3])?.version == 70)
     }
 
-    @Test("an imported store is read from its chunks", arguments: 0..<12)
+    @Test("an imported store is read from its chunks", arguments: seeds(0..<12))
     func imported(_ seed: UInt64) throws {
         var (requests, stores) = (Requests(seed: seed, keyCount: 12), [VersionedStore()])
         try Self.write(400, &requests, to: &stores)
@@ -84,7 +86,7 @@ import Testing
         #expect(SnapshotTests.encode(read) == SnapshotTests.encode(keys.view))
     }
 
-    @Test("changed bytes with a correct checksum are rejected, or are a store that works", arguments: 0..<8)
+    @Test("changed bytes with a correct checksum are rejected, or are a store that works", arguments: seeds(0..<8))
     func hostile(_ seed: UInt64) throws {
         var (requests, stores) = (Requests(seed: seed, keyCount: 4), [VersionedStore()])
         for _ in 0..<40 { _ = stores[0].apply(.put(PutOperation(key: [1], value: [])), leaseExists: { _ in true }) }

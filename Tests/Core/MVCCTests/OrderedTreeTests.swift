@@ -1,4 +1,5 @@
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import MVCC
@@ -50,7 +51,7 @@ import Testing
         return node.counts.reduce(0, +)
     }
 
-    @Test("it holds what a sorted array holds, and copies of it do not change", arguments: 0..<6)
+    @Test("it holds what a sorted array holds, and copies of it do not change", arguments: seeds(0..<6))
     func agreesWithArray(_ seed: UInt64) throws {
         var random = Seeded(seed)
         var tree = OrderedTree()
@@ -98,7 +99,8 @@ import Testing
         #expect(tree.count == 0 && tree.root.isLeaf && tree.root.keyBytes.isEmpty)
     }
 
-    @Test("runs of neighbours go in and out like one record at a time, and copies do not change", arguments: 0..<8)
+    @Test(
+        "runs of neighbours go in and out like one record at a time, and copies do not change", arguments: seeds(0..<8))
     func runs(_ seed: UInt64) throws {
         var random = Seeded(seed)
         var tree = OrderedTree()

@@ -1,5 +1,6 @@
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @Suite struct SnapshotTests {
@@ -38,7 +39,7 @@ import Testing
         return (store, requests)
     }
 
-    @Test("a store that is read back is the store that was written, and continues like it", arguments: 0..<40)
+    @Test("a store that is read back is the store that was written, and continues like it", arguments: seeds(0..<40))
     func roundTrip(_ seed: UInt64) throws {
         let start = store(seed, steps: 20 + Int(seed) * 10)
         var (original, requests) = start
@@ -60,7 +61,7 @@ import Testing
         #expect(Self.encode(original.view) == Self.encode(copy.view))
     }
 
-    @Test("the bytes depend neither on sweep progress nor on the shape of the trees", arguments: 0..<20)
+    @Test("the bytes depend neither on sweep progress nor on the shape of the trees", arguments: seeds(0..<20))
     func functionOfState(_ seed: UInt64) throws {
         var (store, _) = store(seed, steps: 300)
         let bytes = Self.encode(store.view)
@@ -89,7 +90,7 @@ import Testing
         #expect(bytes == expected)
     }
 
-    @Test("bytes that are cut off or changed are rejected, and never trap", arguments: 0..<10)
+    @Test("bytes that are cut off or changed are rejected, and never trap", arguments: seeds(0..<10))
     func damage(_ seed: UInt64) {
         let bytes = Self.encode(store(seed, steps: 80).0.view)
         var random = Seeded(seed)

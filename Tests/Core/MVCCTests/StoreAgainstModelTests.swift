@@ -1,12 +1,13 @@
 import Bytes
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 /// Compares the store with a list of all events.
 @Suite struct StoreAgainstModelTests {
     @Test(
-        "every result, change and state at every revision matches the model", arguments: 0..<200)
+        "every result, change and state at every revision matches the model", arguments: seeds(0..<200))
     func agrees(_ seed: UInt64) throws {
         var requests = Requests(seed: seed, keyCount: [4, 12, 60][Int(seed % 3)])
         var model = Model()

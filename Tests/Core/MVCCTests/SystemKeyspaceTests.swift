@@ -1,5 +1,6 @@
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 /// An etcd client must never see keys of the system keyspace.
@@ -59,7 +60,8 @@ import Testing
     }
 
     @Test(
-        "puts and deletes that a registry has decided on come out as in a transaction, few or many", arguments: 0..<20)
+        "puts and deletes that a registry has decided on come out as in a transaction, few or many",
+        arguments: seeds(0..<20))
     func decided(_ seed: UInt64) {
         var random = Seeded(seed)
         var (kv, twin) = (KV(), KV())

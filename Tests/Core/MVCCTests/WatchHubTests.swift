@@ -1,5 +1,6 @@
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 /// Compares watchers with a list of all events: each must receive every matching event once and in order, or the end of its watch.
@@ -115,7 +116,7 @@ import Testing
         }
     }
 
-    @Test("every watcher receives its events once and in order, or a compaction error", arguments: 0..<100)
+    @Test("every watcher receives its events once and in order, or a compaction error", arguments: seeds(0..<100))
     func complete(_ seed: UInt64) throws {
         var world = World(seed: seed)
         for step in 0..<300 {

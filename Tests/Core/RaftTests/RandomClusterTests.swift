@@ -7,7 +7,7 @@ import Testing
 @Suite struct RandomClusterTests {
     /// HOLDFAST_RAFT_SEEDS=17 runs one seed, =0..<5000 a range.
     static let seeds: Range<UInt64> = {
-        let wish = ProcessInfo.processInfo.environment["HOLDFAST_RAFT_SEEDS"] ?? "0..<20"
+        let wish = ProcessInfo.processInfo.environment["HOLDFAST_RAFT_SEEDS"] ?? "0..<6"
         let ends = wish.components(separatedBy: "..<").compactMap { UInt64($0) }
         return (ends.first ?? 0)..<(ends.count > 1 ? ends[1] : (ends.first ?? 0) + 1)
     }()

@@ -2,6 +2,7 @@ import Coordination
 import Determinism
 import MVCC
 import Raft
+import SizeTestKit
 import StorageTestKit
 import Testing
 
@@ -86,7 +87,7 @@ import Testing
         _ = try ending(7, within: 2_000, &cluster)
     }
 
-    @Test("a leader change does not restart the TTL of any lease", arguments: 1...10)
+    @Test("a leader change does not restart the TTL of any lease", arguments: seeds(1...10))
     func leaderLost(_ seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
         let requested = cluster.now

@@ -1,6 +1,7 @@
 import Coordination
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -42,7 +43,8 @@ import Testing
     }
 
     @Test(
-        "two of three disks that were set back elect no member that lacks what they had acknowledged", arguments: 1...12
+        "two of three disks that were set back elect no member that lacks what they had acknowledged",
+        arguments: seeds(1...12)
     )
     func majority(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
@@ -82,7 +84,7 @@ import Testing
     /// The follower acknowledged the entries only to the leader, which has failed. One other member has them.
     @Test(
         "after its disk was set back and its leader failed a follower does not vote for logs without committed entries",
-        arguments: 1...24)
+        arguments: seeds(1...24))
     func withoutLeader(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(members: 5, seed: seed)
         cluster.write(5, at: leader)
@@ -107,7 +109,7 @@ import Testing
         try cluster.checkHistory(at: followers[2])
     }
 
-    @Test("a member does not vote again in terms that its disk has forgotten", arguments: 1...6)
+    @Test("a member does not vote again in terms that its disk has forgotten", arguments: seeds(1...6))
     func terms(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
         cluster.write(3, at: leader)
@@ -128,7 +130,7 @@ import Testing
         try cluster.checkHistory(at: followers[0])
     }
 
-    @Test("a disk that is set back to a tail that was never committed does not commit it", arguments: 1...6)
+    @Test("a disk that is set back to a tail that was never committed does not commit it", arguments: seeds(1...6))
     func staleTail(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)
         cluster.write(3, at: leader)
@@ -152,7 +154,8 @@ import Testing
     /// The member's disk is reset to a state before two leaders. The first leader is reachable and reports this. The second has entries that only
     /// these two have acknowledged.
     @Test(
-        "a member that knows that its disk was set back does not vote before its peers have reported", arguments: 1...6)
+        "a member that knows that its disk was set back does not vote before its peers have reported",
+        arguments: seeds(1...6))
     func silentVoter(seed: UInt64) throws {
         var (cluster, first, followers) = try SimulatedCluster.led(seed: seed)
         let (member, second) = (followers[0], followers[1])
@@ -179,7 +182,7 @@ import Testing
         try cluster.checkHistory(at: first)
     }
 
-    @Test("a member whose uncommitted tail was replaced by a later leader has lost nothing", arguments: 1...8)
+    @Test("a member whose uncommitted tail was replaced by a later leader has lost nothing", arguments: seeds(1...8))
     func replacedTail(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(members: 5, seed: seed)
         cluster.write(3, at: leader)

@@ -3,6 +3,7 @@ import Coordination
 import Determinism
 import MVCC
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -43,7 +44,7 @@ import Testing
 
     @Test(
         "a write that was acknowledged is there although the survivor never learnt that it was committed",
-        arguments: UInt64(1)...8)
+        arguments: seeds(UInt64(1)...8))
     func tail(seed: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed, options: Self.options)
         cluster.write(30, at: leader)

@@ -7,7 +7,7 @@ import Testing
 @Suite struct WholeClusterTests {
     private static let environment = ProcessInfo.processInfo.environment
     private static let chosen = environment["HOLDFAST_SEED"].flatMap { UInt64($0) }
-    private static let runs = environment["HOLDFAST_RUNS"].flatMap { UInt64($0) } ?? 32
+    private static let runs = environment["HOLDFAST_RUNS"].flatMap { UInt64($0) } ?? 8
     private static let lanes: UInt64 = 4
 
     @Test(

@@ -218,8 +218,8 @@ private struct Crowd {
             clock.advance(by: .nanoseconds(125 * bytes.count))
         }
         pair.client.write([UInt8](repeating: 1, count: 64 << 10))
-        #expect(try loop.turn { reads.reduce(0, +) == 64 << 10 })
-        #expect(reads.prefix(5) == [16 << 10, 8 << 10, 4 << 10, 2 << 10, 1 << 10])
+        #expect(try loop.turn { reads.reduce(0, +) == 65_536 })
+        #expect(reads.prefix(5) == [16_384, 8_192, 4_096, 2_048, 1_024])
         #expect(reads.dropFirst(5).allSatisfy { $0 <= 1 << 10 })
     }
 

@@ -4,6 +4,7 @@ import Determinism
 import EtcdAPI
 import MVCC
 import Protobuf
+import SizeTestKit
 import Testing
 
 @testable import EtcdFiles
@@ -34,7 +35,7 @@ import Testing
         return state
     }
 
-    @Test("a backup has the whole state, with the same history for watchers", arguments: 0..<30 as Range<UInt64>)
+    @Test("a backup has the whole state, with the same history for watchers", arguments: seeds(0..<30 as Range<UInt64>))
     func roundTrip(seed: UInt64) throws {
         let state = try randomState(seed: seed)
         let backup = try read(state.snapshotFile())

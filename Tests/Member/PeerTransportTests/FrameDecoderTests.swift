@@ -1,11 +1,12 @@
 import Bytes
 import Determinism
+import SizeTestKit
 import Testing
 
 @testable import PeerTransport
 
 @Suite struct FrameDecoderTests {
-    @Test("whatever the cuts, the frames that went in come out", arguments: 1...40 as ClosedRange<UInt64>)
+    @Test("whatever the cuts, the frames that went in come out", arguments: seeds(1...40 as ClosedRange<UInt64>))
     func arbitraryCuts(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         let (stream, frames) = Self.stream(frames: 30, using: &random)

@@ -1,22 +1,19 @@
 import Coordination
 import EtcdAPI
 import GRPC
-import Glibc
 import HoldfastAPI
 import MVCC
 import Protobuf
 import Raft
 import Reactor
 import Replica
+import SizeTestKit
 import Testing
 
 @testable import Services
 
 /// Every method under every condition that can reject it. `RejectionTableWaysTests` has the ways in which a call can arrive.
 @Suite struct RejectionTableTests {
-    /// All conditions take a tenth of the time of all tests.
-    private static let isLongRun = getenv("HOLDFAST_RUNS") != nil
-
     enum Condition: CaseIterable {
         case none, storeQuota, memoryLimit, tenantQuota, rate, noPermission, expiredToken, noSpace, corruptMember
         case corruptCluster, migrationTarget, mirrorTarget, learner, lowFeatureLevel, staleFencingToken

@@ -1,5 +1,6 @@
 import GRPC
 import HTTP2
+import SizeTestKit
 import Testing
 
 @Suite("Client machine against server machine")
@@ -149,7 +150,8 @@ struct ClientServerTests {
     }
 
     @Test(
-        "Big messages pass small windows whole, however the bytes are cut", arguments: 1...12 as ClosedRange<UInt64>)
+        "Big messages pass small windows whole, however the bytes are cut",
+        arguments: seeds(1...12 as ClosedRange<UInt64>))
     func bigMessages(seed: UInt64) throws {
         var random = Generator(seed: seed)
         var limits = GRPC.Limits()

@@ -1,6 +1,7 @@
 import GRPC
 import HPACK
 import HTTP2
+import SizeTestKit
 import Testing
 
 @Suite("gRPC over HTTP/2, the server's rules")
@@ -246,7 +247,7 @@ struct RuleTests {
 
     @Test(
         "Mutated requests never trap, and every call that was reported is ended",
-        arguments: 1...30 as ClosedRange<UInt64>)
+        arguments: seeds(1...30 as ClosedRange<UInt64>))
     func mutations(seed: UInt64) {
         var random = Generator(seed: seed)
         for _ in 0..<20 {

@@ -3,7 +3,10 @@ import HPACK
 /// Parses hexadecimal digits and skips white space.
 func hex(_ text: String) -> [UInt8] {
     let digits = text.compactMap(\.hexDigitValue)
-    return stride(from: 0, to: digits.count - 1, by: 2).map { UInt8(digits[$0] * 16 + digits[$0 + 1]) }
+    return stride(from: 0, to: digits.count - 1, by: 2).map { (at: Int) -> UInt8 in
+        let value: Int = digits[at] * 16 + digits[at + 1]
+        return UInt8(value)
+    }
 }
 
 func decode(_ block: [UInt8], with decoder: inout HeaderDecoder) throws(HeaderDecodingError) -> HeaderList {

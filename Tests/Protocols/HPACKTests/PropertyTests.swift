@@ -1,9 +1,12 @@
 import HPACK
+import SizeTestKit
 import Testing
 
 @Suite("HPACK properties")
 struct PropertyTests {
-    @Test("Random lists through changing table limits come back as they were", arguments: 1...40 as ClosedRange<UInt64>)
+    @Test(
+        "Random lists through changing table limits come back as they were",
+        arguments: seeds(1...40 as ClosedRange<UInt64>))
     func roundTrip(seed: UInt64) throws {
         var random = Generator(seed: seed)
         var encoder = HeaderEncoder()
@@ -48,7 +51,7 @@ struct PropertyTests {
 
     @Test(
         "Mutated blocks give a list within the limits or an error, never a trap",
-        arguments: 1...20 as ClosedRange<UInt64>)
+        arguments: seeds(1...20 as ClosedRange<UInt64>))
     func mutations(seed: UInt64) {
         var random = Generator(seed: seed)
         let samples = ExampleTests.requests.map { hex($0.huffman) } + ExampleTests.responses.map { hex($0.plain) }

@@ -1,4 +1,5 @@
 import Determinism
+import SizeTestKit
 import Testing
 
 @testable import HTTP1
@@ -27,7 +28,7 @@ import Testing
 
     @Test(
         "any bytes give the same bounded result, however they are split",
-        arguments: 1...6 as ClosedRange<UInt64>)
+        arguments: seeds(1...6 as ClosedRange<UInt64>))
     func mutations(seed: UInt64) {
         var random = SplitMix64(seed: seed)
         var limits = HTTP1Limits()

@@ -39,9 +39,8 @@ enum Frames {
 
     /// A header block without the dynamic table.
     static func block(_ pairs: [(String, String)]) -> [UInt8] {
-        pairs.flatMap { name, value in
-            [UInt8(0), UInt8(name.utf8.count)] + Array(name.utf8) + [UInt8(value.utf8.count)] + Array(value.utf8)
-        }
+        func literal(_ text: String) -> [UInt8] { [UInt8(text.utf8.count)] + text.utf8 }
+        return pairs.flatMap { name, value -> [UInt8] in [0] + literal(name) + literal(value) }
     }
 }
 

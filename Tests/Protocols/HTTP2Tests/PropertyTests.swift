@@ -1,5 +1,6 @@
 import HPACK
 import HTTP2
+import SizeTestKit
 import Testing
 
 @Suite("HTTP/2 properties")
@@ -58,7 +59,7 @@ struct PropertyTests {
 
     @Test(
         "However a valid stream of bytes is cut, the events and responses are the same",
-        arguments: 1...15 as ClosedRange<UInt64>)
+        arguments: seeds(1...15 as ClosedRange<UInt64>))
     func splitPoints(seed: UInt64) {
         var random = Generator(seed: seed)
         let bytes = conversation(&random)
@@ -82,7 +83,7 @@ struct PropertyTests {
 
     @Test(
         "Mutated conversations end in order or by an error, within the bounds, never in a trap",
-        arguments: 1...40 as ClosedRange<UInt64>)
+        arguments: seeds(1...40 as ClosedRange<UInt64>))
     func mutations(seed: UInt64) {
         var random = Generator(seed: seed)
         var limits = Limits()

@@ -1,4 +1,5 @@
 import Protobuf
+import SizeTestKit
 import Testing
 
 @Suite struct RandomInputTests {
@@ -66,7 +67,7 @@ import Testing
         }
     }
 
-    @Test("garbage gives a message or an error", arguments: 1...60 as ClosedRange<UInt64>)
+    @Test("garbage gives a message or an error", arguments: seeds(1...60 as ClosedRange<UInt64>))
     func garbage(_ seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         for _ in 0..<100 {

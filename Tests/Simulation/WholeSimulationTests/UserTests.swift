@@ -2,6 +2,7 @@ import Dispatch
 import Foundation
 import Holdfast
 import HoldfastTestKit
+import SizeTestKit
 import Synchronization
 import Testing
 
@@ -13,7 +14,7 @@ import Testing
 
     @Test(
         "the example fails without its fencing token, and passes with it",
-        .enabled(if: ProcessInfo.processInfo.environment["HOLDFAST_RUNS"] != nil, "only in the long run"))
+        .enabled(if: isLongRun, "only in the long run"))
     func example() async throws {
         let failure = try await failure { try await checkInvoices(sendsToken: false) }
         print(failure)

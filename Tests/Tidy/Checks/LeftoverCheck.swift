@@ -6,8 +6,10 @@ enum LeftoverCheck {
     static func violations(in repository: Repository) -> [String] {
         let programs = Set(repository.sources.filter(\.isProgram).compactMap(\.module))
         return repository.files.flatMap { file in
-            markers(in: file) + conflicts(in: file) + printing(in: file, programs: programs) + deadCode(in: file)
-                + forcedErrors(in: file)
+            [
+                markers(in: file), conflicts(in: file), printing(in: file, programs: programs), deadCode(in: file),
+                forcedErrors(in: file),
+            ].joined()
         }
     }
 

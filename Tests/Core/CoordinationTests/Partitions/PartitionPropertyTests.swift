@@ -1,5 +1,6 @@
 import MVCC
 import MVCCTestKit
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -46,7 +47,9 @@ import Testing
         return try #require(decoder.state)
     }
 
-    @Test("members join, leave, fail and respond at random, and every rule holds after every entry", arguments: 0..<12)
+    @Test(
+        "members join, leave, fail and respond at random, and every rule holds after every entry",
+        arguments: seeds(0..<12))
     func randomMembers(_ seed: UInt64) throws {
         var random = Seeded(seed)
         let weights = random.oneIn(2) ? [1] : [1, 2, 5]

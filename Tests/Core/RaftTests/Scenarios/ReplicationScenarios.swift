@@ -1,4 +1,5 @@
 import Determinism
+import SizeTestKit
 import Testing
 
 @testable import Raft
@@ -296,7 +297,7 @@ import Testing
     }
 
     /// Otherwise each rejection of an early append would make the leader send the whole window again.
-    @Test("appends that arrive in any order are few, and all of them are there in the end", arguments: 0..<20)
+    @Test("appends that arrive in any order are few, and all of them are there in the end", arguments: seeds(0..<20))
     func anyOrder(seed: UInt64) {
         var options = Cluster.smallOptions
         options.appendsInFlightMax = 256

@@ -1,9 +1,10 @@
 import Determinism
 import Linearizability
+import SizeTestKit
 import Testing
 
 @Suite("Search against brute force") struct SearchPropertyTests {
-    @Test("The search agrees with brute force on 10,000 small register histories", arguments: 0..<10)
+    @Test("The search agrees with brute force on 10,000 small register histories", arguments: seeds(0..<10))
     func registers(seed: UInt64) {
         var source = RandomRegister(seed: seed)
         let checker = LinearizabilityChecker(model: RandomRegister.Model())

@@ -1,11 +1,12 @@
 import Determinism
 import Linearizability
+import SizeTestKit
 import Testing
 
 @Suite("Check by revisions against the search") struct StorePropertyTests {
     private let search = LinearizabilityChecker(model: ReferenceStoreModel(), stepsMax: 200_000)
 
-    @Test("A valid history passes, with its log or without", arguments: 0..<10)
+    @Test("A valid history passes, with its log or without", arguments: seeds(0..<10))
     func good(seed: UInt64) {
         var source = RandomStore(seed: seed)
         for number in 0..<60 {
@@ -18,7 +19,7 @@ import Testing
         }
     }
 
-    @Test("Without a log, the checker agrees with the search on 6,000 small histories", arguments: 0..<10)
+    @Test("Without a log, the checker agrees with the search on 6,000 small histories", arguments: seeds(0..<10))
     func corrupted(seed: UInt64) {
         var source = RandomStore(seed: 100 + seed)
         var (violated, undecided) = (0, 0)
@@ -42,7 +43,7 @@ import Testing
         #expect(undecided < 30, "seed \(seed)")
     }
 
-    @Test("With a log, nothing passes that the search does not explain", arguments: 0..<10)
+    @Test("With a log, nothing passes that the search does not explain", arguments: seeds(0..<10))
     func corruptedWithLog(seed: UInt64) {
         var source = RandomStore(seed: 200 + seed)
         var (violated, undecided) = (0, 0)

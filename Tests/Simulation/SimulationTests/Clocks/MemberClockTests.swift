@@ -1,4 +1,5 @@
 import Determinism
+import SizeTestKit
 import Testing
 
 @testable import Simulation
@@ -105,7 +106,7 @@ import Testing
             : .strobe(first: rate(), second: rate(), halfPeriod: 1 + random.draw(below: 40))
     }
 
-    @Test("at every nanosecond of a random history the clock equals a simple counter", arguments: UInt64(0)..<40)
+    @Test("at every nanosecond of a random history the clock equals a simple counter", arguments: seeds(UInt64(0)..<40))
     func counted(_ seed: UInt64) {
         var random = SplitMix64(seed: seed)
         let drift = Self.someDrift(&random)

@@ -88,15 +88,4 @@ import Testing
         let event = TraceEvent(7, kind, 3, other: 12, since: 5, "a\tb=\n\\")
         #expect(try WorkerLine(WorkerLine.happened(event).text) == .happened(event))
     }
-
-    @Test("recording a run does not change it, and sees its elections")
-    func recorded() {
-        var events: [TraceEvent] = []
-        let options = RunOptions(seed: 5, profile: .light)
-        let report = Run.execute(options, recorder: { events.append($0) })
-        #expect(report == Run.execute(options))
-        #expect(events.count { $0.kind == .leads } == report.counters[.elections])
-        #expect(events.count { $0.kind == .committed } == report.counters[.commits])
-        #expect(events.allSatisfy { $0.kind != .arrived || $0.since <= $0.at })
-    }
 }

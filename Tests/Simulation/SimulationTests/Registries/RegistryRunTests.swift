@@ -1,10 +1,13 @@
+import SizeTestKit
 import Testing
 
 @testable import Simulation
 
 /// Runs with clients that use registries.
 @Suite struct RegistryRunTests {
-    @Test("each registry is used in some runs, and checked", arguments: RegistryWorkloadOptions.Kind.allCases)
+    @Test(
+        "each registry is used in some runs, and checked",
+        arguments: sized([.locks], long: RegistryWorkloadOptions.Kind.allCases))
     func used(_ kind: RegistryWorkloadOptions.Kind) {
         let seed = Self.seed(of: kind)
         let report = Run.execute(RunOptions(seed: seed, profile: .light))

@@ -1,11 +1,12 @@
-import Foundation
-import Simulation
+import SizeTestKit
 import Testing
+
+@testable import Simulation
 
 @Suite struct RunTests {
     @Test(
         "a handful of seeds pass, with everything that goes wrong in them",
-        .enabled(if: ProcessInfo.processInfo.environment["HOLDFAST_RUNS"] != nil, "only in the long run"),
+        .enabled(if: isLongRun, "only in the long run"),
         arguments: 0..<2 as Range<UInt64>)
     func full(_ seed: UInt64) {
         let report = Run.execute(RunOptions(seed: seed, profile: .full))
@@ -13,18 +14,16 @@ import Testing
         #expect(report.counters[.commits] > 0)
     }
 
-    @Test("a seed gives the same run each time, and another seed another")
+    @Test("a seed gives the same run each time, also if it is traced and recorded, and another seed another")
     func same() {
-        let report = Run.execute(RunOptions(seed: 5, profile: .light))
-        #expect(Run.execute(RunOptions(seed: 5, profile: .light)) == report)
+        var (lines, events) = (0, [TraceEvent]())
+        let options = RunOptions(seed: 5, profile: .light)
+        let report = Run.execute(options, listener: { _ in lines += 1 }, recorder: { events.append($0) })
+        #expect(Run.execute(options) == report)
         #expect(Run.execute(RunOptions(seed: 6, profile: .light)).traceHash != report.traceHash)
-    }
-
-    @Test("tracing a run does not change it")
-    func listened() {
-        var lines = 0
-        let report = Run.execute(RunOptions(seed: 5, profile: .light)) { _ in lines += 1 }
-        #expect(report == Run.execute(RunOptions(seed: 5, profile: .light)))
         #expect(lines > 1_000)
+        #expect(events.count { $0.kind == .leads } == report.counters[.elections])
+        #expect(events.count { $0.kind == .committed } == report.counters[.commits])
+        #expect(events.allSatisfy { $0.kind != .arrived || $0.since <= $0.at })
     }
 }
