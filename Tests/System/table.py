@@ -25,17 +25,17 @@ def mutations_build(product: str) -> Part:
 RELEASE = ["release-build"]
 ETCD = ["etcd", "etcdctl", "etcd-3.5"]
 GO = ["go", "clientv3"]
-# For the `swift test` of .ci/run. Whole modules without debug information for variables build faster from scratch.
-WHOLE_MODULES = ["-wmo", "-num-threads", "1", "-disable-batch-mode", "-Xfrontend", "-gline-tables-only"]
-DEBUG = ["--scratch-path", ".build/tests", "--explicit-target-dependency-import-check", "error",
-         *(word for flag in WHOLE_MODULES for word in ["-Xswiftc", flag])]
+# For the `swift test` of .ci/run. The trait has the compiler check the mutations, none of which is turned on.
+DEBUG = ["--scratch-path", ".build/tests", "--traits", "Mutations",
+         "--explicit-target-dependency-import-check", "error"]
 PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glob("Sources/Manual/*.md"))]
 
 PARTS = [
-    # `simulate` and `chaos` would take a third of its time, so the gate has no part that needs them.
+    # The gate has no part that needs `chaos`, and builds `simulate` later, beside `swift test`.
     # It often has work for one processor only, and the debug build gets the other.
     Part("release-build", script("harness/build"), ON_DEMAND, minutes=60, short=["holdfast", "cluster"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=90),
+    Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60),
     mutations_build("simulate"),
     mutations_build("holdfast"),
     Part("released-build", script("operations/build_released.py"), ON_DEMAND, COMPUTES, minutes=60),
@@ -61,6 +61,7 @@ PARTS = [
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
     # It gets only the processor time that the other parts leave.
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=150),
+    Part("new-seeds", script("faults/new_seeds.py"), ON_DEMAND, COMPUTES, after=["simulate-build"], minutes=60),
     Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=60,
          after=["mutations-simulate"]),
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
