@@ -130,8 +130,9 @@
                 Row("the trace span of a failed call is ended twice", whole: "inspection", seeds: 40)
             case .slowBackupLeavesThreads:
                 Row(
-                    "a member that stops during a slow backup leaves its backup threads waiting", whole: "archive",
-                    seeds: 40)
+                    "a member that stops during a slow backup leaves its backup threads waiting",
+                    whole: "archive,orderly-stops",
+                    seeds: 100)
             case .childrenOutliveProgram:
                 Row("a lock is released while children of its program still run", whole: "program", seeds: 40)
             case .acceptsTokenOfLostItem:

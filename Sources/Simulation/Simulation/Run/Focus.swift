@@ -43,6 +43,8 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case lastResort = "last-resort"
     /// No quorum for longer than a TTL.
     case outage
+    /// Members that are stopped get SIGTERM first, some while their disk hangs.
+    case orderlyStops = "orderly-stops"
     case slowResponses = "slow-responses"
     case replacedMember = "replaced-member"
     /// `--force-new-cluster`, in runs with a backup or a mirror.
@@ -52,7 +54,7 @@ package enum RunFeature: String, CaseIterable, Sendable {
 
     fileprivate var percent: Int {
         switch self {
-        case .shortTokens, .smallSlices: 50
+        case .shortTokens, .smallSlices, .orderlyStops: 50
         case .smallRequests, .outage, .slowResponses, .forcedCluster, .busyFirstCopy, .lastResort: 33
         case .authentication, .fewClientIDs: 25
         case .restrictedUser: 15

@@ -226,7 +226,7 @@ final class WholeFaults {
 
     private func beginProcessFault(_ fault: Active) {
         switch fault.planned.kind {
-        case .stop(let target): for member in members(target, fault) { hold(member, fault).kill() }
+        case .stop(let target): for member in members(target, fault) { stop(member, fault) }
         case .killClients(let target): for client in clients(target, fault) { hold(client, fault).kill() }
         case .losePower(let target):
             // Mostly while the disk is busy, because only then can writes be torn.
@@ -273,6 +273,17 @@ final class WholeFaults {
             service.start()
         }
         return service
+    }
+
+    /// As a service manager does it: a member that has not ended in time is killed.
+    private func stop(_ member: MemberService, _ fault: Active) {
+        guard world.options.profile == .whole, world.options.has(.orderlyStops), let process = member.process else {
+            return hold(member, fault).kill()
+        }
+        if fault.chance.draw(below: 3) == 0 { member.machine.latency.stalledUntil = fault.ends }
+        process.send(.terminate)
+        fault.cleanups.append { if !process.isDead { member.kill() } }
+        _ = hold(member, fault)
     }
 
     private func pause(_ service: Service, _ fault: Active) {
