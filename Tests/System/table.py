@@ -27,7 +27,8 @@ ETCD = ["etcd", "etcdctl", "etcd-3.5"]
 GO = ["go", "clientv3"]
 # For the `swift test` of .ci/run. The trait has the compiler check the mutations, none of which is turned on.
 DEBUG = ["--scratch-path", ".build/tests", "--traits", "Mutations",
-         "--explicit-target-dependency-import-check", "error"]
+         "--explicit-target-dependency-import-check", "error",
+         "-Xswiftc", "-Xfrontend", "-Xswiftc", "-gline-tables-only"]
 PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glob("Sources/Manual/*.md"))]
 
 PARTS = [
