@@ -38,8 +38,8 @@ extension CallCheck {
         case "denied": return (try? isDenialJustified(history)) == true
         case "STALE_TOKEN", "NOT_FOUND", "OFFSET_GONE":
             return isInLog || (try? isMissingJustified(code, history)) == true
-        // Invalid responses, and errors inside a member. etcd has no better code for these two.
-        case "failed": return call.method == .moveLeader || message == EtcdError.electionNoLeader.message
+        // Invalid responses, and errors inside a member. etcd has no better code for those of its locks and of MoveLeader.
+        case "failed": return call.method == .moveLeader || (try? isEtcdLockErrorJustified(message, history)) == true
         default: return isInLog || !Self.codesOfEntries.contains(code)
         }
     }
@@ -56,6 +56,30 @@ extension CallCheck {
         guard call.method.effect == .conditionalWrite else { return true }
         return window.applied.contains {
             if case .failure(let failure) = $0.outcome.result { failure.message == error.message } else { false }
+        }
+    }
+
+    private func isEtcdLockErrorJustified(_ message: String, _ history: CommittedHistory) throws -> Bool {
+        func isDeleted(_ name: [UInt8], _ lease: Int64) -> Bool {
+            let key = EtcdLockQueue(name).key(of: LeaseID(lease))
+            return window.revisions.dropFirst().contains {
+                history.keys[key, at: $0 - 1] != nil && history.keys[key, at: $0] == nil
+            }
+        }
+        switch (call.method, message) {
+        case (.lock, EtcdError.sessionExpired.message):
+            let request: EtcdAPI.LockRequest = try decode(call.message)
+            return isDeleted(request.name, request.lease)
+        case (.electionCampaign, EtcdError.electionNotLeader.message):
+            let request: CampaignRequest = try decode(call.message)
+            return isDeleted(request.name, request.lease)
+        case (.electionProclaim, EtcdError.electionNotLeader.message):
+            guard let leader = try (decode(call.message) as ProclaimRequest).leader else { return false }
+            return window.revisions.contains { history.keys[leader.key, at: $0]?.created.number != leader.revision }
+        case (.electionLeader, EtcdError.electionNoLeader.message):
+            let queue = EtcdLockQueue(try (decode(call.message) as LeaderRequest).name)
+            return window.revisions.contains { history.keys.list(queue.range, at: $0).isEmpty }
+        default: return false
         }
     }
 
