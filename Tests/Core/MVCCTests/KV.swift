@@ -22,13 +22,13 @@ struct KV {
     }
 
     @discardableResult
-    mutating func put(_ key: String, _ value: String, lease: Int64 = 0, previous: Bool = false) -> WriteOutcome? {
-        apply(.put(PutOperation(key: key, value: value, lease: lease, previous: previous)))
+    mutating func put(_ key: String, _ value: String, lease: Int64 = 0) -> WriteOutcome? {
+        apply(.put(PutOperation(key: key, value: value, lease: lease)))
     }
 
     @discardableResult
-    mutating func delete(_ key: String, _ end: String = "", previous: Bool = false) -> WriteOutcome? {
-        apply(.deleteRange(DeleteRangeOperation(KeyRange(key, end), returnsPrevious: previous)))
+    mutating func delete(_ key: String, _ end: String = "") -> WriteOutcome? {
+        apply(.deleteRange(DeleteRangeOperation(KeyRange(key, end))))
     }
 
     @discardableResult
@@ -36,17 +36,12 @@ struct KV {
         apply(.compact(Compaction(revision: Revision(revision))))
     }
 
-    /// The result of a transaction that is not rejected.
-    mutating func transaction(
-        if comparisons: [Comparison] = [], then success: [Operation] = [], else failure: [Operation] = []
-    ) -> TransactionResult? {
-        let transaction = Transaction(comparisons: comparisons, success: success, failure: failure)
-        guard case .success(.transaction(let result)) = apply(.transaction(transaction))?.result else { return nil }
-        return result
-    }
-
     /// Whether one comparison is true.
-    mutating func holds(_ comparison: Comparison) -> Bool? { transaction(if: [comparison])?.succeeded }
+    mutating func holds(_ comparison: Comparison) -> Bool? {
+        let outcome = apply(.transaction(Transaction(comparisons: [comparison])))
+        guard case .success(.transaction(let result)) = outcome?.result else { return nil }
+        return result.succeeded
+    }
 
     mutating func rejection(_ request: WriteRequest, by author: WriteRequest.Author = .client) -> StoreError? {
         guard case .failure(let error) = apply(request, by: author)?.result else { return nil }
@@ -70,9 +65,8 @@ extension KeyRange {
 }
 
 extension PutOperation {
-    init(key: String, value: String, lease: Int64 = 0, previous: Bool = false) {
-        self.init(
-            key: Array(key.utf8), value: Array(value.utf8), lease: LeaseID(lease), returnsPrevious: previous)
+    init(key: String, value: String, lease: Int64 = 0) {
+        self.init(key: Array(key.utf8), value: Array(value.utf8), lease: LeaseID(lease))
     }
 }
 

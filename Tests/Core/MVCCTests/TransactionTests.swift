@@ -3,19 +3,8 @@ import MVCCTestKit
 import Testing
 
 /// Follows the documentation of etcd's Txn.
+/// `StoreAgainstModelTests` covers the ordinary cases.
 @Suite struct TransactionTests {
-    @Test("all comparisons together choose the branch, and none at all choose success")
-    func branches() {
-        var kv = KV("a")
-        let holds = Comparison(KeyRange("a"), .equal, .version(1))
-        let fails = Comparison(KeyRange("a"), .equal, .version(2))
-        #expect(kv.transaction(if: [holds, holds])?.succeeded == true)
-        #expect(kv.transaction(if: [holds, fails])?.succeeded == false)
-        #expect(kv.transaction()?.succeeded == true)
-        #expect(kv.transaction(if: [fails], then: [.put("x")], else: [.put("y")]) != nil)
-        #expect(kv.value("x") == nil && kv.value("y") == "")
-    }
-
     @Test("every target compares by every relation")
     func comparisons() {
         var kv = KV()
@@ -39,110 +28,6 @@ import Testing
                 #expect(results == expected, "\(same) \(relation)")
             }
         }
-    }
-
-    @Test("a missing key compares as zero, and by its value never holds")
-    func missingKey() {
-        var kv = KV()
-        #expect(kv.holds(Comparison(KeyRange("x"), .equal, .version(0))) == true)
-        #expect(kv.holds(Comparison(KeyRange("x"), .equal, .created(.zero))) == true)
-        #expect(kv.holds(Comparison(KeyRange("x"), .less, .modified(Revision(1)))) == true)
-        #expect(kv.holds(Comparison(KeyRange("x"), .equal, .lease(.none))) == true)
-        for relation in [Comparison.Relation.equal, .notEqual, .less, .greater] {
-            #expect(kv.holds(Comparison(KeyRange("x"), relation, .value([]))) == false)
-        }
-    }
-
-    @Test("a comparison over a range holds when it holds for all its keys; an empty range is like one missing key")
-    func rangeComparison() {
-        var kv = KV("a", "b", "c")
-        #expect(kv.holds(Comparison(KeyRange("a", "d"), .greater, .created(Revision(1)))) == true)
-        #expect(kv.holds(Comparison(KeyRange("a", "d"), .less, .created(Revision(4)))) == false)
-        #expect(kv.holds(Comparison(KeyRange("a", "c"), .less, .created(Revision(4)))) == true)
-        #expect(kv.holds(Comparison(KeyRange("x", "z"), .equal, .version(0))) == true)
-        #expect(kv.holds(Comparison(KeyRange("x", "z"), .equal, .version(1))) == false)
-        #expect(kv.holds(Comparison(KeyRange("x", "z"), .notEqual, .value([1]))) == false)
-        #expect(kv.holds(Comparison(KeyRange("c", "a"), .equal, .version(0))) == true)
-    }
-
-    @Test("comparisons of nested transactions see the state before the first write")
-    func nestedComparisons() {
-        var kv = KV()
-        let exists = Comparison(KeyRange("a"), .greater, .version(0))
-        let nested = Transaction(comparisons: [exists], success: [.put("yes")], failure: [.put("no")])
-        let result = kv.transaction(then: [.put("a"), .transaction(nested)])
-        #expect(result?.results.count == 2 && kv.value("yes") == nil && kv.value("no") == "")
-    }
-
-    @Test("operations run in order, later ones see earlier ones, and all share one revision")
-    func order() {
-        var kv = KV("a", "b")
-        let transaction = Transaction(success: [
-            .get("a", "z"), .put("c", "3"), .get("c"), .delete("a"), .get("a", "z"), .delete("nothing"),
-        ])
-        let outcome = kv.apply(.transaction(transaction))
-        guard case .success(.transaction(let result)) = outcome?.result else {
-            Issue.record("refused")
-            return
-        }
-        var counts: [Int64] = []
-        var revisions: [Int64] = []
-        for result in result.results {
-            switch result {
-            case .range(let range, let revision):
-                counts.append(range.count)
-                revisions.append(revision.number)
-            case .put(_, let revision): revisions.append(revision.number)
-            case .deleteRange(let deleted, let revision):
-                counts.append(-deleted.deleted)
-                revisions.append(revision.number)
-            case .transaction: Issue.record("nothing is nested")
-            }
-        }
-        #expect(counts == [2, 1, -1, 2, 0])
-        #expect(revisions == [3, 4, 4, 4, 4, 4], "reads before the first write are of the revision before")
-        #expect(outcome?.revision == Revision(4) && outcome?.changes.map(\.kind) == [.put, .delete])
-    }
-
-    @Test("a transaction that changes nothing makes no revision")
-    func noEffect() {
-        var kv = KV("a")
-        #expect(kv.transaction(then: [.get("a"), .delete("x"), .transaction(Transaction())]) != nil)
-        #expect(kv.revision == 2)
-    }
-
-    @Test("a read inside at a revision sees that revision, not the writes before it")
-    func readAtRevision() {
-        var kv = KV("a")
-        let old = RangeQuery(.all, revision: Revision(2))
-        let result = kv.transaction(then: [.put("b"), .range(old)])
-        guard case .range(let range, let revision)? = result?.results.last else { return }
-        #expect(range.count == 1 && revision == Revision(3))
-    }
-
-    @Test("one operation that cannot be done rejects the whole, with no effect")
-    func atomicRejection() {
-        var kv = KV("a")
-        var keep = PutOperation(key: "x", value: "")
-        keep.ignoresValue = true
-        let bad: [(MVCC.Operation, StoreError)] = [
-            (.put(PutOperation(key: "b", value: "", lease: 9)), .leaseNotFound),
-            (.put(keep), .keyNotFound),
-            (.range(RangeQuery(.all, revision: Revision(3))), .futureRevision),
-        ]
-        for (operation, error) in bad {
-            let nested = Transaction(success: [operation])
-            for last in [operation, .transaction(nested)] {
-                #expect(kv.rejection(.transaction(Transaction(success: [.put("w"), last]))) == error)
-            }
-            #expect(kv.transaction(then: [.put("chosen", "\(error)")], else: [operation]) != nil)
-            kv = KV("a")
-        }
-        kv.put("a", "")
-        kv.compact(3)
-        let compacted = MVCC.Operation.range(RangeQuery(.all, revision: Revision(2)))
-        #expect(kv.rejection(.transaction(Transaction(success: [.put("x"), compacted]))) == .compacted)
-        #expect(kv.value("x") == nil && kv.value("w") == nil && kv.revision == 3)
     }
 
     @Test("the largest of the three lists is bounded, and nested transactions get what it leaves")

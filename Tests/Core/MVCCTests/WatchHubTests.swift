@@ -116,7 +116,9 @@ import Testing
         }
     }
 
-    @Test("every watcher receives its events once and in order, or a compaction error", arguments: seeds(0..<100))
+    @Test(
+        "every watcher receives its events once and in order, or a compaction error",
+        arguments: 0..<sized(UInt64(12), long: 100))
     func complete(_ seed: UInt64) throws {
         var world = World(seed: seed)
         for step in 0..<300 {

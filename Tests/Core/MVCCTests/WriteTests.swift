@@ -3,29 +3,10 @@ import MVCCTestKit
 import Testing
 
 /// Follows the documentation of etcd's Put, DeleteRange and Compact, and the rules for revisions.
+/// `StoreAgainstModelTests` covers the ordinary cases.
 @Suite struct WriteTests {
-    @Test("a new store is at revision 1 with nothing in it, and the first write makes revision 2")
-    func newStore() {
-        var kv = KV()
-        #expect(kv.revision == 1 && kv.store.view.keyCount == 0 && kv.store.view.compacted == Revision(-1))
-        #expect(kv.put("a", "1")?.revision == Revision(2))
-    }
-
-    @Test("a key counts its versions from creation to deletion, also when the value stays the same")
-    func keyValueFields() {
-        var kv = KV("a")
-        kv.put("a", "v-a")
-        #expect(
-            kv.get("a")
-                == KeyValue(
-                    key: [0x61], value: Array("v-a".utf8), created: Revision(2), modified: Revision(3), version: 2))
-        kv.delete("a")
-        kv.put("a", "")
-        #expect(kv.get("a")?.created == Revision(5) && kv.get("a")?.version == 1)
-    }
-
-    @Test("invalid puts are rejected")
-    func putRejections() {
+    @Test("invalid puts and deletes are rejected")
+    func rejections() {
         var kv = KV("a")
         var put = PutOperation(key: "", value: "")
         #expect(kv.rejection(.put(put)) == .keyNotProvided)
@@ -39,55 +20,8 @@ import Testing
         put.ignoresLease = true
         #expect(kv.rejection(.put(put)) == .keyNotFound)
         #expect(kv.rejection(.put(PutOperation(key: "a", value: "", lease: 99))) == .leaseNotFound)
-        #expect(kv.revision == 2 && kv.get("a")?.version == 1)
-    }
-
-    @Test("a put may keep the value or the lease that the key has")
-    func ignoring() {
-        var kv = KV()
-        kv.leases = [7]
-        kv.put("a", "kept", lease: 7)
-        var put = PutOperation(key: "a", value: "")
-        put.ignoresValue = true
-        kv.apply(.put(put))
-        #expect(kv.value("a") == "kept" && kv.get("a")?.lease == LeaseID.none, "no lease detaches")
-        kv.put("a", "old", lease: 7)
-        put = PutOperation(key: "a", value: "new")
-        put.ignoresLease = true
-        kv.apply(.put(put))
-        #expect(kv.value("a") == "new" && kv.get("a")?.lease == LeaseID(7))
-    }
-
-    @Test("a put returns the version it replaced when asked, and nothing when there was none")
-    func previous() {
-        var kv = KV()
-        #expect(kv.put("a", "1", previous: true)?.result == .success(.put(PutResult())))
-        let before = kv.get("a")
-        #expect(kv.put("a", "2", previous: true)?.result == .success(.put(PutResult(previous: before))))
-        #expect(kv.put("a", "3")?.result == .success(.put(PutResult())))
-    }
-
-    @Test("a change contains the previous and the new version")
-    func changes() {
-        var kv = KV("a")
-        let before = kv.get("a")
-        let put = kv.put("a", "2")
-        #expect(put?.changes == [Change(kind: .put, current: kv.get("a") ?? KeyValue(key: []), previous: before)])
-        let current = kv.get("a")
-        let deleted = KeyValue(key: [0x61], modified: Revision(4))
-        #expect(kv.delete("a")?.changes == [Change(kind: .delete, current: deleted, previous: current)])
-    }
-
-    @Test("a delete that meets keys makes one revision, one that meets none makes none")
-    func delete() {
-        var kv = KV("a", "b", "c")
-        let previous = [kv.get("a"), kv.get("b")].compactMap { $0 }
-        let outcome = kv.delete("a", "c", previous: true)
-        #expect(outcome?.result == .success(.deleteRange(DeleteResult(deleted: 2, previous: previous))))
-        #expect(outcome?.revision == Revision(5) && outcome?.changes.map(\.current.modified.number) == [5, 5])
-        let none = kv.delete("a", "c", previous: true)
-        #expect(none?.result == .success(.deleteRange(DeleteResult())) && none?.revision == Revision(5))
         #expect(kv.rejection(.deleteRange(DeleteRangeOperation(KeyRange("", "z")))) == .keyNotProvided)
+        #expect(kv.revision == 2 && kv.get("a")?.version == 1)
     }
 
     @Test("a compaction at or below the last, and one of what is to come, are rejected; none makes a revision")
