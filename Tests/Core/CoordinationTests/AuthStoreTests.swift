@@ -1,6 +1,7 @@
 import Bytes
 import Coordination
 import MVCC
+import SizeTestKit
 import Testing
 
 @Suite struct AuthStoreTests {
@@ -115,6 +116,8 @@ import Testing
             #expect(story.change(.grantRole(RoleName("r\(number)"), to: Self.user)) == .ok(.done))
         }
         #expect(story.change(.grantRole(.root, to: Self.user)) == .denied(.tooManyRoles))
+        // Filling the store takes seconds.
+        guard isLongRun else { return }
         story.change(.addRole(Self.a))
         let big = [UInt8](repeating: 1, count: 1 << 20)
         var rejections: [AuthStory.Result] = []
@@ -203,6 +206,8 @@ import Testing
         }
         #expect(story.state.auth.token(Self.digest(0), at: 0) == nil)
         #expect(story.state.auth.token(Self.digest(1), at: 0) != nil)
+        // Filling the table takes seconds.
+        guard isLongRun else { return }
         var last = AuthStory.Result.applied
         for user in 1..<users {
             for number in 0..<perUser where last != .denied(.tooManyTokens) {

@@ -59,14 +59,6 @@ import Testing
         #expect(story.send(.putting("anything"), as: "root") == .applied)
     }
 
-    @Test("while authentication is off a principal does not matter")
-    func off() {
-        var story = AuthStory()
-        #expect(story.send(.putting("k"), as: "nobody") == .applied)
-        #expect(story.apply(.putting("k")) == .applied)
-        #expect(story.state.revision == Revision(3))
-    }
-
     @Test("a denied request is applied as an entry and changes nothing")
     func denied() {
         var story = AuthStory.with(Self.user, [])

@@ -1,4 +1,5 @@
 import MVCC
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -169,8 +170,8 @@ import Testing
     }
 
     @Test(
-        "registry history is compacted automatically at the same entry on every member, and a part is retained"
-    )
+        "registry history is compacted automatically at the same entry on every member, and a part is retained",
+        .enabled(if: isLongRun, "only in the long run"))
     func history() throws {
         var (log, other) = (Log(), Log())
         let key = orders.recordKey

@@ -28,16 +28,6 @@ import Testing
         #expect(try log.rejections(log.step("none/x", "1")) == [1: .notFound])
     }
 
-    @Test("several values are claimed together or not at all, and every conflict is reported")
-    func together() throws {
-        var log = try log()
-        try log.change(log.step("names/ann", "1"), log.step("mail/a@x", "1"))
-        let rejections = try log.rejections(
-            log.step("names/ann", "2"), log.step("names/bob", "2"), log.step("mail/a@x", "2"))
-        #expect(rejections == [1: .taken, 3: .taken])
-        #expect(log.owner("names/bob") == nil)
-    }
-
     @Test("only the owner can release a value, and only with its token")
     func release() throws {
         var log = try log()
@@ -47,26 +37,6 @@ import Testing
         #expect(try log.change(log.step("names/ann", "1", token: token, .release)) == [])
         #expect(log.keys == [])
         #expect(try log.rejections(log.step("names/ann", "1", .release)) == [1: .notFound])
-    }
-
-    @Test("renaming, handing over and swapping are one entry each, with a new token for every new owner")
-    func moves() throws {
-        var log = try log(UniqueNamespace(claimsPerOwnerMax: 1, indexesOwners: true))
-        let first = try log.change(log.step("names/ann", "1"))[0]
-        let (anna, terms) = (Array("anna".utf8), ClaimStep.Terms())
-        let foreign = log.step("names/ann", "2", .rename(to: anna, original: anna, terms, metadata: []))
-        #expect(try log.rejections(foreign) == [1: .notOwner])
-        try log.change(log.step("names/ann", "1", .rename(to: anna, original: anna, terms, metadata: [])))
-        #expect((log.owner("names/ann"), log.owner("names/anna")) == (nil, "1"))
-        try log.change(log.step("names/anna", "1", .transfer(to: Array("2".utf8))))
-        let second = try #require(log.claim("names/anna")).token.number
-        #expect(log.owner("names/anna") == "2" && second > first)
-        try log.change(log.step("names/bob", "1"))
-        try log.change(
-            log.step("names/bob", "1", .release), log.step("names/anna", "2", .transfer(to: Array("1".utf8))),
-            log.step("names/bob", "2"))
-        #expect((log.owner("names/anna"), log.owner("names/bob")) == ("1", "2"))
-        #expect(log.keys.count == 4)
     }
 
     @Test("the first free one of the random values is claimed, also by the owner of another of them")

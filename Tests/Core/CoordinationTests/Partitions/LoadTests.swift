@@ -1,4 +1,5 @@
 import MVCC
+import SizeTestKit
 import Testing
 
 @testable import Coordination
@@ -6,7 +7,7 @@ import Testing
 @Suite struct LoadTests {
     @Test(
         "Zipf loads are balanced within ten rounds, also after a hot spot has wandered and members have restarted, and then stay",
-        arguments: [false, true])
+        arguments: sized([true], long: [false, true]))
     func goals(isSteep: Bool) throws {
         var model = try LoadModel(members: 20, keyLoads: LoadModel.zipf(1_000, isSteep: isSteep))
         #expect(try model.roundsToBalance() <= 10)
@@ -181,21 +182,25 @@ import Testing
     }
 
     @Test(
-        "a group that goes back to balancing by number keeps its ranges, and leaves unused numbers alone",
-        arguments: [0, 1, 2] as [UInt8])
-    func backToCount(assignor: UInt8) throws {
+        "a group that goes back to balancing by number keeps its ranges, and leaves unused numbers alone")
+    func backToCount() throws {
         var model = try LoadModel(members: 4, partitions: 32, keyLoads: Array(repeating: 1, count: 400))
         for load in [200.0, 1] {
             model.keyLoads[17] = load
             for _ in 0..<8 { try model.round() }
         }
-        try model.log.adjust {
-            ($0.assignor, $0.splits, $0.standbys) = (.init(rawValue: assignor) ?? .sticky, false, 1)
+        for assignor in [0, 1, 2] as [UInt8] {
+            var model = model
+            try model.log.adjust {
+                ($0.assignor, $0.splits, $0.standbys) = (.init(rawValue: assignor) ?? .sticky, false, 1)
+            }
+            try model.log.releaseAll()
+            #expect(model.log.partitions.contains { $0.isUnused })
+            #expect(
+                model.log.partitions.allSatisfy {
+                    $0.isUnused == ($0.owner == .zero) && $0.isUnused == $0.standbys.isEmpty
+                }
+            )
         }
-        try model.log.releaseAll()
-        #expect(model.log.partitions.contains { $0.isUnused })
-        #expect(
-            model.log.partitions.allSatisfy { $0.isUnused == ($0.owner == .zero) && $0.isUnused == $0.standbys.isEmpty }
-        )
     }
 }

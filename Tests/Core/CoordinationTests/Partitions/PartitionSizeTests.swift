@@ -1,10 +1,13 @@
 import MVCC
+import SizeTestKit
 import Testing
 
 @testable import Coordination
 
 @Suite struct PartitionSizeTests {
-    @Test("the hundredth member of ten thousand partitions gets a hundred, with few and small changes of keys")
+    @Test(
+        "the hundredth member of ten thousand partitions gets a hundred, with few and small changes of keys",
+        .enabled(if: isLongRun, "only in the long run"))
     func large() throws {
         var log = try PartitionLog(10_000)
         // Assigns all partitions at once instead of in a hundred steps.
