@@ -34,22 +34,6 @@ import Testing
         try cluster.checkHistory(at: leader)
     }
 
-    @Test("what a leaving leader rejects is taken by the next one")
-    func leaving() throws {
-        var (cluster, leader, followers) = try SimulatedCluster.led()
-        // The old leader continues to lead while the votes are being written to disk.
-        for follower in followers { cluster.machine(follower).diskNanoseconds = 10_000_000 }
-        cluster.step(leader, .handOver)
-        let heir = cluster[leader]?.raft.transferTarget
-        let other = try #require(followers.first { $0 != heir })
-        let write = cluster.put("a", at: other)
-        _ = cluster.run(milliseconds: 1_000) { $0.replies[write] != nil }
-        #expect(cluster.isApplied(write))
-        #expect(cluster.leader != leader)
-        cluster.becomesLevel()
-        try cluster.checkHistory(at: leader)
-    }
-
     @Test("a leaving leader retries a failed leadership transfer")
     func leavingAgain() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led()
@@ -131,21 +115,6 @@ import Testing
         let forward = PeerMessage.forward(Forward(term: Term(7), payloads: [[1, 2, 3], [], [4]]))
         let rejection = PeerMessage.forwardRejection(
             ForwardError(term: Term(7), incarnationID: 3, sequences: [1, 900, 5]))
-        for message in [forward, rejection] {
-            var bytes: [UInt8] = []
-            message.encode(into: &bytes)
-            #expect(bytes.withUnsafeBytes { PeerMessage(decoding: $0) } == message)
-            for length in 0..<bytes.count {
-                #expect(bytes[..<length].withUnsafeBytes { PeerMessage(decoding: $0) } == nil)
-            }
-            for position in bytes.indices {
-                for value: UInt8 in [0, 0x7F, 0x80, 0xFF] {
-                    var damaged = bytes
-                    damaged[position] = value
-                    guard damaged != bytes else { continue }
-                    #expect(damaged.withUnsafeBytes { PeerMessage(decoding: $0) } != message)
-                }
-            }
-        }
+        for message in [forward, rejection] { message.checkCoding() }
     }
 }

@@ -2,6 +2,7 @@ import Coordination
 import Determinism
 import MVCC
 import Raft
+import SizeTestKit
 import StorageTestKit
 import Testing
 
@@ -64,7 +65,7 @@ import Testing
 
     @Test("a cluster bootstraps despite lost messages and restarts")
     func bootstrapUnderFaults() throws {
-        for seed in UInt64(0)..<40 {
+        for seed in seeds(UInt64(0)..<40) {
             var cluster = SimulatedCluster(members: 3, seed: seed)
             var random = SplitMix64(seed: seed)
             cluster.network.loss = 40
@@ -273,20 +274,6 @@ import Testing
             .registrationReply(RegistrationReply(storeID: 9, decision: .recorded(Term(4)))),
             .registrationReply(RegistrationReply(storeID: 9, decision: .unknown)),
         ]
-        for message in messages {
-            var bytes: [UInt8] = []
-            message.encode(into: &bytes)
-            #expect(bytes.withUnsafeBytes { PeerMessage(decoding: $0) } == message)
-            for length in 0..<bytes.count {
-                #expect(bytes[..<length].withUnsafeBytes { PeerMessage(decoding: $0) } == nil)
-            }
-            for position in bytes.indices {
-                for value: UInt8 in [0, 0x7F, 0x80, 0xFF] where bytes[position] != value {
-                    var damaged = bytes
-                    damaged[position] = value
-                    #expect(damaged.withUnsafeBytes { PeerMessage(decoding: $0) } != message)
-                }
-            }
-        }
+        for message in messages { message.checkCoding() }
     }
 }

@@ -178,7 +178,7 @@ import Testing
     /// The argument moves the pause across two checks of the leases.
     @Test(
         "a paused leader handles queued renewals first, also when an earlier renewal is not applied yet",
-        arguments: Array(stride(from: 100 as UInt64, through: 300, by: 20)))
+        arguments: Array(stride(from: 100 as UInt64, through: 300, by: sized(40, long: 20))))
     func unappliedRenewal(_ pauseAfter: UInt64) throws {
         var options = SimulatedCluster.smallOptions
         options.electionTicks = 50

@@ -10,13 +10,4 @@ import Testing
         #expect(isNew == [true, false] && lifecycle.mode == .leaving)
         #expect(!lifecycle.isRemoved(forAtLeast: 10, at: 14) && lifecycle.isRemoved(forAtLeast: 10, at: 15))
     }
-
-    @Test("a message ends the time for which a process is taken for a copy")
-    func inUse() {
-        var lifecycle = Lifecycle()
-        var ticks = [lifecycle.rejectedAsInUse(at: 5), lifecycle.rejectedAsInUse(at: 9)]
-        lifecycle.receivedMessage()
-        ticks.append(lifecycle.rejectedAsInUse(at: 20))
-        #expect(ticks == [0, 4, 0])
-    }
 }

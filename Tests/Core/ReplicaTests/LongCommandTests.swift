@@ -1,6 +1,7 @@
 import Coordination
 import MVCC
 import Raft
+import SizeTestKit
 import Storage
 import Testing
 
@@ -118,7 +119,8 @@ import Testing
         let late = followers[0]
         cluster.stop(late)
         for number in 0..<writes {
-            let requested = cluster.operate(put(number == 1 ? 90_000 : 600), at: leader, deadline: 3_000)
+            let requested = cluster.operate(
+                put(number == 1 ? sized(40_000, long: 90_000) : 600), at: leader, deadline: 3_000)
             #expect(isApplied(cluster.settle(requested)))
         }
         cluster.start(late)

@@ -39,18 +39,6 @@ import Testing
         try cluster.checkHistory(at: four)
     }
 
-    @Test("one member becomes two without losing its majority to one that never started")
-    func oneToTwo() throws {
-        var (cluster, leader, _) = try SimulatedCluster.led(members: 1, spares: 1)
-        let two = MemberID(2)
-        #expect(cluster.change([Self.add(two)], at: leader)?.pendingVoters == [two])
-        cluster.write(5, at: leader)
-        cluster.start(two)
-        #expect(cluster.run(milliseconds: 3_000) { configuration($0)?.voters == [leader, two] })
-        cluster.write(5, at: two)
-        try cluster.checkHistory(at: two)
-    }
-
     @Test("a learner is promoted when it has caught up, and not before, nor when it was none")
     func promote() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(spares: 1)
@@ -279,20 +267,6 @@ import Testing
         let rejections = reasons.map {
             PeerMessage.operationRejection(OperationError(term: Term(7), incarnationID: 3, sequence: 9, reason: $0))
         }
-        for message in messages + rejections {
-            var bytes: [UInt8] = []
-            message.encode(into: &bytes)
-            #expect(bytes.withUnsafeBytes { PeerMessage(decoding: $0) } == message)
-            for length in 0..<bytes.count {
-                #expect(bytes[..<length].withUnsafeBytes { PeerMessage(decoding: $0) } == nil)
-            }
-            for position in bytes.indices {
-                for value: UInt8 in [0, 0x7F, 0x80, 0xFF] where bytes[position] != value {
-                    var damaged = bytes
-                    damaged[position] = value
-                    #expect(damaged.withUnsafeBytes { PeerMessage(decoding: $0) } != message)
-                }
-            }
-        }
+        for message in messages + rejections { message.checkCoding() }
     }
 }

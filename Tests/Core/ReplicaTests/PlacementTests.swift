@@ -1,6 +1,7 @@
 import Coordination
 import MVCC
 import Raft
+import SizeTestKit
 import Testing
 
 @testable import Replica
@@ -81,10 +82,10 @@ import Testing
 
     @Test mutating func `a favourite leads after thirty seconds, and later after each failure`() {
         restart(far, priority: 5)
-        for (before, after): (UInt64, UInt64) in [(28, 5), (28, 5), (58, 5)] {
+        for before: UInt64 in sized([28], long: [28, 28, 58]) {
             cluster.run(milliseconds: before * 1_000)
             #expect(cluster.leader != far)
-            cluster.run(milliseconds: after * 1_000)
+            cluster.run(milliseconds: 5_000)
             #expect(cluster.leader == far)
             cluster.stop(far)
             cluster.run(milliseconds: 3_000)
@@ -107,8 +108,9 @@ import Testing
         restart(far, priority: 5)
         cluster.run(milliseconds: 2_000)
         cluster.operate(.transferLeadership(to: near), at: leader, deadline: 3_000)
-        cluster.run(milliseconds: 590_000)
+        cluster.run(milliseconds: sized(45_000, long: 590_000))
         #expect(moves == [.requested])
+        guard isLongRun else { return }
         cluster.run(milliseconds: 20_000)
         #expect(moves == [.requested, .priority])
     }

@@ -2,6 +2,7 @@ import Bytes
 import Coordination
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -58,7 +59,7 @@ import Testing
 
     @Test("one flipped byte in one of three under load: the entry comes from a peer, and nothing is lost")
     func flippedByte() throws {
-        for seed: UInt64 in 1...5 {
+        for seed in seeds(UInt64(1)...5) {
             var (cluster, leader, followers) = try written(seed: seed)
             let victim = seed % 2 == 0 ? leader : followers[0]
             stop(&cluster, [victim])
@@ -99,7 +100,7 @@ import Testing
 
     @Test("all of three are restarted, each with another hole, and there is no leader: they heal each other")
     func everyoneElsewhere() throws {
-        for seed: UInt64 in 1...6 {
+        for seed in seeds(UInt64(1)...6) {
             var (cluster, leader, _) = try written(seed: seed)
             stop(&cluster, cluster.ids)
             for (slot, id) in cluster.ids.enumerated() {
@@ -249,7 +250,7 @@ import Testing
 
     @Test("power is lost again and again while a log is being repaired")
     func crashes() throws {
-        for seed: UInt64 in 1...8 {
+        for seed in seeds(UInt64(1)...8) {
             var (cluster, leader, _) = try written(seed: seed)
             stop(&cluster, cluster.ids)
             for (slot, id) in cluster.ids.enumerated() { cluster.flip(UInt64(20 + slot * 15), of: id) }

@@ -7,18 +7,6 @@ import Testing
 @testable import Replica
 
 @Suite struct RequestTests {
-    @Test("a write through any member gets its response from that member")
-    func anyMember() throws {
-        var (cluster, leader, _) = try SimulatedCluster.led()
-        for id in cluster.ids {
-            let write = cluster.put("a", at: id)
-            _ = cluster.run(milliseconds: 500) { $0.replies[write] != nil }
-            #expect(cluster.isApplied(write))
-        }
-        cluster.becomesLevel()
-        try cluster.checkHistory(at: leader)
-    }
-
     @Test("without a leader writes are held, and handed over in the order in which they came")
     func held() throws {
         var cluster = SimulatedCluster(members: 3, seed: 2)

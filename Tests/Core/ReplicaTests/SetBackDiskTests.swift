@@ -58,7 +58,8 @@ import Testing
 
     /// Without a pause the leader stops before it has reported to the others that its own disk has the last entries.
     @Test(
-        "after its disk was set back a leader does not vote for logs without its committed entries", arguments: 1...24,
+        "after its disk was set back a leader does not vote for logs without its committed entries",
+        arguments: seeds(UInt64(1)...24),
         [300, 0])
     func leader(seed: UInt64, pause: UInt64) throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(seed: seed)

@@ -1,3 +1,4 @@
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -61,7 +62,9 @@ import Testing
 
     @Test("power lost at any moment of taking a snapshot over loses nothing", arguments: DiskCrash.allCases)
     func interrupted(_ mode: DiskCrash) throws {
-        for delay in stride(from: UInt64(2), to: 70, by: 6) {
+        // Outside the long run each kind of crash takes another third of the delays.
+        let third = UInt64(try #require(DiskCrash.allCases.firstIndex(of: mode)))
+        for delay in stride(from: UInt64(2), to: 70, by: 6) where isLongRun || delay / 6 % 3 == third {
             var (cluster, leader, followers) = try SimulatedCluster.led(seed: delay)
             let behind = followers[0]
             cluster.leaveBehind(behind, writes: 60, at: leader)
@@ -108,7 +111,7 @@ import Testing
 
     @Test("appends that arrive while a received snapshot is being installed do not contradict it")
     func appendsDuringInstallation() throws {
-        for delay in stride(from: UInt64(0), to: 40, by: 2) {
+        for delay in stride(from: UInt64(0), to: 40, by: sized(6, long: 2)) {
             var (cluster, leader, followers) = try SimulatedCluster.led(seed: delay)
             let behind = followers[0]
             cluster.becomesLevel()
