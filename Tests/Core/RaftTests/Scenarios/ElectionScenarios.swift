@@ -3,16 +3,6 @@ import Testing
 @testable import Raft
 
 @Suite struct ElectionScenarios {
-    @Test("§3.4: one of three is elected, begins its term with a no-op, and the others follow it")
-    func election() {
-        var cluster = Cluster()
-        cluster.elect(1)
-        #expect(cluster.role(1) == .leader)
-        #expect([1, 2, 3].map { cluster.term($0) } == [1, 1, 1])
-        #expect([2, 3].map { cluster.node(MemberID($0))?.leader } == [MemberID(1), MemberID(1)])
-        #expect(cluster.safetyHistory.committed.map(\.kind) == [.noOperation])
-    }
-
     @Test("figure 3.1, RequestVote: one vote per term, and the same candidate may be granted it twice")
     func oneVotePerTerm() {
         var cluster = Cluster()

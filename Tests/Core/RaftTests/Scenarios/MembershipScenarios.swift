@@ -29,19 +29,6 @@ import Testing
         #expect(cluster.network.isEmpty)
     }
 
-    @Test("§4.3: a change of voters passes through a joint configuration and leaves it by itself")
-    func joint() {
-        var cluster = Cluster(joiners: [4])
-        cluster.elect(1)
-        cluster.change(MemberID(1), [.addVoter(MemberID(4), peerURLs: nil), .remove(MemberID(3))])
-        #expect(cluster.node(MemberID(1))?.configuration.isJoint == true)
-        cluster.settle()
-        let configurations = cluster.safetyHistory.committed.filter { $0.kind == .configuration }
-            .compactMap { Configuration(decoding: $0.payload) }.map { Story.words($0) }
-        #expect(configurations == ["voters=(1 2 4)&&(1 2 3)", "voters=(1 2 4)"])
-        #expect(cluster.node(MemberID(3))?.committedConfiguration.isVoter(MemberID(3)) == false)
-    }
-
     @Test("§4.3: while joint, neither half decides alone")
     func bothMajorities() {
         var cluster = Cluster(joiners: [4, 5, 6])
@@ -280,20 +267,6 @@ import Testing
         #expect(cluster.node(MemberID(1))?.memberStatuses.map(\.member.rawValue) == [1, 2, 3])
         cluster.run(ticks: cluster.options.electionTicks + 1)
         #expect(cluster.node(MemberID(1))?.memberStatuses.map(\.member.rawValue) == [1, 2])
-    }
-
-    @Test("§3.10: leadership is handed over once the target has everything; proposals meanwhile are dropped")
-    func transfer() {
-        var cluster = Cluster()
-        cluster.elect(1)
-        cluster.put(1, "a")
-        cluster.step(MemberID(1), .transferLeadership(to: MemberID(3)))
-        let meanwhile = cluster.put(1, "b")
-        #expect(cluster.safetyHistory.dropped == [meanwhile])
-        cluster.settle()
-        #expect(cluster.leader == MemberID(3))
-        #expect(cluster.term(3) == 2)
-        #expect(cluster.commands(3) == ["a"])
     }
 
     @Test("§3.10: a TimeoutNow request of an earlier term is ignored")

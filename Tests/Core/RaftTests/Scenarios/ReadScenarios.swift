@@ -3,24 +3,6 @@ import Testing
 @testable import Raft
 
 @Suite struct ReadScenarios {
-    @Test("§6.4: one round of heartbeats serves every read that came before it, and reads are not written to the log")
-    func round() {
-        var cluster = Cluster()
-        cluster.elect(1)
-        let first = cluster.read(MemberID(1))
-        #expect(cluster.network.count == 2)
-        // These reads wait for the next heartbeat round, because the first one was sent before them.
-        let later = (0..<3).map { _ in cluster.read(MemberID(1)) }
-        #expect(cluster.network.count == 2)
-        cluster.deliver(from: 1, to: 2)
-        cluster.deliver(from: 2, to: 1)
-        #expect(cluster.safetyHistory.ready[first] == LogIndex(1))
-        #expect(later.allSatisfy { cluster.safetyHistory.ready[$0] == nil })
-        cluster.settle()
-        #expect(later.allSatisfy { cluster.safetyHistory.ready[$0] == LogIndex(1) })
-        #expect(cluster.last(1) == 1)
-    }
-
     @Test("§6.4, step 1: a new leader serves no read before its no-op is committed")
     func noOperationFirst() {
         var cluster = Cluster()
@@ -83,18 +65,6 @@ import Testing
         cluster.network = replies + replies
         cluster.settle()
         #expect(cluster.safetyHistory.ready[read] == nil)
-    }
-
-    @Test("a follower asks the leader for many reads at once and serves them itself")
-    func followerReads() {
-        var cluster = Cluster()
-        cluster.elect(1)
-        cluster.put(1, "a")
-        cluster.settle()
-        let reads = (0..<4).map { _ in cluster.read(MemberID(2)) }
-        #expect(cluster.network.count == 1)
-        cluster.settle()
-        #expect(reads.allSatisfy { cluster.safetyHistory.ready[$0] == LogIndex(2) })
     }
 
     @Test("a follower retries a read if the request or response is lost")

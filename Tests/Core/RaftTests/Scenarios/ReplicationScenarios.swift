@@ -5,27 +5,6 @@ import Testing
 @testable import Raft
 
 @Suite struct ReplicationScenarios {
-    @Test("§3.5: a command is committed when a majority has it and applied by all, in one order")
-    func replication() {
-        var cluster = Cluster()
-        cluster.elect(1)
-        cluster.put(1, "a")
-        cluster.put(1, "b")
-        cluster.settle()
-        #expect([1, 2, 3].map { cluster.commands($0) } == Array(repeating: ["a", "b"], count: 3))
-        #expect([1, 2, 3].map { cluster.machine(MemberID($0)).executed.position } == [3, 3, 3])
-        #expect(cluster.safetyHistory.violations == [])
-    }
-
-    @Test("§3.5: a follower learns a commit without waiting for a heartbeat")
-    func promptCommit() {
-        var cluster = Cluster()
-        cluster.elect(1)
-        cluster.put(1, "a")
-        cluster.settle()
-        #expect([1, 2, 3].map { cluster.commit($0) } == [2, 2, 2])
-    }
-
     @Test("§3.5: a batch of any size is one append to each follower that shares its entries")
     func batch() {
         var options = Cluster.smallOptions

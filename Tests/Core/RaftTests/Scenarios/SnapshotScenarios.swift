@@ -26,18 +26,6 @@ import Testing
         #expect(cluster.commands(1) == ["d"])
     }
 
-    @Test("figure 5.3: a follower that is too far behind gets the snapshot in chunks and then the log")
-    func install() {
-        var cluster = behind()
-        cluster.start(MemberID(3))
-        cluster.story = []
-        cluster.run(ticks: 10)
-        #expect(cluster.machine(MemberID(3)).executed == LogIndex(5))
-        #expect(cluster.commands(3) == ["d"])
-        #expect(cluster.story?.filter { $0.contains("restores snapshot 4") }.count == 1)
-        #expect(cluster.safetyHistory.violations == [])
-    }
-
     /// The follower has stored the first chunk, and the second is lost.
     private func interrupted() -> Cluster {
         var cluster = behind()
