@@ -1,5 +1,6 @@
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -103,7 +104,8 @@ import Testing
         var whole = Member()
         Self.run(story, &whole) { member in
             count += 1
-            for (number, mode) in [DiskCrash.losesAll, .keepsAll, .tears, .tears, .tears].enumerated() {
+            let modes = [DiskCrash.losesAll, .keepsAll] + Array(repeating: .tears, count: sized(1, long: 3))
+            for (number, mode) in modes.enumerated() {
                 let seed = count * 8 + number
                 if let problem = Self.twoIncarnations(member, mode, seed: UInt64(seed)) {
                     Issue.record("\(story), before operation \(count), \(mode), seed \(seed): \(problem)")

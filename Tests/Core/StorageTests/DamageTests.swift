@@ -1,5 +1,6 @@
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -93,7 +94,7 @@ import Testing
         let bytes = try #require(member.disk.contents(of: file))
         var named = 0
         var repaired = 0
-        for offset in Self.places(bytes) {
+        for offset in sample(Self.places(bytes), every: 5) {
             var damaged = member
             var changed = bytes
             changed[offset] ^= 1 << UInt8(offset % 8)
@@ -118,7 +119,7 @@ import Testing
     func truncate(_ file: FileName) throws {
         let member = Self.closedMember()
         let bytes = try #require(member.disk.contents(of: file))
-        for length in (0..<bytes.count).filter({ bytes[$0] != 0 || $0 % 61 == 0 }) {
+        for length in sample(bytes.indices.filter { bytes[$0] != 0 || $0 % 61 == 0 }, every: 5) {
             var damaged = member
             damaged.disk.replace(file, with: Array(bytes[..<length]))
             if case .wrong(let problem) = Self.evaluate(damaged) {
@@ -262,7 +263,7 @@ import Testing
         // One sector for each: the header, the seal of the start, then the entries, each after its hard state.
         for index in 1...7 {
             let start = 512 * (1 + index)
-            for byte in start..<(start + 104 + 64 + 20) {
+            for byte in start..<(start + 104 + 64 + 20) where isLongRun || (byte - start) % 7 == index - 1 {
                 var damaged = member
                 var changed = bytes
                 changed[byte] ^= 0x10

@@ -1,5 +1,6 @@
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -37,7 +38,8 @@ import Testing
         #expect(whole.disk.fileNames.count { $0.rawValue.hasPrefix("snapshot-") } == 2)
         var repaired = 0
         for (file, bytes) in whole.disk.image.files.map({ ($0.name, $0.contents) }) {
-            for offset in bytes.indices where offset % (bytes[offset] == 0 ? 997 : 41) == 0 {
+            let offsets = bytes.indices.filter { $0 % (bytes[$0] == 0 ? 997 : 41) == 0 }
+            for offset in sample(offsets, every: 4) {
                 var member = whole
                 try flip(&member, file, offset)
                 var twin = member
@@ -57,7 +59,7 @@ import Testing
                 repaired += 1
             }
         }
-        #expect(repaired > 300)
+        #expect(repaired > sized(60, long: 300))
     }
 
     @Test("a log without damage is read to its end, again and again while it grows, and nothing is found")

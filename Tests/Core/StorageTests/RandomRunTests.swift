@@ -1,5 +1,6 @@
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 import Testing
@@ -149,7 +150,7 @@ import Testing
 
     @Test(
         "random requests, crashes and restarts never lose what was acknowledged nor show what was not written",
-        arguments: 0..<8)
+        arguments: seeds(0..<8))
     func random(_ block: Int) {
         for seed in (block * 40)..<(block * 40 + 40) {
             var run = Run(seed: UInt64(seed))

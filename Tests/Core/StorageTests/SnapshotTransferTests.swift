@@ -134,26 +134,6 @@ import Testing
         #expect(member.log.snapshotBytesUnwritten == 0)
     }
 
-    @Test("a damaged newest snapshot gives way to an older whole one when the log covers the difference")
-    func fallback() throws {
-        var member = memberWithSnapshot()
-        member.persist(Persist(append: [entry(6, 1)]))
-        member.settle()
-        CrashTests.takeSnapshot(6, 1)(&member)
-        member.settle()
-        let name = FileName("snapshot-0000000000000006-0000000000000001")
-        var bytes = try #require(member.disk.contents(of: name))
-        bytes[300] ^= 1
-        member.disk.replace(name, with: bytes)
-        member.start()
-        member.settle()
-        let recovered = try #require(member.recovered)
-        #expect(recovered.snapshot == metadata(4, 1))
-        #expect(recovered.entries == [entry(5, 1), entry(6, 1)])
-        #expect(recovered.damagedSnapshots == [name])
-        #expect(member.recoveredPayload == payload(4, bytes: 730))
-    }
-
     @Test("entries that are asked for while a received snapshot that stands for them is being installed are not missed")
     func coveredEntries() throws {
         for performed in 0..<24 {

@@ -1,5 +1,6 @@
 import Determinism
 import Raft
+import SizeTestKit
 import Storage
 import StorageTestKit
 
@@ -173,6 +174,11 @@ func entry(_ index: UInt64, _ term: UInt64, bytes: Int = 20, kind: Entry.Kind = 
     Entry(
         index: LogIndex(index), term: Term(term), stamp: ClusterTime(nanoseconds: index * 10), kind: kind,
         payload: pattern(index &* 31 &+ term, bytes: bytes))
+}
+
+/// All positions in the long run. Otherwise one of each `step`.
+func sample(_ positions: [Int], every step: Int) -> [Int] {
+    stride(from: 0, to: positions.count, by: sized(step, long: 1)).map { positions[$0] }
 }
 
 func payload(_ index: UInt64, bytes: Int) -> [UInt8] { pattern(index, bytes: bytes) }

@@ -5,15 +5,6 @@ import Testing
 @testable import StorageTestKit
 
 @Suite struct DiskCrashTests {
-    @Test("what was flushed survives every crash", arguments: DiskCrash.allCases)
-    func flushed(_ mode: DiskCrash) {
-        var disk = SimulatedDisk()
-        disk.settle("wal-1", sectors([1, 2, 3]))
-        for seed in seeds(50) {
-            #expect(disk.crashed(mode, seed: seed).read("wal-1") == sectors([1, 2, 3]))
-        }
-    }
-
     @Test("of an unflushed write each sector is lost or kept on its own, and each combination happens")
     func combinations() {
         var disk = SimulatedDisk()

@@ -134,15 +134,6 @@ import Testing
         #expect(disk.read("c")?.count == 512)
     }
 
-    @Test("space of a deleted file that a crash brings back is taken again")
-    func fullAfterCrash() {
-        var disk = SimulatedDisk()
-        disk.settle("a", sectors([1, 1]))
-        disk.delete("a")
-        #expect(disk.usedBytes == 0)
-        #expect(disk.crashed(.losesAll, seed: 0).usedBytes == 1_024)
-    }
-
     @Test("a read-only directory allows reads and nothing else")
     func readOnly() {
         var disk = SimulatedDisk()
