@@ -7,6 +7,7 @@ import LinuxSystem
 import Observability
 import Protobuf
 import Replica
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -427,14 +428,15 @@ import TimeTestKit
     }
 
     @Test(
-        "thousands of logins of one connection are rejected with the limit, and another client is served meanwhile"
+        "many logins of one connection are rejected with the limit, and another client is served meanwhile"
     )
     func floods() throws {
         try Self.with { member in
             let (flood, good) = (try Client(member), try Client(member))
             try good.login("u", "the user's password")
             var rejections: [String: Int] = [:]
-            for _ in 0..<40 {
+            let rounds = sized(8, long: 40)
+            for _ in 0..<rounds {
                 var calls: [CallID] = []
                 for _ in 0..<50 {
                     calls.append(
@@ -446,8 +448,8 @@ import TimeTestKit
             }
             #expect(
                 rejections["holdfast: more than 8 password checks wait on this connection; retry later", default: 0]
-                    > 1_000)
-            #expect(rejections["", default: 0] > 100, "some get through: \(rejections)")
+                    > 25 * rounds)
+            #expect(rejections["", default: 0] > rounds * 5 / 2, "some get through: \(rejections)")
         }
     }
 }

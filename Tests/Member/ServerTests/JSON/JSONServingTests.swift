@@ -95,7 +95,7 @@ struct JSONServingTests {
         }
     }
 
-    @Test("errors have the status, the code and the text that gRPC has")
+    @Test("errors have the status, the code and the text that gRPC has, and every response has CORS headers")
     func rejections() throws {
         try ServedMember.with { member in
             var web = try WebCaller(member.address)
@@ -111,6 +111,13 @@ struct JSONServingTests {
             #expect(try web.call("/v3/nothing", "{}").body == "Not Found\n")
             try web.send(WebCaller.text("/v3/kv/range", "", method: "GET"))
             #expect(try web.respond().status == 405)
+
+            try web.send(WebCaller.text("/v3/kv/put", "", method: "OPTIONS"))
+            let requested = try web.respond()
+            #expect(requested.status == 200 && requested.fields["access-control-allow-origin"] == "*")
+            #expect(try web.call("/v3/kv/range", "").fields["access-control-allow-origin"] == "*")
+            try web.send(WebCaller.text("/version", "", method: "GET"))
+            #expect(try web.respond().fields["access-control-allow-origin"] == "*")
         }
     }
 
@@ -147,6 +154,14 @@ struct JSONServingTests {
             }
             #expect(try writer.call("/v3/kv/deleterange", #"{"key":"Zm9v"}"#).status == 200)
             #expect(try web.chunk()?.contains(#""type":"DELETE""#) == true)
+
+            // A client of HTTP/1.0 gets a stream without chunks.
+            var old = try WebCaller(member.address)
+            try old.send(WebCaller.text("/v3/watch", #"{"create_request":{"key":"Zm9v"}}"#, version: "1.0"))
+            let oldHead = try old.head()
+            #expect(oldHead.fields["transfer-encoding"] == nil && oldHead.fields["connection"] == "close")
+            let line = try old.textLine()
+            #expect(line.hasPrefix(#"{"result""#))
         }
     }
 
@@ -218,18 +233,6 @@ struct JSONServingTests {
         }
     }
 
-    @Test("a client of HTTP/1.0 gets a stream without chunks")
-    func oldClient() throws {
-        try ServedMember.with { member in
-            var web = try WebCaller(member.address)
-            try web.send(WebCaller.text("/v3/watch", #"{"create_request":{"key":"Zm9v"}}"#, version: "1.0"))
-            let head = try web.head()
-            #expect(head.fields["transfer-encoding"] == nil && head.fields["connection"] == "close")
-            let line = try web.textLine()
-            #expect(line.hasPrefix(#"{"result""#))
-        }
-    }
-
     @Test(
         "a host name that is not allowed is rejected over HTTP/1.1, and not checked for gRPC")
     func hosts() throws {
@@ -244,19 +247,6 @@ struct JSONServingTests {
             }
             let client = UnaryClient(address: member.address)
             #expect(try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .testTimeout).kvs.isEmpty)
-        }
-    }
-
-    @Test("every response to another origin has CORS headers")
-    func origins() throws {
-        try ServedMember.with { member in
-            var web = try WebCaller(member.address)
-            try web.send(WebCaller.text("/v3/kv/put", "", method: "OPTIONS"))
-            let requested = try web.respond()
-            #expect(requested.status == 200 && requested.fields["access-control-allow-origin"] == "*")
-            #expect(try web.call("/v3/kv/range", "").fields["access-control-allow-origin"] == "*")
-            try web.send(WebCaller.text("/version", "", method: "GET"))
-            #expect(try web.respond().fields["access-control-allow-origin"] == "*")
         }
     }
 

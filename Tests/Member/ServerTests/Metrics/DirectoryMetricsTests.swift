@@ -26,13 +26,4 @@ import TimeTestKit
         #expect(seen.kinds["holdfast_disk_set_back_total"] == "counter")
         #expect(seen.kinds["holdfast_log_entries_missing"] == "gauge")
     }
-
-    @Test("a member with its own disk has nothing to count")
-    func ownDisk() throws {
-        try ServedMember.with { member in
-            let seen = try ScrapedMetrics(member.address)
-            #expect(seen.samples["holdfast_disk_set_back_total"] == 0)
-            #expect(seen.samples["holdfast_log_entries_missing"] == 0)
-        }
-    }
 }

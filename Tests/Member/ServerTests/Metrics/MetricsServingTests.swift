@@ -79,7 +79,7 @@ import TimeTestKit
         }
     }
 
-    @Test("the store's contents and operations are reported")
+    @Test("the store's contents and operations are reported, and what has a counterpart in etcd has its kind")
     func store() throws {
         try ServedMember.with { member in
             let client = UnaryClient(address: member.address)
@@ -104,13 +104,11 @@ import TimeTestKit
             #expect(seen.sum("etcd_disk_wal_fsync_duration_seconds_count") >= 2)
             #expect(seen.sum("process_resident_memory_bytes") > 1_000_000 && seen.sum("os_fd_used") > 3)
             #expect(seen.samples[#"etcd_server_version{server_version="3.6.0"}"#] == 1)
-        }
-    }
 
-    @Test("what has a counterpart in etcd has its kind")
-    func kinds() throws {
-        try ServedMember.with { member in
-            let seen = try ScrapedMetrics(member.address)
+            #expect(seen.sum("etcd_server_leader_changes_seen_total") == 1)
+            #expect(seen.samples["holdfast_disk_set_back_total"] == 0)
+            #expect(seen.samples["holdfast_log_entries_missing"] == 0)
+
             let gauges = [
                 "etcd_server_has_leader", "etcd_server_proposals_committed_total",
                 "etcd_server_proposals_applied_total",

@@ -44,15 +44,11 @@ import TimeTestKit
     }
 
     @Test("HighNumberOfLeaderChanges: each election is one, and so is the same leader after none")
-    func leaders() throws {
+    func leaders() {
         var metrics = LeaderMetrics()
         let (one, two) = (MemberID(1), MemberID(2))
         for leader in [nil, one, one, nil, one, two, nil] { metrics.note(leader) }
         #expect(metrics.changes == 3)
-        try ServedMember.with { member in
-            _ = try UnaryClient(address: member.address).put(PutRequest(key: [0x6B]), timeout: .testTimeout)
-            #expect(try ScrapedMetrics(member.address).sum("etcd_server_leader_changes_seen_total") == 1)
-        }
     }
 
     @Test("ExcessiveDatabaseGrowth: a key that is written over and over. Old versions that are kept are no fragments")

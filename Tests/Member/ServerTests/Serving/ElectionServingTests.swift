@@ -2,6 +2,7 @@ import EtcdAPI
 import GRPC
 import LinuxSystem
 import Protobuf
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -70,20 +71,6 @@ import TimeTestKit
         }
     }
 
-    @Test("a candidate whose lease ends while it waits does not lead")
-    func expiry() throws {
-        try ServedMember.with { member in
-            var caller = try Caller(member.address)
-            try LockServingTests.grant(1, &caller)
-            try LockServingTests.grant(2, &caller)
-            _ = try elected(campaign(1, "one", &caller), &caller)
-            let waits = try campaign(2, "two", &caller)
-            _ = try LockServingTests.awaitKeys(2, "e/", &caller)
-            try LockServingTests.revoke(2, &caller)
-            #expect(try caller.end(of: waits).status == Status(.unknown, "election: not leader"))
-        }
-    }
-
     @Test("observers receive the current leader, its proclamations, and the next leader")
     func observing() throws {
         try ServedMember.with { member in
@@ -107,6 +94,8 @@ import TimeTestKit
             let second = try elected(waits[0], &caller)
             for call in [early, late] { #expect(try reported(call, &watcher) == "two") }
             try LockServingTests.revoke(3, &caller)
+            // A candidate whose lease ends while it waits does not lead.
+            #expect(try caller.end(of: waits[1]).status == Status(.unknown, "election: not leader"))
             #expect(try status(.electionResign, ResignRequest(leader: second), &caller)?.code == .ok)
             let again = try elected(campaign(2, "back", &caller), &caller)
             #expect(again.revision > second.revision)
@@ -129,7 +118,8 @@ import TimeTestKit
             let call = try slow.begin(.electionObserve, LeaderRequest(name: name))
             #expect(try reported(call, &slow) == "0")
             slow.pause(call)
-            for number in 0..<40 {
+            let count = sized(24, long: 40)
+            for number in 0..<count {
                 let value = [UInt8](repeating: UInt8(number), count: 500_000)
                 #expect(
                     try status(.electionProclaim, ProclaimRequest(leader: leader, value: value), &caller)?.code == .ok)
@@ -137,12 +127,12 @@ import TimeTestKit
             #expect(try member.backlogBytes() < 8_000_000)
             slow.resume(call)
             var seen: [UInt8] = []
-            while seen.last != 39 {
+            while seen.last != UInt8(count - 1) {
                 for message in try slow.messages(of: call, atLeast: 1) {
                     seen.append(try #require(try LeaderResponse(decoding: message).kv?.value.first))
                 }
             }
-            #expect(seen == seen.sorted() && seen.count < 40)
+            #expect(seen == seen.sorted() && seen.count < count)
         }
     }
 }

@@ -178,6 +178,14 @@ import TimeTestKit
             #expect(try caller.end(of: put).status?.code == .ok)
             let waits = try Self.lock("l", lease: 7, &caller)
             _ = try Self.awaitKeys(2, "l/", &caller)
+            // A compaction past everything that the waiter has seen changes nothing for it.
+            for _ in 0..<3 {
+                let put = try caller.begin(.kvPut, PutRequest(key: Array("x".utf8), value: []))
+                let header = try PutResponse(decoding: caller.end(of: put).messages[0]).header
+                let revision = try #require(header?.revision)
+                let compact = try caller.begin(.kvCompact, CompactionRequest(revision: revision, physical: true))
+                #expect(try caller.end(of: compact).status?.code == .ok)
+            }
             #expect(Self.isWaiting(waits, &caller))
             let delete = try caller.begin(.kvDeleteRange, DeleteRangeRequest(key: Array("l/5".utf8)))
             #expect(try caller.end(of: delete).status?.code == .ok)
@@ -185,19 +193,9 @@ import TimeTestKit
         }
     }
 
-    @Test("without a lease the member makes one of a minute")
-    func ownLease() throws {
-        try ServedMember.with { member in
-            var caller = try Caller(member.address)
-            let held = try Self.held(Self.lock("l", lease: 0, &caller), &caller)
-            let lease = try #require(Self.keys("l/", &caller).first?.lease)
-            #expect(held.key == Array("l/\(String(lease, radix: 16))".utf8))
-            let call = try caller.begin(.leaseTimeToLive, LeaseTimeToLiveRequest(id: lease))
-            #expect(try LeaseTimeToLiveResponse(decoding: caller.end(of: call).messages[0]).grantedTTL == 60)
-        }
-    }
-
-    @Test("errors: an unknown lease, keys of registries, a request that is too large")
+    @Test(
+        "an unknown lease, keys of registries and a request that is too large are errors; no lease means one of a minute"
+    )
     func rejections() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
@@ -208,6 +206,12 @@ import TimeTestKit
             let large = try Self.lock(String(repeating: "l", count: 1_600_000), lease: 0, &caller)
             #expect(try caller.end(of: large).status?.message == "etcdserver: request is too large")
             #expect(try Self.keys("", &caller).isEmpty && member.lockCallCount() == 0)
+
+            let held = try Self.held(Self.lock("l", lease: 0, &caller), &caller)
+            let lease = try #require(Self.keys("l/", &caller).first?.lease)
+            #expect(held.key == Array("l/\(String(lease, radix: 16))".utf8))
+            let call = try caller.begin(.leaseTimeToLive, LeaseTimeToLiveRequest(id: lease))
+            #expect(try LeaseTimeToLiveResponse(decoding: caller.end(of: call).messages[0]).grantedTTL == 60)
         }
     }
 
@@ -229,28 +233,6 @@ import TimeTestKit
             #expect(Self.isWaiting(second, &caller))
             try Self.unlock(first.key, &caller)
             #expect(try Self.held(second, &caller).key == Array("l/2".utf8))
-        }
-    }
-
-    @Test("compaction past everything that waiters have seen changes nothing for them")
-    func compaction() throws {
-        try ServedMember.with { member in
-            var caller = try Caller(member.address)
-            try Self.grant(1, &caller)
-            try Self.grant(2, &caller)
-            let first = try Self.held(Self.lock("l", lease: 1, &caller), &caller)
-            let waits = try Self.lock("l", lease: 2, &caller)
-            _ = try Self.awaitKeys(2, "l/", &caller)
-            for _ in 0..<3 {
-                let put = try caller.begin(.kvPut, PutRequest(key: Array("x".utf8), value: []))
-                let header = try PutResponse(decoding: caller.end(of: put).messages[0]).header
-                let revision = try #require(header?.revision)
-                let compact = try caller.begin(.kvCompact, CompactionRequest(revision: revision, physical: true))
-                #expect(try caller.end(of: compact).status?.code == .ok)
-            }
-            #expect(Self.isWaiting(waits, &caller))
-            try Self.unlock(first.key, &caller)
-            #expect(try Self.held(waits, &caller).key == Array("l/2".utf8))
         }
     }
 }

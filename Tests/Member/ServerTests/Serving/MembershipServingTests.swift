@@ -37,27 +37,6 @@ import TimeTestKit
         }
     }
 
-    @Test("one member becomes three; each is started after it was added, and has everything")
-    func growing() throws {
-        try ServedCluster.with(places: 4) { cluster in
-            try grow(cluster, to: 3)
-            for number in 0..<3 {
-                #expect(try cluster.list(at: number).map(\.name).sorted() == ["m0", "m1", "m2"])
-                #expect(try has("k0", at: number, cluster) && has("k2", at: number, cluster))
-            }
-            // All three are voters, so any one may fail.
-            try cluster.eventually("m2 is no voter") {
-                try cluster.rejection(
-                    of: .moveLeader, MoveLeaderRequest(targetID: cluster.status(2).header?.memberID ?? 0),
-                    at: cluster.leader()) == nil
-            }
-            try cluster.stop(try cluster.leader())
-            let rest = try cluster.leader()
-            try put("later", at: rest, cluster)
-            #expect(try has("later", at: rest, cluster))
-        }
-    }
-
     @Test("a joined member restarts from its directory, ignores the list, and does not bootstrap")
     func comingBack() throws {
         try ServedCluster.with(places: 3) { cluster in
@@ -168,6 +147,10 @@ import TimeTestKit
     func removedLeader() throws {
         try ServedCluster.with(places: 4) { cluster in
             try grow(cluster, to: 3)
+            for number in 0..<3 {
+                #expect(try cluster.list(at: number).map(\.name).sorted() == ["m0", "m1", "m2"])
+                #expect(try has("k0", at: number, cluster) && has("k2", at: number, cluster))
+            }
             var removed = 0
             try cluster.eventually("not all are well") {
                 removed = try cluster.leader()
@@ -182,24 +165,6 @@ import TimeTestKit
             #expect(try cluster.list(at: rest).count == 2)
             try cluster.start(removed, among: [0, 1, 2], .existing)
             #expect(cluster.ending(of: removed)?.message.contains("was removed from the cluster") == true)
-        }
-    }
-
-    @Test("a member moves to another peer URL, and the others find it there")
-    func moving() throws {
-        try ServedCluster.with(places: 3) { cluster in
-            try grow(cluster, to: 2)
-            let id = try #require(try cluster.status(1).header?.memberID)
-            try cluster.eventually("m1 is not well") {
-                let update = MemberUpdateRequest(id: id, peerURLs: [cluster.peerURL(2).description])
-                return try cluster.rejection(of: .memberUpdate, update, at: 1) == nil
-            }
-            #expect(
-                try cluster.list(at: 0).first { $0.id == id }?.peerURLs == [cluster.peerURL(2).description])
-            try cluster.stop(1)
-            try cluster.start(1, among: [0, 1], .existing, at: 2)
-            try put("after the move", at: 1, cluster)
-            #expect(try has("after the move", at: 0, cluster))
         }
     }
 
@@ -226,6 +191,7 @@ import TimeTestKit
             try cluster.eventually("m0 does not move") {
                 try cluster.rejection(of: .memberUpdate, update, at: 1) == nil
             }
+            #expect(try cluster.list(at: 1).first { $0.id == id }?.peerURLs == update.peerURLs)
             try cluster.stop(0)
             try cluster.start(0, among: [0, 1, 2], .existing, at: 3)
             try lead()

@@ -98,18 +98,8 @@ import TimeTestKit
         }
     }
 
-    @Test("a body that is too large is rejected") func tooLarge() throws {
-        try ServedMember.with { member in
-            var requester = try Requester(member.address)
-            let large = [UInt8](repeating: 0x20, count: 4 << 20)
-            #expect(
-                try requester.ask("POST", "/v3/kv/put", ["content-type": "application/json"], body: large).status
-                    == "413")
-            #expect(try requester.ask("GET", "/health").status == "200")
-        }
-    }
-
-    @Test("a request that is too large or compressed in an unknown way was certainly not applied") func rejections()
+    @Test("a request that is too large or compressed in an unknown way is rejected, and a call says not applied")
+    func rejections()
         throws
     {
         try ServedMember.with { member in
@@ -121,6 +111,12 @@ import TimeTestKit
                 #expect(response.fields.first(.grpcStatus) == Array(code.utf8))
                 #expect(response.fields.first("holdfast-outcome") == Array("not-applied".utf8))
             }
+
+            let large = [UInt8](repeating: 0x20, count: 4 << 20)
+            #expect(
+                try requester.ask("POST", "/v3/kv/put", ["content-type": "application/json"], body: large).status
+                    == "413")
+            #expect(try requester.ask("GET", "/health").status == "200")
         }
     }
 

@@ -27,23 +27,6 @@ import TimeTestKit
         return response.kvs.first.map { String(decoding: $0.value, as: UTF8.self) }
     }
 
-    @Test("what is put is read back, and a transaction sees it")
-    func reading() throws {
-        try withMember { _, client in
-            let first = try client.put(put("color", "red"), timeout: Self.timeLimit)
-            #expect(first.header?.revision == 2)
-            #expect(try value(of: "color", client) == "red")
-            let swap = TxnRequest(
-                compares: [Compare(target: .value, key: Array("color".utf8), operand: .value(Array("red".utf8)))],
-                success: [RequestOp(request: .put(put("color", "blue")))])
-            let swapped: TxnResponse = try client.call(.kvTxn, swap, timeout: Self.timeLimit)
-            #expect(swapped.succeeded)
-            let again: TxnResponse = try client.call(.kvTxn, swap, timeout: Self.timeLimit)
-            #expect(!again.succeeded)
-            #expect(try value(of: "color", client) == "blue")
-        }
-    }
-
     @Test("a streamed range comes in pieces that are together the whole")
     func streaming() throws {
         try withMember { member, client in

@@ -1,6 +1,7 @@
 import EtcdAPI
 import GRPC
 import Protobuf
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -57,7 +58,7 @@ import TimeTestKit
             let (slowCall, quickCall) = (try subscribe([("t", 0)], &slow), try subscribe([("t", 0)], &quick))
             try slow.send()
             // More data than the windows, buffers and queues of one connection can hold.
-            let count = 60
+            let count = sized(20, long: 60)
             for number in 0..<count {
                 let payload = [UInt8](repeating: UInt8(number), count: 300_000)
                 #expect(try publish("t", [payload], &writer) == Int64(number + 1))
@@ -83,7 +84,8 @@ import TimeTestKit
             for name in names { try configure(name, &caller) }
             let call = try subscribe(names.map { ($0, -1) }, &caller)
             var expected: [[UInt8]] = []
-            for number in 0..<200 {
+            let rounds = sized(3, long: 10)
+            for number in 0..<20 * rounds {
                 let payload = Array("\(number)".utf8)
                 _ = try publish(names[number * 7 % 20], [payload, payload], &caller)
                 expected += [payload, payload]
@@ -99,7 +101,8 @@ import TimeTestKit
             var describe = DescribeTopicsRequest()
             describe.topic = "t0"
             let one: DescribeTopicsResponse = try ask(.topicsDescribe, describe, &caller)
-            #expect(one.topics.first?.consumers.map(\.offset) == [5] && one.topics.first?.next == 21)
+            let status = try #require(one.topics.first)
+            #expect(status.consumers.map(\.offset) == [5] && Int(status.next) == 2 * rounds + 1)
             var delete = DeleteTopicRequest()
             delete.topic = "t0"
             let _: DeleteTopicResponse = try ask(.topicsDelete, delete, &caller)

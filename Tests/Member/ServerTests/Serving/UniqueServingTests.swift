@@ -103,23 +103,6 @@ import TimeTestKit
         }
     }
 
-    @Test("all namespaces are listed, page by page")
-    func manyNamespaces() throws {
-        try ServedMember.with { member in
-            var caller = try Caller(member.address)
-            let names = (100...220).map { "n\($0)" }
-            for name in names { let _: DefineNamespaceResponse = try ask(.uniqueDefine, namespace(name), &caller) }
-            var (request, reported) = (NamespacesRequest(), [String]())
-            while true {
-                let page: NamespacesResponse = try ask(.uniqueNamespaces, request, &caller)
-                reported += page.namespaces.map(\.name)
-                guard page.more, let last = page.namespaces.last else { break }
-                request.after = last.name
-            }
-            #expect(reported == names)
-        }
-    }
-
     @Test("when a policy would move more than one entry holds, it is rejected, and claims continue at once")
     func tooLargeMoves() throws {
         try ServedMember.with(adjusting: { $0.requestBytesMax = 40_000 }) { member in

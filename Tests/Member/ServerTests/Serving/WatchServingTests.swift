@@ -3,6 +3,7 @@ import GRPC
 import LinuxSystem
 import Protobuf
 import ServerConfiguration
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -39,7 +40,7 @@ import TimeTestKit
             #expect(try results(slowCall, &slow, atLeast: 1).first?.created == true)
             #expect(try results(quickCall, &quick, atLeast: 1).first?.created == true)
             // More data than the windows, buffers and queues of one connection can hold.
-            let count = 60
+            let count = sized(20, long: 60)
             for number in 0..<count {
                 try put("k", [UInt8](repeating: UInt8(number), count: 300_000), &writer)
                 let received = try results(quickCall, &quick, atLeast: 1)
@@ -97,17 +98,18 @@ import TimeTestKit
         }
     }
 
-    @Test("thousands of watch streams share a connection with other calls, and each receives its key's events")
+    @Test("many watch streams share a connection with other calls, and each receives its key's events")
     func manyStreams() throws {
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             var calls: [CallID] = []
-            for number in 0..<3_000 {
+            let count = sized(300, long: 3_000)
+            for number in 0..<count {
                 calls.append(try caller.open(.watch))
                 try caller.emit(create("k\(number)"), on: calls[number])
             }
             for call in calls { #expect(try results(call, &caller, atLeast: 1).first?.created == true) }
-            for number in [0, 1_500, 2_999] {
+            for number in [0, count / 2, count - 1] {
                 try put("k\(number)", [1], &caller)
                 #expect(try results(calls[number], &caller, atLeast: 1).first?.events.count == 1)
             }
