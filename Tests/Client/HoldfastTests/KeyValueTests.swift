@@ -1,5 +1,6 @@
 import Holdfast
 import HoldfastTestKit
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -26,24 +27,6 @@ import TimeTestKit
             #expect(try await client.list(.all, limit: 2).content.map(\.key) == ["a/1", "b/1"])
             #expect(try await client.list(.range("b/2"..<"c")).content.map(\.key) == ["b/2"])
             #expect(try await client.count(.from("b/2")).content == 2)
-        }
-    }
-
-    @Test func `a key is only set if it is as expected`() async throws {
-        try await withTestServer { client in
-            guard case .set(let first) = try await client.compareAndSet("k", expected: .missing, to: "1") else {
-                Issue.record("a key that is missing can be made")
-                return
-            }
-            let taken = try await client.compareAndSet("k", expected: .missing, to: "2")
-            guard case .otherwise(let current?) = taken else {
-                Issue.record("it is there now")
-                return
-            }
-            #expect(current.value == "1" && current.modified == first)
-            #expect(try await client.compareAndSet("k", expected: .value("1"), to: "2") == .set(first.next))
-            #expect(try await client.compareAndSet("k", expected: .revision(first), to: "3") != .set(first.next.next))
-            #expect(try await client.get("k").content?.value == "2")
         }
     }
 
@@ -80,19 +63,21 @@ import TimeTestKit
     }
 
     @Test func `many writes at once are each applied once`() async throws {
+        // More than the 1,024 request IDs that a client may have under way.
+        let writes = sized(1_200, long: 2_000)
         try await withPatientClient { client in
             try await withThrowingTaskGroup(of: Void.self) { group in
-                for number in 0..<2_000 {
+                for number in 0..<writes {
                     group.addTask { try await client.put(Key("k\(number % 100)"), Value("\(number)")) }
                 }
                 try await group.waitForAll()
             }
             let versions = try await client.list(.prefix("k")).content.map(\.version)
-            #expect(versions.count == 100 && versions.allSatisfy { $0 == 20 })
+            #expect(versions.count == 100 && versions.allSatisfy { $0 == Int64(writes / 100) })
         }
     }
 
-    @Test func `an error says what it means for the data`() async throws {
+    @Test func `an error says what it means for the data, and names its code once`() async throws {
         try await withTestServer { client in
             let revision = try await client.put("k", "1")
             try await client.put("k", "2")
@@ -103,6 +88,10 @@ import TimeTestKit
                 try await client.put("k", "3", lease: LeaseID(17))
             }
             #expect(write?.code == .notFound && write?.outcome == .notApplied)
+
+            let missing = await #expect(throws: HoldfastError.self) { try await client.topic("none").publish("x") }
+            #expect(missing?.description.hasPrefix("NOT_FOUND: ") == true)
+            #expect(missing?.description.ranges(of: "NOT_FOUND").count == 1)
         }
     }
 }

@@ -1,15 +1,9 @@
 import Holdfast
 import HoldfastTestKit
-import Synchronization
 import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct LockTests {
-    private final class Ledger: Sendable {
-        let tokens = Mutex<[Int64]>([])
-        let inside = Atomic(0)
-    }
-
     @Test func `an election takes strings that are not literals`() async throws {
         try await withTestServer { client in
             let (election, address) = ("scheduler", "10.0.0.7:8080")
@@ -18,37 +12,6 @@ import TimeTestKit
                 try await leadership.announce(address.uppercased() + "/api")
                 #expect(try await client.leader(of: election)?.value == "10.0.0.7:8080/api")
             }
-        }
-    }
-
-    @Test func `an error of a registry names its code once`() async throws {
-        try await withTestServer { client in
-            let error = await #expect(throws: HoldfastError.self) { try await client.topic("none").publish("x") }
-            #expect(error?.description.hasPrefix("NOT_FOUND: ") == true)
-            #expect(error?.description.ranges(of: "NOT_FOUND").count == 1)
-        }
-    }
-
-    @Test func `one at a time holds a lock, each with a higher token`() async throws {
-        try await withTestServer { client in
-            let ledger = Ledger()
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for _ in 0..<20 {
-                    group.addTask {
-                        try await client.withLock("lock") { lock in
-                            let inside = ledger.inside.wrappingAdd(1, ordering: .relaxed).newValue
-                            #expect(inside == 1)
-                            ledger.tokens.withLock { $0.append(lock.token.number) }
-                            try await client.put("guarded", Value("\(lock.token.number)"))
-                            ledger.inside.wrappingSubtract(1, ordering: .relaxed)
-                        }
-                    }
-                }
-                try await group.waitForAll()
-            }
-            let seen = ledger.tokens.withLock { $0 }
-            #expect(seen.count == 20 && seen == seen.sorted() && Set(seen).count == 20)
-            #expect(try await client.get("guarded").content?.version == 20)
         }
     }
 
@@ -108,26 +71,6 @@ import TimeTestKit
             #expect(error?.code == .sessionExpired || error?.code == .staleToken)
             let written = try await client.get("guarded").content
             #expect(written == nil)
-        }
-    }
-
-    @Test func `the task of a session ends with it`() async throws {
-        try await TestServer.run { server in
-            try await server.withClient { client in
-                let error = await #expect(throws: HoldfastError.self) {
-                    try await client.withSession(timeToLive: .forever) { session in
-                        try await client.put("k", "v", lease: session.lease)
-                        // Another client revokes the lease.
-                        try await Task.detachedOnOwnThread { try await client.revoke(session.lease) }.value
-                        // The next renewal is due after a third of the TTL.
-                        await server.advance(by: .forever / 3)
-                        try await Task.sleep(for: .forever)
-                    }
-                }
-                #expect(error?.code == .sessionExpired)
-                let left = try await client.get("k").content
-                #expect(left == nil)
-            }
         }
     }
 

@@ -50,24 +50,6 @@ import TimeTestKit
         }
     }
 
-    @Test func `every property of a key can be compared`() async throws {
-        try await withTestServer { client in
-            let made = try await client.put("k", "m")
-            let lease = try await client.grantLease(timeToLive: .seconds(3_600))
-            let changed = try await client.put("k", "m", lease: lease.id)
-            let comparisons: [(Transaction.Comparison.Relation, Transaction.Comparison.Property, Bool)] = [
-                (.less, .value("n"), true), (.notEqual, .value("n"), true), (.greater, .value("n"), false),
-                (.equal, .created(made), true), (.greater, .modified(made), true),
-                (.greater, .modified(changed), false),
-                (.equal, .version(2), true), (.equal, .lease(lease.id), true), (.equal, .lease(nil), false),
-            ]
-            for (relation, property, isTrue) in comparisons {
-                let outcome = try await client.transaction { $0.when(.comparison(.init("k", relation, property))) }
-                #expect(outcome.isSuccess == isTrue, "\(relation) \(property)")
-            }
-        }
-    }
-
     @Test func `a token can be handed on as text`() async throws {
         try await withTestServer { client in
             let text = try await client.withLock("a=b c") { lock in

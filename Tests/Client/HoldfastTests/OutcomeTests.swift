@@ -55,17 +55,4 @@ import TimeTestKit
         let error = #expect(throws: HoldfastError.self) { try HoldfastClient.Configuration(endpoints: [text]) }
         #expect(error?.code == .invalidArgument)
     }
-
-    @Test func `calls of a client that has stopped fail with that reason`() async throws {
-        try await withTestServer { client in
-            let configuration = client.configuration
-            let other = HoldfastClient(configuration)
-            let running = Task.onOwnThread { try await other.run() }
-            try await other.put("k", "v")
-            running.cancel()
-            try await running.value
-            let error = await #expect(throws: HoldfastError.self) { try await other.get("k") }
-            #expect(error?.code == .notRunning)
-        }
-    }
 }

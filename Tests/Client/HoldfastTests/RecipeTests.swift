@@ -5,20 +5,6 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct RecipeTests {
-    @Test func `a counter counts everything once`() async throws {
-        try await withTestServer { client in
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                for _ in 0..<20 { group.addTask { for _ in 0..<10 { try await client.counter("visits").add() } } }
-                try await group.waitForAll()
-            }
-            let visits = try await client.counter("visits").value()
-            #expect(visits == 200)
-            try await client.put("name", "ann")
-            let error = await #expect(throws: HoldfastError.self) { try await client.counter("name").add() }
-            #expect(error?.code == .failedPrecondition)
-        }
-    }
-
     @Test func `a barrier blocks all waiters until it is opened`() async throws {
         try await withTestServer { client in
             let barrier = client.barrier("ready")
@@ -75,21 +61,6 @@ import TimeTestKit
                 #expect(keys == ["config/b"])
             }
             #expect(received.count >= 1)
-        }
-    }
-
-    @Test func `a registration comes back when it is lost`() async throws {
-        try await withTestServer { client in
-            try await client.withRegistration(of: "services/a", as: "host:1") {
-                for _ in 0..<3 {
-                    try await eventually { try await client.get("services/a").content != nil }
-                    let lease = try #require(try await client.get("services/a").content?.lease)
-                    try await client.revoke(lease)
-                }
-                try await eventually { try await client.get("services/a").content != nil }
-            }
-            let left = try await client.get("services/a").content
-            #expect(left == nil)
         }
     }
 

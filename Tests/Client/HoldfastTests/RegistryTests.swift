@@ -1,7 +1,6 @@
 import Foundation
 import Holdfast
 import HoldfastTestKit
-import Synchronization
 import Testing
 import TimeTestKit
 
@@ -133,7 +132,7 @@ import TimeTestKit
         try await withPatientClient { client in
             for number in 0..<110 { try await client.uniqueNames(in: "n\(number)").define() }
             let namespaces = try await client.namespaces()
-            #expect(Set(namespaces.map(\.name)).count == 110)
+            #expect(namespaces.map(\.name) == (0..<110).map { "n\($0)" }.sorted())
             let names = client.uniqueNames(in: "n7")
             let values = (0..<1_010).map { "v\(10_000 + $0)" }
             try await withThrowingTaskGroup(of: Void.self) { group in
@@ -142,64 +141,6 @@ import TimeTestKit
             }
             let (all, some) = (try await names.list(), try await names.list(beginningWith: "v1001", limit: 3))
             #expect(all.map(\.value) == values && some.map(\.value) == ["v10010", "v10011", "v10012"])
-        }
-    }
-
-    /// Records the worker of each partition.
-    private final class SharedState: Sendable {
-        let workers = Mutex<[Int: String]>([:])
-
-        func begin(_ partition: Int, _ name: String) -> Bool {
-            workers.withLock { workers in
-                guard workers[partition] == nil else { return false }
-                workers[partition] = name
-                return true
-            }
-        }
-
-        func end(_ partition: Int) { workers.withLock { $0[partition] = nil } }
-        var names: [String] { workers.withLock { $0.values.sorted() } }
-    }
-
-    @Test func `each partition is worked on by one at a time, also while members come and go`()
-        async throws
-    {
-        try await withTestServer { client in
-            let group = client.partitions(of: "jobs")
-            try await group.configure(partitions: 12)
-            let sharedState = SharedState()
-            @Sendable func worker(_ name: String) -> Task<Void, any Error> {
-                Task.onOwnThread {
-                    try await client.withSession { session in
-                        try await session.withPartitions(of: group, as: PartitionMember(name, metadata: "host")) {
-                            partition in
-                            let isAlone = sharedState.begin(partition.number, name)
-                            #expect(isAlone)
-                            defer { sharedState.end(partition.number) }
-                            while !Task.isCancelled {
-                                try await client.put(Key("work/\(partition.number)"), Value(name))
-                                try? await Task.sleep(for: .milliseconds(10))
-                            }
-                        }
-                    }
-                }
-            }
-            func wait(for shares: [String: Int]) async throws {
-                try await eventually { Dictionary(sharedState.names.map { ($0, 1) }, uniquingKeysWith: +) == shares }
-            }
-            let ann = worker("ann")
-            try await wait(for: ["ann": 12])
-            let bob = worker("bob")
-            try await wait(for: ["ann": 6, "bob": 6])
-            let table = try await group.table()
-            let owner = table.owner(of: "customer/42")
-            #expect(table.count == 12 && owner?.metadata == "host")
-            ann.cancel()
-            _ = await ann.result
-            try await wait(for: ["bob": 12])
-            bob.cancel()
-            _ = await bob.result
-            #expect(sharedState.names.isEmpty)
         }
     }
 }

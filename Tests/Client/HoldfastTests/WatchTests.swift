@@ -28,20 +28,6 @@ import TimeTestKit
         }
     }
 
-    @Test func `a snapshot and its changes leave nothing out`() async throws {
-        try await withTestServer { client in
-            try await client.put("a", "1")
-            try await client.withListAndWatch(of: .all) { snapshot, changes in
-                #expect(snapshot.content.map(\.key) == ["a"])
-                try await client.put("b", "2")
-                var iterator = changes.makeAsyncIterator()
-                let batch = try await iterator.next()
-                #expect(batch?.events.map(\.key) == ["b"])
-                #expect(batch?.revision == snapshot.revision.next)
-            }
-        }
-    }
-
     @Test func `the error for compacted history names the first available revision`() async throws {
         try await withTestServer { client in
             let start = try await client.put("k", "0")

@@ -50,11 +50,12 @@ import TimeTestKit
                 let (group, epochs) = (client.partitions(of: "g"), Record<Int64>())
                 try await group.createIfMissing(partitions: 1)
                 try await during({
-                    try await group.join(as: PartitionMember("one"), timeToLive: .seconds(3)) {
+                    try await group.join(as: PartitionMember("one", metadata: "host"), timeToLive: .seconds(3)) {
                         epochs.add($0.token.number)
                     }
                 }) {
                     try await eventually { !epochs.all.isEmpty }
+                    try await eventually { try await group.table().owner(of: "customer/42")?.metadata == "host" }
                     let count = epochs.all.count
                     await server.expireAllSessions()
                     try await eventually { epochs.all.count > count }

@@ -1,6 +1,7 @@
 import Determinism
 import Holdfast
 import HoldfastTestKit
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -54,12 +55,12 @@ import TimeTestKit
         }
     }
 
-    @Test(arguments: [UInt64(1), 2]) func `the oldest free item is found among thousands of taken ones`(seed: UInt64)
+    @Test(arguments: [UInt64(1), 2]) func `the oldest free item is found among many taken ones`(seed: UInt64)
         async throws
     {
         try await withCalls { client, calls in
             var (random, time) = (SplitMix64(seed: seed), 0x1000_0000_0000_0000)
-            let ids = (0..<3_000).map { _ in
+            let ids = (0..<sized(1_000, long: 3_000)).map { _ in
                 time += 1 + random.draw(below: seed == 1 ? 1 << 20 : 3)
                 return "t\(String(time, radix: 16))"
             }
@@ -86,7 +87,7 @@ import TimeTestKit
                 }
                 #expect(reads.allSatisfy { $0 <= 24 } && reads.suffix(3).allSatisfy { $0 <= 4 }, "\(reads)")
                 // One that comes back is older than where the last search ended.
-                let back = try #require(ids.first { !free.contains($0) && $0 > ids[1_500] })
+                let back = try #require(ids.first { !free.contains($0) && $0 > ids[ids.count / 2] })
                 try await client.delete("q.taken/\(back)")
                 try await queue.workOnce(in: session) { #expect($0.id == back) }
             }

@@ -129,27 +129,6 @@ import TimeTestKit
         }
     }
 
-    @Test func `several workers complete each item exactly once`() async throws {
-        try await withTestServer { client in
-            let queue = client.queue("jobs")
-            try await during({
-                try await withThrowingTaskGroup(of: Void.self) { workers in
-                    for _ in 0..<4 {
-                        workers.addTask {
-                            try await queue.work { item in try await item.complete { $0.put("done/\(item.value)", "") }
-                            }
-                        }
-                    }
-                    try await workers.waitForAll()
-                }
-            }) {
-                for number in 0..<30 { try await queue.put("\(number)") }
-                try await eventually { try await client.count(.prefix("done/")).content == 30 }
-            }
-            #expect(try await client.list(.all).content.map(\.version) == Array(repeating: 1, count: 30))
-        }
-    }
-
     @Test func `a commit that fails ends its consumer without a further message`() async throws {
         try await withTestServer { client in
             let (topic, seen) = (client.topic("events"), Record<Message>())

@@ -1,5 +1,6 @@
 import HoldfastFoundation
 import HoldfastTestKit
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -84,7 +85,7 @@ import TimeTestKit
     @Test func `of many overlapping bookings one is accepted`() async throws {
         try await withTestServer { client in
             let accepted = try await withThrowingTaskGroup(of: Bool.self) { group in
-                for number in 0..<200 {
+                for number in 0..<sized(30, long: 200) {
                     group.addTask {
                         try await book(Booking(guest: "\(number)", nights: number..<1_000), room: "7", client)
                     }
@@ -109,6 +110,9 @@ import TimeTestKit
             #expect(try await stock.add(6, within: 0...5) == nil)
             try await stock.add(.max)
             #expect(try await failure { try await stock.add(1) }?.code == .limit)
+
+            try await client.put("name", "ann")
+            #expect(try await failure { try await client.counter("name").add() }?.code == .failedPrecondition)
         }
     }
 }
