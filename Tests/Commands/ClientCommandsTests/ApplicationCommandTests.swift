@@ -28,7 +28,8 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a worker gives each item to its program, and keeps what fails`() async throws {
+        @Test func `a worker gives each item and its fencing token to its program, and keeps what fails`() async throws
+        {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 for item in ["good", "bad"] { _ = await shell.run("queue", "put", "jobs", item) }
@@ -46,16 +47,11 @@ extension ServedCommands {
                 #expect(
                     await shell.run("queue", "status", "jobs", "-w", "json").output.contains(
                         #""waiting":1,"taken":0,"failed":0"#))
-            }
-        }
 
-        @Test func `the program of an item has its fencing token`() async throws {
-            try await TestServer.run { server in
-                let shell = TestShell(endpoint: server.endpoint)
-                _ = await shell.run("queue", "put", "jobs", "one")
-                let check = #"test "$HOLDFAST_FENCE" = "item/jobs/$HOLDFAST_ITEM=$HOLDFAST_ITEM_TOKEN""#
+                _ = await shell.run("queue", "put", "fenced", "one")
+                let check = #"test "$HOLDFAST_FENCE" = "item/fenced/$HOLDFAST_ITEM=$HOLDFAST_ITEM_TOKEN""#
                 #expect(
-                    await shell.run("queue", "work", "jobs", "--limit", "1", "--", "sh", "-c", check)
+                    await shell.run("queue", "work", "fenced", "--limit", "1", "--", "sh", "-c", check)
                         == .init(code: 0, output: ""))
             }
         }

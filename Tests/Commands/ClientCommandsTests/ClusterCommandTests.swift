@@ -7,7 +7,7 @@ import TimeTestKit
 
 extension ServedCommands {
     @Suite struct ClusterCommandTests {
-        @Test func `a cluster of one member is healthy, and the check describes it`() async throws {
+        @Test func `a cluster of one member is healthy, and has no upgrade to finish`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 var members = ""
@@ -32,6 +32,11 @@ extension ServedCommands {
                 }
                 #expect(await shell.run("alarm", "list") == .init(code: 0, output: ""))
                 #expect(await shell.run("alarm", "disarm") == .init(code: 0, output: ""))
+
+                let finished = await shell.run("upgrade", "finish")
+                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 5: no upgrade is in progress\n"))
+                #expect(await shell.run("upgrade", "status") == finished)
+                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":5,"#))
             }
         }
 
@@ -56,16 +61,6 @@ extension ServedCommands {
                 let padded = String(repeating: " ", count: 16 - id.count) + id
                 #expect(removed.output.hasPrefix("Member \(padded) removed from cluster "), "\(removed.errors)")
                 #expect(await shell.run("check").code == 0)
-            }
-        }
-
-        @Test func `a new cluster has no upgrade to finish`() async throws {
-            try await TestServer.run { server in
-                let shell = TestShell(endpoint: server.endpoint)
-                let finished = await shell.run("upgrade", "finish")
-                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 5: no upgrade is in progress\n"))
-                #expect(await shell.run("upgrade", "status") == finished)
-                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":5,"#))
             }
         }
 

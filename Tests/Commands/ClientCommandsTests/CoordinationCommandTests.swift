@@ -100,25 +100,25 @@ extension ServedCommands {
             }
         }
 
-        @Test(arguments: [
-            "user add ann:secret", "role add app", "quota set prefix app/ --keys 1", "audit configure app/",
-            "unique configure users --reserved root", "upgrade finish", "defrag",
-            "member add m2 --learner --peer-urls http://127.0.0.1:1",
-        ])
-        func `an operator's command works under a lock, and is rejected once the lock is lost`(line: String)
-            async throws
-        {
+        @Test func `an operator's command works under a lock, and is rejected once the lock is lost`() async throws {
+            let lines = [
+                "user add ann:secret", "role add app", "quota set prefix app/ --keys 1", "audit configure app/",
+                "unique configure users --reserved root", "upgrade finish", "defrag",
+                "member add m2 --learner --peer-urls http://127.0.0.1:1",
+            ]
             try await TestServer.run { server in
-                func run(under token: FencingToken) async -> TestShell.Result {
+                func run(_ line: String, under token: FencingToken) async -> TestShell.Result {
                     await TestShell(endpoint: server.endpoint, environment: ["HOLDFAST_FENCE": "\(token)"])
                         .run(line.split(separator: " ").map(String.init))
                 }
                 try await server.withClient { client in
-                    let late = await run(under: try await client.withLock("l") { $0.token })
-                    #expect(late.code == 1 && late.errors.contains("STALE_TOKEN"), "\(late.errors)")
-                    // It would find its user, role or member if the first command had been applied.
-                    let inTime = try await client.withLock("l") { await run(under: $0.token) }
-                    #expect(inTime.code == 0, "\(inTime.errors)")
+                    for line in lines {
+                        let late = await run(line, under: try await client.withLock("l") { $0.token })
+                        #expect(late.code == 1 && late.errors.contains("STALE_TOKEN"), "\(line): \(late.errors)")
+                        // It would find its user, role or member if the first command had been applied.
+                        let inTime = try await client.withLock("l") { await run(line, under: $0.token) }
+                        #expect(inTime.code == 0, "\(line): \(inTime.errors)")
+                    }
                 }
             }
         }

@@ -53,16 +53,6 @@ extension ServedCommands {
             }
         }
 
-        @Test func `nothing at all is no value`() async throws {
-            try await TestServer.run { server in
-                let shell = TestShell(endpoint: server.endpoint)
-                let rejected = await shell.run("put", "k")
-                #expect(rejected.code == 2 && rejected.errors.contains("standard input is empty. Nothing was changed."))
-                #expect(await shell.run("put", "k", "").code == 0)
-                #expect(await shell.run("get", "k").output == "k\n\n")
-            }
-        }
-
         @Test func `on a terminal text stays text, and different keys look different`() async throws {
             try await TestServer.run { server in
                 let keys: [[UInt8]] = [

@@ -26,6 +26,11 @@ extension ServedCommands {
                 #expect(await shell.run("get", "nothing") == .init(code: 0, output: ""))
                 #expect(await shell.run("del", "a", "--prev-kv") == .init(code: 0, output: "1\na\none\n"))
                 #expect(await shell.run("del", "a") == .init(code: 0, output: "0\n"))
+
+                let rejected = await shell.run("put", "e")
+                #expect(rejected.code == 2 && rejected.errors.contains("standard input is empty. Nothing was changed."))
+                #expect(await shell.run("put", "e", "").code == 0)
+                #expect(await shell.run("get", "e").output == "e\n\n")
             }
         }
 

@@ -7,6 +7,7 @@ import HoldfastTestKit
 import LinuxSystem
 import MVCC
 import Server
+import SizeTestKit
 import Testing
 
 @testable import ClientCommands
@@ -96,7 +97,8 @@ extension ServedCommands {
             _ = consume silent
         }
 
-        @Test func `a silent endpoint is given up after the dial timeout`() async throws {
+        @Test(.enabled(if: isLongRun, "only in the long run"))
+        func `a silent endpoint is given up after the dial timeout`() async throws {
             let silent = try Socket.listen(on: .loopback(port: 0))
             let shell = TestShell(endpoint: "\(try silent.localAddress())")
             // Longer than the default, so that the lower bound shows that the flag counts.
