@@ -2,6 +2,7 @@ import Bytes
 import Identifiers
 import LinuxSystem
 import Reactor
+import SizeTestKit
 import Testing
 import TimeTestKit
 
@@ -26,12 +27,12 @@ import TimeTestKit
     func overtaking() throws {
         let loop = try EventLoop()
         let (one, two) = try linkedPair(on: loop)
-        let long = payload(7, 33 << 20)
+        let long = payload(7, sized(9, long: 33) << 20)
         #expect(one.links.send(long, kind: .test, group: 1, to: MemberID(2)))
         #expect(one.links.send([2], kind: .test, group: 2, to: MemberID(2)))
         #expect(one.links.send(payload(9, 200_000), kind: .test, group: 3, to: MemberID(2)))
         #expect(one.links.send(kind: .test, group: 4, to: MemberID(2), .overtaking) { $0.append(4) })
-        #expect(one.links.pendingBytes(to: MemberID(2)) > 33 << 20)
+        #expect(one.links.pendingBytes(to: MemberID(2)) > long.count)
         #expect(try loop.turn { two.frames.count == 4 })
         #expect(two.frames.map(\.group) == [4, 1, 2, 3])
         #expect(two.frames[1].bytes == long)

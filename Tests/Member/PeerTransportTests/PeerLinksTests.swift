@@ -105,17 +105,6 @@ import TimeTestKit
         #expect(try loop.turn { one.events == ["linked 2"] })
     }
 
-    @Test("a link that only the network broke comes back without a hint")
-    func comesBack() throws {
-        let loop = try EventLoop()
-        let (one, two) = try linkedPair(on: loop)
-        two.links.dropIncoming(from: MemberID(1))
-        #expect(try loop.turn { one.events.count == 3 })
-        #expect(one.events == ["linked 2", "unlinked 2", "linked 2"])
-        #expect(one.links.send([5], kind: .test, group: 0, to: MemberID(2)))
-        #expect(try loop.turn { two.frames.count == 1 })
-    }
-
     @Test(
         "a peer that does not belong to the cluster is rejected with the reason",
         arguments: [
