@@ -216,10 +216,7 @@ import Testing
         "each call gets a response, or an error that is true about whether it was applied",
         arguments: isLongRun
             ? Condition.allCases
-            : [
-                .none, .storeQuota, .noSpace, .tenantQuota, .noPermission, .joining, .catchingUp, .corruptMember,
-                .cutOff,
-            ])
+            : [.none, .noSpace, .noPermission, .catchingUp, .corruptMember, .cutOff])
     func table(_ condition: Condition) throws {
         let (base, token) = try member(in: condition)
         var (responded, rejected, byCondition) = (0, 0, 0)
