@@ -1,4 +1,5 @@
 @testable import Simulation
+import SizeTestKit
 import Testing
 
 @Suite struct CampaignTests {
@@ -152,7 +153,7 @@ import Testing
         #expect(findings(runs: 50, profile: .light) { $0.counters[.answered] = 0 } == [])
     }
 
-    @Test("H3: a mark that no run of a thousand hit is a finding", arguments: Mark.allCases)
+    @Test("H3: a mark that no run of a thousand hit is a finding", arguments: SizeTestKit.seeds(Mark.allCases))
     func missingMark(_ mark: Mark) {
         let found = findings(runs: 1_000) { report in
             report.marks = Marks()
@@ -160,6 +161,10 @@ import Testing
         }
         #expect(found.map(\.invariant) == [.h3])
         #expect(found.first?.finding.contains(CampaignSummary.words(mark.name)) == true)
+    }
+
+    @Test("H3: a thousand runs that hit every mark pass")
+    func allMarks() {
         #expect(findings(runs: 1_000) { report in for mark in Mark.allCases { report.marks.hit(mark) } } == [])
     }
 

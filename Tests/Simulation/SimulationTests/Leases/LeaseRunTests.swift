@@ -8,10 +8,10 @@ import Testing
     @Test(
         "leases are granted, renewed, revoked and expire, and are checked; without holders the same run has none of it")
     func held() {
-        var options = RunOptions(seed: Self.heldSeed, profile: .light)
+        var options = RunOptions.short(seed: Self.heldSeed)
         #expect(options.lease.holders > 0)
         let report = Run.execute(options)
-        #expect(report.violations == [], "swift run -c release simulate --seed \(Self.heldSeed) --profile light")
+        #expect(report.violations == [], "\(options.shortCommand)")
         #expect(report.counters[.leaseRequests] > 0 && report.counters[.leasesRenewed] > 0)
         #expect(report.counters[.leasesExpired] > 0 && report.counters[.leasesRevoked] > 0)
 
@@ -32,7 +32,7 @@ import Testing
         let often = (0..<1_000 as Range<UInt64>).first {
             RunOptions(seed: $0, profile: .light).replica.checkpointTicks == 20
         }
-        let report = Run.execute(RunOptions(seed: often ?? 0, profile: .light))
+        let report = Run.execute(.short(seed: often ?? 0))
         #expect(report.violations == [] && report.counters[.stateComparisons] > 0)
     }
 

@@ -9,9 +9,9 @@ import Testing
         "each registry is used in some runs, and checked",
         arguments: sized([.locks], long: RegistryWorkloadOptions.Kind.allCases))
     func used(_ kind: RegistryWorkloadOptions.Kind) {
-        let seed = Self.seed(of: kind)
-        let report = Run.execute(RunOptions(seed: seed, profile: .light))
-        #expect(report.violations == [], "swift run -c release simulate --seed \(seed) --profile light")
+        let options = RunOptions.short(seed: Self.seed(of: kind), milliseconds: 11_000)
+        let report = Run.execute(options)
+        #expect(report.violations == [], "\(options.shortCommand)")
         #expect(report.counters[.registryRequests] > 50)
         let done: [Counter] =
             switch kind {

@@ -17,10 +17,10 @@ import Testing
     @Test("a seed gives the same run each time, also if it is traced and recorded, and another seed another")
     func same() {
         var (lines, events) = (0, [TraceEvent]())
-        let options = RunOptions(seed: 5, profile: .light)
+        let options = RunOptions.short(seed: 5)
         let report = Run.execute(options, listener: { _ in lines += 1 }, recorder: { events.append($0) })
         #expect(Run.execute(options) == report)
-        #expect(Run.execute(RunOptions(seed: 6, profile: .light)).traceHash != report.traceHash)
+        #expect(Run.execute(.short(seed: 6)).traceHash != report.traceHash)
         #expect(lines > 1_000)
         #expect(events.count { $0.kind == .leads } == report.counters[.elections])
         #expect(events.count { $0.kind == .committed } == report.counters[.commits])

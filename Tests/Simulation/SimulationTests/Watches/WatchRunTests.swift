@@ -6,10 +6,10 @@ import Testing
 @Suite struct WatchRunTests {
     @Test("watches are created, served and checked; without watchers the same run has none of it")
     func watched() {
-        var options = RunOptions(seed: Self.watchedSeed, profile: .light)
+        var options = RunOptions.short(seed: Self.watchedSeed)
         #expect(options.watch.clients > 0)
         let report = Run.execute(options)
-        #expect(report.violations == [], "swift run -c release simulate --seed \(Self.watchedSeed) --profile light")
+        #expect(report.violations == [], "\(options.shortCommand)")
         #expect(report.counters[.watches] > 0 && report.counters[.watchEvents] > 0)
 
         var cut = Cut()
