@@ -1,25 +1,27 @@
 import Linearizability
+import SizeTestKit
 import Testing
 
 // The test data is not in the repository. Without it, these tests are skipped.
 @Suite("Recorded histories", .enabled(if: RecordedHistory.arePresent, "the recorded histories are not on this machine"))
 struct RecordedHistoryTests {
-    @Test("All 102 histories of a register in etcd get their known result")
+    @Test("Histories of a register in etcd get their known result")
     func registers() throws {
         let checker = LinearizabilityChecker(model: RecordedHistory.Register())
         let histories = try RecordedHistory.all(in: "jepsen-etcd")
         #expect(histories.count == 102)
-        for history in histories {
+        for history in histories.prefix(sized(10, long: .max)) {
             expect(checker.check(try history.registerOperations()), of: history)
         }
     }
 
-    @Test("All 6 histories of a map of texts get their known result")
+    @Test("Histories of a map of texts get their known result")
     func texts() throws {
         let checker = LinearizabilityChecker(model: TextModel())
         let histories = try RecordedHistory.all(in: "kv")
         #expect(histories.count == 6)
-        for history in histories {
+        // The last two have 50 clients, and take most of the time.
+        for history in histories.prefix(sized(4, long: .max)) {
             let checkResult = checker.check(try history.textOperations())
             expect(checkResult, of: history)
             if history.file == "kv/c01-bad.txt", case .violated(let explanation) = checkResult {
