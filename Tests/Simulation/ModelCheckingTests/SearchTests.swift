@@ -1,10 +1,13 @@
+import SizeTestKit
 import Testing
 
 @testable import ModelChecking
 
 /// Complete searches that are small enough for a debug build.
 @Suite struct SearchTests {
-    @Test("a scope that is searched to its end holds every invariant", arguments: Scope.quick)
+    @Test(
+        "a scope that is searched to its end holds every invariant",
+        arguments: sized([.pair, .term], long: Scope.quick))
     func complete(_ scope: Scope) {
         let report = scope.search()
         #expect(report.conclusion == .holds, "\(report)")
@@ -29,7 +32,7 @@ import Testing
 
     @Test("without the specification there are no more states, and all else holds")
     func unrefined() {
-        var scope = Scope.term
+        var scope = sized(Scope.pair, long: .term)
         let refined = scope.search()
         scope.isRefined = false
         let unrefined = scope.search()
