@@ -1,5 +1,7 @@
 import HoldfastTestKit
+import Synchronization
 import Testing
+import TimeTestKit
 
 extension ServedCommands {
     @Suite struct TopicCommandTests {
@@ -44,6 +46,31 @@ extension ServedCommands {
                 #expect(
                     await shell.run("topic", "info", "events").output.hasSuffix(
                         "\nconsumer mailer: next offset 5, 0 behind\n"))
+            }
+        }
+
+        @Test func `--no-follow ends although the messages are gone when it subscribes, and reports a gap`()
+            async throws
+        {
+            try await TestServer.run { server in
+                let (shell, line) = (TestShell(endpoint: server.endpoint), try Line(to: server.endpoint))
+                _ = await shell.run("topic", "configure", "t")
+                for message in ["a", "b"] { _ = await shell.run("topic", "publish", "t", message) }
+                let phase = Mutex(0)
+                // The first two calls find the end.
+                line.plan(
+                    .precede {
+                        phase.withLock { $0 = 1 }
+                        _ = waitUntil { phase.withLock { $0 == 2 } }
+                    }, at: 3)
+                let all = ["topic", "subscribe", "t", "--no-follow", "--from"]
+                let reader = Task.onOwnThread { await TestShell(endpoint: line.endpoint).run(all + ["oldest"]) }
+                try await eventually { phase.withLock { $0 == 1 } }
+                for verb in ["delete", "configure"] { _ = await shell.run("topic", verb, "t") }
+                phase.withLock { $0 = 2 }
+                #expect(await reader.value == .init(code: 0, output: ""))
+                let gap = await shell.run(all + ["2"])
+                #expect(gap.code == 1 && gap.errors.contains("offset 2 of topic t is not kept"))
             }
         }
 

@@ -4,6 +4,7 @@
 
 internal import Holdfast
 internal import JSON
+internal import Synchronization
 
 /// `topic subscribe`: prints the messages of a topic.
 struct TopicSubscribeCommand: ClientCommand {
@@ -50,8 +51,12 @@ struct TopicSubscribeCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
             let topic = client.topic(topic)
-            let end = mustFollow ? nil : try await topic.newestOffset()
-            if !mustFollow, try await isAtEnd(of: topic, newest: end) { return .done }
+            var end: Int64?
+            if !mustFollow {
+                let newest = try await topic.newestOffset()
+                if try await isAtEnd(of: topic, newest: newest) { return .done }
+                end = newest ?? 0
+            }
             guard case .consumer(let name) = start else {
                 try await report(topic, until: end, context) { _ in }
                 return .done
@@ -81,13 +86,40 @@ struct TopicSubscribeCommand: ClientCommand {
             case .offset(let offset): offset
             case .consumer(let name): status.consumers[name] ?? 0
             }
-        // The member rejects an offset that was never assigned.
-        return first > newest ?? -1 && first <= status.nextOffset
+        // The member rejects an offset that is gone, or was never assigned.
+        return first > newest ?? -1 && (first == 0 || first >= status.firstOffset) && first <= status.nextOffset
     }
 
     /// - Parameter end: the offset of the last message to print; nil to follow the topic.
     private func report(
-        _ topic: Topic, until end: Int64?, _ context: CommandContext, _ reported: (Message) throws -> Void
+        _ topic: Topic, until end: Int64?, _ context: CommandContext, _ reported: @escaping @Sendable (Message) -> Void
+    ) async throws {
+        let hasBegun = Atomic(false)
+        try await withThrowingTaskGroup(of: Bool.self) { race in
+            race.addTask { @Sendable in
+                try await printMessages(of: topic, until: end, context) { message in
+                    hasBegun.store(true, ordering: .relaxed)
+                    reported(message)
+                }
+                return true
+            }
+            // Before the subscription began, the messages may have been deleted, or the consumer may have moved to the end.
+            race.addTask { @Sendable in
+                while !mustFollow {
+                    try await HoldfastClock().sleep(for: .seconds(1))
+                    if hasBegun.load(ordering: .relaxed) { break }
+                    let isOver = try? await isAtEnd(of: topic, newest: topic.newestOffset())
+                    if isOver == true { return !hasBegun.load(ordering: .relaxed) }
+                }
+                return false
+            }
+            defer { race.cancelAll() }
+            while try await race.next() == false {}
+        }
+    }
+
+    private func printMessages(
+        of topic: Topic, until end: Int64?, _ context: CommandContext, _ reported: (Message) -> Void
     ) async throws {
         var (end, printed) = (end, 0)
         try await topic.withMessages(from: start) { messages in
@@ -98,7 +130,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 // A publish may have deleted all messages since the end was read.
                 if end ?? .max < message.offset { end = try await topic.newestOffset() ?? message.offset }
                 try show(message, context)
-                try reported(message)
+                reported(message)
                 printed += 1
                 if printed == limit || end ?? .max <= message.offset { return }
             }
