@@ -7,7 +7,7 @@ internal import HoldfastAPI
 
 /// Reads the keys of one queue. Those of queues whose names continue its name with a slash lie between them.
 extension WorkQueue {
-    private static let pageKeysMax = 10_000
+    static let pageKeysMax = 10_000
 
     /// The items of such a queue would be the records of another.
     func checkName() throws(HoldfastError) {
@@ -44,11 +44,9 @@ extension WorkQueue {
     }
 
     /// Passes this queue's IDs below a prefix to `body`, page by page and in order. Returns the revision of the first page.
-    ///
-    /// - Parameter revision: if nil, each page is current.
     @discardableResult
     func scan(
-        _ prefix: Key, after id: [UInt8]? = nil, atMost count: Int = .max, at revision: Revision? = nil,
+        _ prefix: Key, after id: [UInt8]? = nil, atMost count: Int = .max,
         _ body: ([[UInt8]]) -> Void
     ) async throws(HoldfastError) -> Revision {
         try checkName()
@@ -57,7 +55,7 @@ extension WorkQueue {
         while true {
             let limit = min(left, client.configuration.instruments.slice(Self.pageKeysMax))
             let range = KeyRange(start: prefix.bytes + start, end: KeyRange.prefix(prefix).end)
-            let page = try await client.list(range, limit: limit, at: revision, withValues: false)
+            let page = try await client.list(range, limit: limit, withValues: false)
             let own = page.content.compactMap { Self.id(of: $0, below: prefix) }
             body(own)
             (left, first) = (left - own.count, first ?? page.revision)

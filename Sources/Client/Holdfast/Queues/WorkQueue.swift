@@ -39,27 +39,6 @@ public struct WorkQueue: Sendable {
         return Array("t\(digits(Clocks.realtime()))\(digits(SystemRandom.seed()))".utf8)
     }
 
-    /// Counts the items. It reads all their keys.
-    public func status() async throws(HoldfastError) -> QueueStatus {
-        do {
-            return try await count(isAtOneRevision: true)
-        } catch {
-            // A compaction has come between the reads.
-            guard error.code == .compacted else { throw error }
-            return try await count(isAtOneRevision: false)
-        }
-    }
-
-    private func count(isAtOneRevision: Bool) async throws(HoldfastError) -> QueueStatus {
-        var (all, busy, moved, inPlace) = (0, 0, 0, 0)
-        let first = try await scan(items) { all += $0.count }
-        let revision = isAtOneRevision ? first : nil
-        try await scan(taken, at: revision) { busy += $0.count }
-        try await scan(failed, at: revision) { moved += $0.count }
-        try await scan(failedInPlace, at: revision) { inPlace += $0.count }
-        return QueueStatus(waiting: max(0, all - busy), taken: max(0, busy - inPlace), failed: moved + inPlace)
-    }
-
     /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it.
     ///
     /// Do not use this for a queue that has workers: it also takes the items that they are working on.

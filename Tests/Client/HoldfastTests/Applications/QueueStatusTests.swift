@@ -1,0 +1,38 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+@Suite(.ownThread, .ownTime(.seconds(600))) struct QueueStatusTests {
+    @Test(arguments: [false, true])
+    func `each item counts once, although items are retried between the pages`(compacts: Bool) async throws {
+        try await TestServer.run { server in
+            let line = try Line(to: server.endpoint)
+            let configuration = try Instruments.$current.withValue(Instruments(sliceMax: 3)) {
+                try HoldfastClient.Configuration.forTests(line.endpoint)
+            }
+            try await server.withClient { other in
+                for id in 0..<10 { try await other.put(Key(id % 3 == 0 ? "q/\(id)" : "q.failed/\(id)"), "") }
+                try await other.put("q/4/nested", "")
+                let (isWaiting, hasChanged) = (Gate(), Record<Bool>())
+                line.plan(
+                    .precede {
+                        isWaiting.open()
+                        _ = waitUntil { !hasChanged.all.isEmpty }
+                    }, at: 2)
+                let status = Task.onOwnThread {
+                    try await HoldfastClient.connected(with: configuration) { try await $0.queue("q").status() }
+                }
+                try await isWaiting.wait()
+                for id in [1, 2, 4, 5, 7, 8] {
+                    try await other.put(Key("q/\(id)"), "")
+                    try await other.delete(.key(Key("q.failed/\(id)")))
+                }
+                if compacts { try await other.compact(to: other.status().revision) }
+                hasChanged.add(true)
+                let found = try await status.value
+                #expect([found.waiting, found.taken, found.failed] == (compacts ? [7, 0, 3] : [4, 0, 6]))
+            }
+        }
+    }
+}
