@@ -264,6 +264,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case counterIgnoresLimitsAfterConflict = 428
     case exitCodeDependsOnFormat = 429
     case deleteOmitsRequestID = 430
+    case deniedCleanupIsDropped = 431
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -252,6 +252,8 @@
                 Row("a cancelled call cleans up before its own write has arrived", whole: "leftovers", seeds: 40)
             case .cleanupIsNotRepeated:
                 Row("a release that fails in an outage leaves its entry", whole: "leftovers,slow-responses", seeds: 100)
+            case .deniedCleanupIsDropped:
+                Row("a release that is denied once leaves its entry", whole: "revocation", seeds: 40)
             case .acceptsWriteOverQuota: Row("a quota allows one key more", whole: "registry-calls", seeds: 40)
             case .retentionDeletesOneMore: Row("a topic keeps one message too few", whole: "registry-calls", seeds: 40)
             case .transferLeavesOwnerIndex:

@@ -30,7 +30,37 @@ package final class RevocationWorkload: Workload {
             }
             var configuration = worker.client.configuration
             configuration.user = .init(name, password: "first")
-            try await HoldfastClient.connected(with: configuration) { try await watch(key, as: name, $0, worker) }
+            try await HoldfastClient.connected(with: configuration) {
+                if worker.happens(oneIn: 2) { try await resignWithoutPermission(as: name, $0, worker) }
+                try await watch(key, as: name, $0, worker)
+            }
+        }
+    }
+
+    /// The user lacks its role while it resigns, and leads again when it has it back.
+    private func resignWithoutPermission(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
+        let (users, election) = (worker.client.users, Key("private/\(name)/leader"))
+        try await users.grantPermission(.readAndWrite, on: .prefix(Key("\(election)/")), to: name)
+        try await user.withSession { [host] session in
+            let first = Guarded<FencingToken?>(nil)
+            // The revocation has a task of its own, because it must not carry the leader's token.
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask {
+                    try await session.withLeadership(of: election, announcing: "") { leadership in
+                        first.change { $0 = leadership.token }
+                        try await user.clock.sleep(for: .seconds(3_600))
+                    }
+                }
+                group.addTask {
+                    while first.value == nil { try await user.clock.sleep(for: .milliseconds(20)) }
+                    try await users.revoke(name, from: name)
+                }
+                defer { group.cancelAll() }
+                try await group.next()
+            }
+            try await users.grant(name, to: name)
+            let second = try await session.withLeadership(of: election, announcing: "") { $0.token }
+            if second == first.value { host.violate(.fencing, "\(name) has led twice with \(second)") }
         }
     }
 

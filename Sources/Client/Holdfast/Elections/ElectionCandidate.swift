@@ -21,26 +21,8 @@ struct ElectionCandidate {
 
     static func candidates(of election: Key) -> Key { Key(election.bytes + [UInt8(ascii: "/")]) }
 
-    /// Creates the candidate's key if it does not exist, and returns the key's create revision.
-    func enter(_ value: Value) async throws(HoldfastError) -> Revision {
-        let outcome: Transaction.Outcome
-        do {
-            outcome = try await session.client.transaction {
-                $0.when(.missing(key))
-                $0.then { $0.put(key, value, lease: session.lease) }
-                $0.otherwise { $0.get(.key(key)) }
-            }
-        } catch {
-            await session.settle(after: error)
-            throw error
-        }
-        switch outcome {
-        case .succeeded(let revision, _): return revision
-        case .otherwise(let revision, let responses):
-            guard case .get(let found)? = responses.first, let mine = found.first else { return revision }
-            return mine.created
-        }
-    }
+    /// Creates the candidate's key, and returns its create revision.
+    func enter(_ value: Value) async throws(HoldfastError) -> Revision { try await session.attach(key, value) }
 
     /// The fencing token of this candidate, if it has entered at this revision.
     func token(_ entered: Revision) -> FencingToken {
@@ -86,7 +68,7 @@ struct ElectionCandidate {
     }
 
     /// Leaves the election, and resigns if this candidate leads.
-    func leave() async { await session.giveUp(key) }
+    func leave(since entered: Revision) async { await session.giveUp(key, created: entered) }
 
     /// The condition that this candidate's key still exists.
     func condition(since entered: Revision) -> Transaction.Condition {

@@ -15,13 +15,12 @@ extension Session {
         _ body: (Leadership) async throws -> Result
     ) async throws -> Result {
         let name = "election \(election)"
-        try await awaitCleanups()
         try names.take(name)
         defer { names.release(name) }
         let candidate = ElectionCandidate(session: self, election: election)
         try candidate.checkWaiting(name)
+        let entered = try await candidate.enter(value)
         do {
-            let entered = try await candidate.enter(value)
             try await candidate.win(since: entered)
             let token = candidate.token(entered)
             let leadership = Leadership(
@@ -33,10 +32,10 @@ extension Session {
                 { try await FencingContext.$current.withValue(grants) { try await body(leadership) } },
                 until: { await candidate.loss(since: entered, of: name) }
             ).get()
-            await candidate.leave()
+            await candidate.leave(since: entered)
             return result
         } catch {
-            await candidate.leave()
+            await candidate.leave(since: entered)
             throw error
         }
     }
@@ -79,6 +78,14 @@ public struct Leadership: Sendable {
     let client: HoldfastClient
     let lease: LeaseID
 
-    /// Replaces the value that other clients see for this leader.
-    public func announce(_ value: Value) async throws(HoldfastError) { try await client.put(key, value, lease: lease) }
+    /// Replaces the value that other clients see for this leader. Fails with ``HoldfastError/Code/staleToken`` once the leadership has ended.
+    public func announce(_ value: Value) async throws(HoldfastError) {
+        let outcome = try await client.transaction {
+            $0.when(.comparison(Transaction.Comparison(key, .equal, .created(Revision(token.number)))))
+            $0.then { $0.put(key, value, lease: lease) }
+        }
+        guard outcome.isSuccess else {
+            throw HoldfastError(.staleToken, .notApplied, "this leadership of \(election) has ended")
+        }
+    }
 }

@@ -138,18 +138,17 @@ struct EtcdLockEntry: LockEntry {
     static func enter(
         _ name: String, tryOnly: Bool, isBounded: Bool, _ session: Session
     ) async throws(HoldfastError) -> Self {
-        try await session.awaitCleanups()
         let candidate = ElectionCandidate(session: session, election: Key(name), isLock: true)
         if !tryOnly { try candidate.checkWaiting(isBounded: isBounded, "lock \(name)") }
+        let since = try await candidate.enter("")
         do throws(HoldfastError) {
-            let since = try await candidate.enter("")
             if tryOnly, try await candidate.last(before: since) != nil {
                 throw HoldfastError(.taken, .notApplied, "lock \(name) is held")
             }
             let token = candidate.token(since)
             return Self(candidate: candidate, since: since, lock: HeldLock(name: name, token: token))
         } catch {
-            await candidate.leave()
+            await candidate.leave(since: since)
             throw error
         }
     }
@@ -160,7 +159,7 @@ struct EtcdLockEntry: LockEntry {
 
     func loss() async -> HoldfastError? { await candidate.loss(since: since, of: "lock \(lock.name)") }
 
-    func leave() async { await candidate.leave() }
+    func leave() async { await candidate.leave(since: since) }
 }
 
 /// An entry in the queue of a fenced lock, which Holdfast's own lock service provides.
@@ -173,14 +172,13 @@ struct FencedLockEntry: LockEntry {
     var condition: Transaction.Condition? { nil }
 
     static func enter(_ request: AcquireRequest, _ session: Session) async throws(HoldfastError) -> Self {
-        try await session.awaitCleanups()
+        try await session.awaitCleanups(of: "lock \(request.name)")
         do throws(HoldfastError) {
             return Self(request, try await session.client.write(.locksAcquire, request), session)
         } catch {
-            // The entry may exist. A second request returns the existing entry, so that it can be released.
-            await session.settle(after: error) {
-                let entry = Self(request, try await session.writeInCleanup(.locksAcquire, request), session)
-                try await session.writeInCleanup(.locksRelease, entry.message)
+            await session.settle("lock \(request.name)", after: error, of: .locksAcquire, request) {
+                response throws(HoldfastError) in
+                try await session.writeInCleanup(.locksRelease, Self(request, response, session).message)
             }
             throw error
         }
@@ -219,7 +217,7 @@ struct FencedLockEntry: LockEntry {
         await session.client.withoutPrefix.lossOfEntry(key(of: lock.token.number), of: "lock \(lock.name)")
     }
 
-    func leave() async { await session.giveUp(.locksRelease, message) }
+    func leave() async { await session.giveUp("lock \(message.name)", .locksRelease, message) }
 
     var message: PlaceRequest {
         var request = PlaceRequest()

@@ -73,6 +73,10 @@ struct PartitionWorker {
                     reports.follow(table.routes.settings)
                     declareRanges(table, &children, reported)
                     for partition in 0..<table.count { settle(partition, &children, reported) }
+                    guard table.routes.member(member) != nil else {
+                        throw HoldfastError(
+                            .sessionExpired, .notApplied, "this client's member of group \(group.name) was removed")
+                    }
                 case .ended(let partition):
                     tasks[partition]?.hasEnded = true
                     settle(partition, &children, reported)

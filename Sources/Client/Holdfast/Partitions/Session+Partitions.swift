@@ -13,11 +13,15 @@ extension Session {
     /// - Parameter owner: describes this member. Its name must be unique in the group.
     ///   If a member with another session has the name, the call waits for the end of that session, at most for the TTL of its own session,
     ///   and then fails with ``HoldfastError/Code/taken``.
-    /// - Throws: errors of `work`, after all partitions have been released, and errors of the cluster.
+    /// - Throws: errors of `work`, after all partitions have been released, and errors of the cluster;
+    ///   ``HoldfastError/Code/sessionExpired`` if another client removes this member.
     public func withPartitions(
         of group: PartitionGroup, as owner: PartitionMember,
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
+        let name = "the name \(owner.name) in group \(group.name)"
+        try names.take(name)
+        defer { names.release(name) }
         try await self.work(in: group, as: owner, number: try await join(joining(group, owner), group), work)
     }
 
@@ -64,14 +68,13 @@ extension Session {
         let timeLimit = HoldfastClock().now + timeToLive
         var request = request
         while true {
-            try await awaitCleanups()
+            try await awaitCleanups(of: "group \(group.name)")
             do throws(HoldfastError) {
                 return (try await client.write(.partitionsJoin, request) as PartitionsResponse).member
             } catch {
                 // The member may have joined, and would then own partitions without working on them.
-                // A second request returns its number, so that it can leave.
-                await settle(after: error) { [request] in
-                    let joined: PartitionsResponse = try await writeInCleanup(.partitionsJoin, request)
+                await settle("group \(group.name)", after: error, of: .partitionsJoin, request) {
+                    joined throws(HoldfastError) in
                     try await writeInCleanup(.partitionsRelease, leaving(group, joined.member))
                 }
                 if error.code == .policyRejected, request.member?.knowsRanges == false {
@@ -86,7 +89,7 @@ extension Session {
     }
 
     private func leave(_ group: PartitionGroup, _ member: Int64) async {
-        await giveUp(.partitionsRelease, leaving(group, member))
+        await giveUp("group \(group.name)", .partitionsRelease, leaving(group, member))
     }
 
     private func leaving(_ group: PartitionGroup, _ member: Int64) -> ReleasePartitionsRequest {

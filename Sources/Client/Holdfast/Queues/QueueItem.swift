@@ -36,7 +36,8 @@ public final class QueueItem: Sendable {
     {
         let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(WorkQueue.newID()))
         guard let request = taking(candidates[...], mark, session.lease) else { return nil }
-        try await session.awaitCleanups()
+        let subject = subject(of: candidates, queue.client)
+        try await session.awaitCleanups(of: subject)
         do throws(HoldfastError) {
             let response: TxnResponse? =
                 if let line { try await line.leave(with: request) } else {
@@ -53,7 +54,7 @@ public final class QueueItem: Sendable {
                 ids[index], of: queue, item.value, attempt: Int(count.version), mark: mark,
                 takenAt: queue.client.revision(response.header))
         } catch {
-            await session.settle(after: error)
+            await session.settle(subject, after: error)
             await release(candidates, mark, queue.client, session)
             throw error
         }
@@ -178,7 +179,12 @@ public final class QueueItem: Sendable {
             transaction.then { $0.delete(.key(keys.taken)) }
             return RequestOp(request: .txn(transaction.request))
         }
-        await session.withoutPrefix.giveUp(.kvTxn, client.addingPrefix(to: request))
+        await session.withoutPrefix.giveUp(subject(of: candidates, client), .kvTxn, client.addingPrefix(to: request))
+    }
+
+    /// All items of a queue have one subject, so that a session has few pending cleanups however many items it takes.
+    private static func subject(of items: [ItemKeys], _ client: HoldfastClient) -> String {
+        "an item of queue \(items.first.map { client.absolute($0.queue) } ?? "")"
     }
 
     /// Makes the operations if this attempt still has the item, and returns whether it had.

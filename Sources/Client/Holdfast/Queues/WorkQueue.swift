@@ -107,6 +107,7 @@ struct ItemKeys {
     /// The value of ``taken`` for an item that has failed in place.
     static let failedMark: Value = "failed"
 
+    let queue: Key
     let item: Key
     let taken: Key
     let attempts: Key
@@ -114,6 +115,7 @@ struct ItemKeys {
     let failedInPlace: Key
 
     init(_ id: [UInt8], in queue: WorkQueue) {
+        self.queue = queue.name
         (item, taken) = (Key(queue.items.bytes + id), Key(queue.taken.bytes + id))
         (attempts, failed) = (Key(queue.attempts.bytes + id), Key(queue.failed.bytes + id))
         failedInPlace = Key(queue.failedInPlace.bytes + id)

@@ -67,7 +67,9 @@ struct WorkerLine {
             guard error.code == .staleToken || error.kind == .limit || error.kind == .permissionDenied else {
                 throw error
             }
-            if error.code != .staleToken { try await queue.client.pause(for: Self.stall) }
+            guard error.code != .staleToken else { return false }
+            await entry.leave()
+            try await queue.client.pause(for: Self.stall)
             return false
         }
     }

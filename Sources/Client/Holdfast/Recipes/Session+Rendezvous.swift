@@ -1,3 +1,5 @@
+internal import EtcdAPI
+
 extension Session {
     /// Starts and ends work together with other sessions: `body` runs when `count` sessions have arrived,
     /// and the call returns when all of them have finished.
@@ -16,9 +18,10 @@ extension Session {
         func isPlace(_ found: KeyValue) -> Bool {
             found.lease.map { Key("\(places)\($0)") } == found.key
         }
-        try await awaitCleanups()
+        try names.take("barrier \(name)")
+        defer { names.release("barrier \(name)") }
+        let arrived = try await attach(place, "")
         do {
-            try await client.put(place, "", lease: lease)
             // The first session that sees all participants creates the key `start`, which stays when some of them have left.
             // One request reads both the participants and this key. With two requests, the key could be created and its creators leave in between.
             while true {
@@ -31,14 +34,13 @@ extension Session {
                 try await client.waitForChange(of: all, after: present.revision)
             }
             let result = try await body()
-            try await client.delete(.key(place))
+            _ = try await client.write(.kvTxn, deletion(of: place, created: arrived))
             while let other = try await client.list(.prefix(places)).content.last(where: isPlace) {
                 try await client.waitForEnd(of: other.key)
             }
             return result
         } catch {
-            if let error = error as? HoldfastError { await settle(after: error) }
-            await giveUp(place)
+            await giveUp(place, created: arrived)
             throw error
         }
     }

@@ -9,94 +9,88 @@ internal import Protobuf
 internal import Synchronization
 
 /// What a call has attached to the lease blocks other clients until it is removed, or the session ends.
-/// So a cleanup that fails in an outage goes on after its call has returned, for as long as the session lives.
+/// So a cleanup that fails goes on after its call has returned, for as long as the session lives.
+///
+/// A cleanup has a *subject*, such as `lock jobs`. Those of one subject run in order, and no subject waits for another.
+/// Each removal names what it removes by a token or a revision, because an attempt that has timed out may arrive after the next acquisition.
 extension Session {
-    typealias Cleanup = @Sendable () async throws -> Void
+    typealias Cleanup = @Sendable () async throws(HoldfastError) -> Void
 
-    /// The cleanups that have failed, and the later ones, in order. A task works on them while there are any.
+    /// The cleanups of each subject that have failed, and the later ones. A task works on them while there are any.
     final class Cleanups: Sendable {
-        fileprivate let pending = Mutex<[Cleanup]>([])
+        fileprivate struct Pending {
+            var cleanups: [Cleanup] = []
+            var failures = 0
+            var lastError: HoldfastError?
+        }
 
-        fileprivate var isEmpty: Bool { pending.withLock(\.isEmpty) }
+        fileprivate let pending = Mutex<[String: Pending]>([:])
+
+        fileprivate subscript(subject: String) -> Pending? { pending.withLock { $0[subject] } }
     }
 
-    private static let cleanupPause = Duration.milliseconds(200)
-
-    /// Waits for one attempt, unless earlier cleanups are pending.
-    func cleanUp(_ cleanup: @escaping Cleanup) async {
-        if cleanups.isEmpty, await isOver(after: cleanup) { return }
+    /// Waits for one attempt, unless earlier cleanups of the subject are pending.
+    func cleanUp(_ subject: String, _ cleanup: @escaping Cleanup) async {
+        if cleanups[subject] == nil {
+            guard let error = await failure(of: cleanup) else { return }
+            client.configuration.log(
+                .warning, "a release has failed, and is repeated", ["of": subject, "reason": error.message])
+        }
         #if Mutations
             if hasMutation(.cleanupIsNotRepeated) { return }
         #endif
         let isFirst = cleanups.pending.withLock { pending in
-            pending.append(cleanup)
-            return pending.count == 1
+            pending[subject, default: .init()].cleanups.append(cleanup)
+            return pending[subject]?.cleanups.count == 1
         }
-        if isFirst { Task(executorPreference: CurrentSimulation.system?.executor) { await repeatCleanups() } }
+        if isFirst {
+            Task(executorPreference: CurrentSimulation.system?.executor) { await repeatCleanups(of: subject) }
+        }
     }
 
     /// Call this before attaching something to the lease, which a pending cleanup could remove.
-    func awaitCleanups() async throws(HoldfastError) {
-        guard !cleanups.isEmpty else { return }
+    func awaitCleanups(of subject: String) async throws(HoldfastError) {
+        guard let before = cleanups[subject] else { return }
         let deadline = HoldfastClock().now + client.configuration.requestTimeout
-        while !cleanups.isEmpty {
-            guard HoldfastClock().now < deadline else {
+        while let pending = cleanups[subject] {
+            // The first attempt that fails from now on may have begun before its cause was removed.
+            let lasting = pending.lastError.flatMap {
+                !$0.isPassing && pending.failures > before.failures + 1 ? $0 : nil
+            }
+            guard lasting == nil, HoldfastClock().now < deadline else {
+                let reason = pending.lastError.map { ": \($0.message)" } ?? ""
                 throw HoldfastError(
-                    .unavailable, .notApplied,
-                    "the cluster has not yet released what an earlier call of this session held")
+                    lasting?.code ?? .unavailable, .notApplied,
+                    "an earlier call of this session has not yet released \(subject)\(reason)")
             }
             try await client.pause(for: .milliseconds(20))
         }
     }
 
-    private func repeatCleanups() async {
-        var next = cleanups.pending.withLock(\.first)
-        while let cleanup = next {
-            guard await isOver(after: cleanup) else {
-                try? await client.pause(for: Self.cleanupPause)
-                continue
+    private func repeatCleanups(of subject: String) async {
+        while let cleanup = cleanups[subject]?.cleanups.first {
+            let error = await failure(of: cleanup)
+            let isDone = cleanups.pending.withLock { pending in
+                pending[subject]?.lastError = error
+                if error == nil { pending[subject]?.cleanups.removeFirst() } else { pending[subject]?.failures += 1 }
+                if pending[subject]?.cleanups.isEmpty == true { pending[subject] = nil }
+                return pending[subject] == nil
             }
-            next = cleanups.pending.withLock { pending in
-                pending.removeFirst()
-                return pending.first
-            }
+            if isDone { return }
+            if let error { try? await client.pause(for: error.isPassing ? .milliseconds(200) : .seconds(1)) }
         }
     }
 
-    /// Makes one attempt. False if another one is needed and may succeed.
-    private func isOver(after cleanup: Cleanup) async -> Bool {
+    /// Makes one attempt. Returns its error if another one is needed.
+    private func failure(of cleanup: Cleanup) async -> HoldfastError? {
         do {
             try await cleanup()
-            return true
+            return nil
         } catch {
-            return (error as? HoldfastError)?.isPassing != true || !clock.isAlive
-        }
-    }
-
-    /// The first cleanup after a failed write that attaches something to the lease. A write with an unknown outcome may still be on its way,
-    /// and would otherwise be applied after its removal.
-    ///
-    /// - Parameter undo: runs unless the write is known not to be applied.
-    func settle(after error: HoldfastError, undo: @escaping Cleanup = {}) async {
-        guard error.outcome == .unknown, clock.isAlive else { return }
-        await cleanUp { if try await mayBeApplied(error.request), clock.isAlive { try await undo() } }
-    }
-
-    private func mayBeApplied(_ id: RequestID?) async throws(HoldfastError) -> Bool {
-        guard let id else { return true }
-        #if Mutations
-            if hasMutation(.cleanupOvertakesWrite) { return true }
-        #endif
-        var query = OutcomeRequest()
-        query.id = id.text
-        let request = CallRequest(
-            method: .operationsOutcome, message: query.encoded(), timeout: cleanupTime, grants: FencingContext())
-        do throws(HoldfastError) {
-            let response = try await client.runtime.perform(request, isFinal: true)
-            return (try? OutcomeResponse(decoding: response.message))?.state != .notApplied
-        } catch {
-            guard error.kind == .unavailable else { return true }
-            throw error
+            #if Mutations
+                if error.kind == .permissionDenied, hasMutation(.deniedCleanupIsDropped) { return nil }
+            #endif
+            return error.endsCleanup || !clock.isAlive ? nil : error
         }
     }
 
@@ -112,12 +106,86 @@ extension Session {
     }
 
     /// Releases something for which other clients may wait.
-    func giveUp<Request, Response>(_ method: Method<Request, Response>, _ message: Request) async {
-        await cleanUp { try await writeInCleanup(method, message) }
+    func giveUp<Request, Response>(_ subject: String, _ method: Method<Request, Response>, _ message: Request) async {
+        await cleanUp(subject) { () throws(HoldfastError) in try await writeInCleanup(method, message) }
+    }
+}
+
+/// A failed write that attaches something to the lease may still be on its way, and must not be applied after its removal.
+extension Session {
+    private enum WriteOutcome {
+        /// It is not applied and never will be, or it was rejected.
+        case notApplied
+        case response([UInt8])
+        /// The cluster no longer has its result, or has no request IDs.
+        case unknown
     }
 
-    /// Deletes a key that is attached to the session's lease.
-    func giveUp(_ key: Key) async {
-        await giveUp(.kvDeleteRange, DeleteRangeRequest(key: key.bytes))
+    /// The first cleanup after such a write.
+    ///
+    /// - Parameter undo: runs unless the write is known not to be applied.
+    func settle(_ subject: String, after error: HoldfastError, undo: @escaping Cleanup = {}) async {
+        guard error.outcome == .unknown, clock.isAlive else { return }
+        await cleanUp(subject) { () throws(HoldfastError) in
+            if case .notApplied = try await outcome(of: error.request) { return }
+            try await undo()
+        }
+    }
+
+    /// The same for a write that can be undone only with its response. If the cluster no longer has that, a second request returns it.
+    func settle<Request, Response>(
+        _ subject: String, after error: HoldfastError, of method: Method<Request, Response>, _ request: Request,
+        undo: @escaping @Sendable (Response) async throws(HoldfastError) -> Void
+    ) async {
+        guard error.outcome == .unknown, clock.isAlive else { return }
+        let last = Mutex(error.request)
+        await cleanUp(subject) { [first = error.request] () throws(HoldfastError) in
+            let id = last.withLock { $0 }
+            switch try await outcome(of: id) {
+            case .response(let message):
+                if let response = try? Response(decoding: message) { return try await undo(response) }
+            case .notApplied: if id == first { return }
+            case .unknown: break
+            }
+            let response: Response
+            do throws(HoldfastError) {
+                response = try await writeInCleanup(method, request)
+            } catch {
+                if error.outcome == .unknown { last.withLock { $0 = error.request } }
+                throw error
+            }
+            try await undo(response)
+        }
+    }
+
+    private func outcome(of id: RequestID?) async throws(HoldfastError) -> WriteOutcome {
+        guard let id else { return .unknown }
+        #if Mutations
+            if hasMutation(.cleanupOvertakesWrite) { return .unknown }
+        #endif
+        var query = OutcomeRequest()
+        query.id = id.text
+        let request = CallRequest(
+            method: .operationsOutcome, message: query.encoded(), timeout: cleanupTime, grants: FencingContext())
+        do throws(HoldfastError) {
+            let message = try await client.runtime.perform(request, isFinal: true).message
+            guard let found = try? OutcomeResponse(decoding: message) else { return .unknown }
+            if found.state == .notApplied || found.status != 0 { return .notApplied }
+            return found.state == .applied && !found.result.isEmpty ? .response(found.result) : .unknown
+        } catch {
+            guard error.endsCleanup else { throw error }
+            return .unknown
+        }
+    }
+}
+
+extension HoldfastError {
+    /// Whether there is nothing to remove, or the client has stopped. A permission, in contrast, may come back.
+    fileprivate var endsCleanup: Bool {
+        switch kind {
+        case .lost, .notFound, .invalid, .historyGone, .cancelled: !isPassing
+        case .conflict: code != .failedPrecondition
+        case .unavailable, .limit, .permissionDenied, .other: false
+        }
     }
 }

@@ -1,0 +1,89 @@
+import ClientCore
+import EtcdAPI
+import HoldfastAPI
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+@testable import Holdfast
+
+/// What a call leaves when its session goes on.
+@Suite(.ownThread, .ownTime(.seconds(600))) struct CleanupTests {
+    private func inSession(_ body: @escaping (Session, HoldfastClient) async throws -> Void) async throws {
+        try await withTestServer { client in
+            try await client.withSession(timeToLive: .seconds(600)) { try await body($0, client) }
+        }
+    }
+
+    @Test func `a late resignation or announcement changes no later leadership`() async throws {
+        try await inSession { session, client in
+            let first = try await session.withLeadership(of: "boss", announcing: "first") { $0 }
+            #expect(try await failure { try await first.announce("late") }?.code == .staleToken)
+            try await session.withLeadership(of: "boss", announcing: "second") { second in
+                await session.giveUp(first.key, created: Revision(first.token.number))
+                #expect(try await failure { try await first.announce("late") }?.code == .staleToken)
+                #expect(try await client.get(second.key).content?.value == "second")
+            }
+        }
+    }
+
+    @Test func `a release that keeps failing delays only its own lock, and is named`() async throws {
+        try await inSession { session, client in
+            let isPermitted = Record<Bool>()
+            await session.cleanUp("lock a") { () throws(HoldfastError) in
+                if isPermitted.all.isEmpty { throw HoldfastError(.permissionDenied, .notApplied, "denied") }
+            }
+            for _ in 0..<2 { try await session.withLock("b") { _ in } }
+            let error = try await failure { try await session.withLock("a") { _ in } }
+            #expect(error?.code == .permissionDenied)
+            #expect(error?.message == "an earlier call of this session has not yet released lock a: denied")
+            isPermitted.add(true)
+            try await session.withLock("a") { _ in }
+        }
+    }
+
+    @Test func `a cancelled acquisition is withdrawn although the store is full`() async throws {
+        try await TestServer.run { server in
+            let line = try Line(to: server.endpoint)
+            try await server.withClient { other in
+                try await HoldfastClient.connected(with: .forTests(line.endpoint)) { client in
+                    try await client.withSession(timeToLive: .seconds(600)) { session in
+                        let entries = KeyRange.prefix("\0holdfast/lock/a\0")
+                        try await client.put("k", "")
+                        line.delayResponses(by: .forever)
+                        _ = await line.countCalls()
+                        let waiter = Task.onOwnThread { try await session.withLock("a") { _ in } }
+                        try await eventually { try await other.count(entries).content == 1 }
+                        let alarm = AlarmRequest(
+                            action: .activate, memberID: try await other.status().id.number, alarm: .noSpace)
+                        let _: AlarmResponse = try await other.changeWithoutID(.alarm, alarm)
+                        waiter.cancel()
+                        line.delayResponses(by: .zero)
+                        line.cut()
+                        try await eventually { try await other.count(entries).content == 0 }
+                        await #expect(throws: (any Error).self) { try await waiter.value }
+                    }
+                }
+            }
+        }
+    }
+
+    @Test func `a session has a name in a group once, and notices when its member is removed`() async throws {
+        try await inSession { session, client in
+            let (group, started) = (client.partitions(of: "g"), Record<Int>())
+            try await group.configure(partitions: 1)
+            let first = Task.onOwnThread {
+                try await session.withPartitions(of: group, as: PartitionMember("a")) { started.add($0.number) }
+            }
+            try await eventually { started.all == [0] }
+            let second = try await failure {
+                try await session.withPartitions(of: group, as: PartitionMember("a")) { _ in }
+            }
+            #expect(second?.code == .failedPrecondition)
+            var removal = ReleasePartitionsRequest()
+            (removal.group, removal.member, removal.leave) = ("g", try await group.table().routes[0].owner, true)
+            let _: PartitionsResponse = try await client.change(.partitionsRelease, removal)
+            #expect(try await failure { try await first.value }?.code == .sessionExpired)
+        }
+    }
+}
