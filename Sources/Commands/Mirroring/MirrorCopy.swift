@@ -344,17 +344,19 @@ final class MirrorCopy {
                     + "\(max(Feature.unicodeNames.level, Feature.partitionLoad.level)). Upgrade the second site")
         }
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
-        guard let full = batch.add(StoredVersion(keyValue, order: last.order)) else { return }
-        if isChange {
-            try await checkSource()
-            complete = MVCC.Revision(keyValue.modified.number - 1)
-            #if Mutations
-                if full.last?.keyValue.modified == keyValue.modified, hasMutation(.mirrorCompletesHalfRevision) {
-                    complete = keyValue.modified
-                }
-            #endif
+        // A takeover undoes a part of a revision by writing its keys again, which changes their revisions and versions.
+        for full in batch.addKeepingRevisionsWhole(StoredVersion(keyValue, order: last.order)) {
+            if isChange {
+                try await checkSource()
+                complete = MVCC.Revision(keyValue.modified.number - 1)
+                #if Mutations
+                    if full.last?.keyValue.modified == keyValue.modified, hasMutation(.mirrorCompletesHalfRevision) {
+                        complete = keyValue.modified
+                    }
+                #endif
+            }
+            try await send(.mirror(full, completing: scan == nil ? complete : .zero))
         }
-        try await send(.mirror(full, completing: scan == nil ? complete : .zero))
     }
 
     private func flush(through revision: MVCC.Revision) async throws {

@@ -21,9 +21,15 @@ extension CommittedHistory {
         guard revision >= keys.first else { return nil }
         let keepsLeases = !other.leases(at: other.firstMoment).isEmpty
         let expected = keys.everything(at: revision).filter { keepsLeases || $0.lease == .none }
-        let (found, source) = (
-            other.keys.everything(at: other.keys.first).compactMap(Self.lasting), expected.compactMap(Self.lasting)
-        )
+        // A takeover undoes the first part of a revision that is larger than a step of the mirror, by writing the old values again.
+        let undone = Set(revision < keys.last ? keys.changes(at: revision + 1).map(\.current.key) : [])
+        let first = other.keys.everything(at: other.keys.first).map { found in
+            guard found.modified.number == revision + 2, undone.contains(found.key),
+                let before = keys[found.key, at: revision], before.value == found.value
+            else { return found }
+            return before
+        }
+        let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
         return Self.difference(found, source) ?? rules.flatMap { difference(ofRules: $0, from: nil) }
             ?? difference(ofQuotas: other.quotas.versions[0])
