@@ -54,7 +54,7 @@ struct TopicSubscribeCommand: ClientCommand {
             var end: Int64?
             if !mustFollow {
                 let newest = try await topic.newestOffset()
-                if try await isAtEnd(of: topic, newest: newest) { return .done }
+                if try await isAtEnd(of: topic, newest: newest, isSubscribed: false) { return .done }
                 end = newest ?? 0
             }
             guard case .consumer(let name) = start else {
@@ -78,7 +78,10 @@ struct TopicSubscribeCommand: ClientCommand {
     }
 
     /// Whether no message is stored from the start on. Offsets cannot be counted: after a restore they continue at a much higher number.
-    private func isAtEnd(of topic: Topic, newest: Int64?) async throws -> Bool {
+    ///
+    /// - Parameter isSubscribed: whether the member has had its turn to reject the start. Only it knows whether an offset below those of an empty
+    ///   topic was deleted, or is from before a restore.
+    private func isAtEnd(of topic: Topic, newest: Int64?, isSubscribed: Bool) async throws -> Bool {
         let status = try await topic.status()
         let first =
             switch start {
@@ -87,7 +90,8 @@ struct TopicSubscribeCommand: ClientCommand {
             case .consumer(let name): status.consumers[name] ?? 0
             }
         // The member rejects an offset that is gone, or was never assigned.
-        return first > newest ?? -1 && (first == 0 || first >= status.firstOffset) && first <= status.nextOffset
+        return first > newest ?? -1 && (isSubscribed || first == 0 || first >= status.firstOffset)
+            && first <= status.nextOffset
     }
 
     /// - Parameter end: the offset of the last message to print; nil to follow the topic.
@@ -108,7 +112,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 while !mustFollow {
                     try await HoldfastClock().sleep(for: .seconds(1))
                     if hasBegun.load(ordering: .relaxed) { break }
-                    let isOver = try? await isAtEnd(of: topic, newest: topic.newestOffset())
+                    let isOver = try? await isAtEnd(of: topic, newest: topic.newestOffset(), isSubscribed: true)
                     if isOver == true { return !hasBegun.load(ordering: .relaxed) }
                 }
                 return false
