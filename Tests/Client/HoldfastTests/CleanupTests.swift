@@ -20,22 +20,58 @@ import TimeTestKit
             let first = try await session.withLeadership(of: "boss", announcing: "first") { $0 }
             #expect(try await failure { try await first.announce("late") }?.code == .staleToken)
             try await session.withLeadership(of: "boss", announcing: "second") { second in
-                await session.giveUp(first.key, created: Revision(first.token.number))
-                #expect(try await failure { try await first.announce("late") }?.code == .staleToken)
-                #expect(try await client.get(second.key).content?.value == "second")
+                try await session.writeInCleanup(
+                    .kvTxn, session.deletion(of: first.key, created: Revision(first.token.number)))
+                let late = try await failure { try await first.announce("late") }
+                let found = try await client.get(second.key).content
+                #expect(late?.code == .staleToken && found?.value == "second")
             }
         }
     }
 
-    @Test func `a release that keeps failing delays only its own lock, and is named`() async throws {
+    @Test func `a key that is left is replaced, and a lock cannot share the key of an election`() async throws {
+        try await inSession { session, client in
+            let left = try await client.put("boss/\(session.lease)", "old", lease: session.lease)
+            let value = Value([UInt8](repeating: 97, count: 800_000))
+            try await session.withLeadership(of: "boss", announcing: value) { leadership in
+                let shared = try await failure { try await session.withKeyLock("boss", waitAtMost: .zero) { _, _ in } }
+                let isAnnounced = try await client.get(leadership.key).content?.value == value
+                #expect(leadership.token.number > left.number && isAnnounced)
+                #expect(shared?.code == .failedPrecondition)
+            }
+        }
+    }
+
+    @Test func `without request IDs, a candidacy that arrives after its cleanup is removed`() async throws {
+        try await TestServer.run { server in
+            let line = try Line(to: server.endpoint)
+            var configuration = try HoldfastClient.Configuration.forTests(line.endpoint)
+            configuration.usesIdempotentWrites = false
+            try await HoldfastClient.connected(with: configuration) { client in
+                try await client.withSession(timeToLive: .seconds(600)) { session in
+                    line.plan(.loseCall, at: await line.countCalls() + 1)
+                    _ = await line.countCalls()
+                    let error = try await failure {
+                        try await session.withLeadership(of: "boss", announcing: "") { _ in }
+                    }
+                    #expect(error?.outcome == .unknown)
+                    try await client.put("boss/\(session.lease)", "late", lease: session.lease)
+                    try await eventually { try await client.count(.prefix("boss/")).content == 0 }
+                }
+            }
+        }
+    }
+
+    @Test(arguments: [HoldfastError.Code.permissionDenied, .invalidArgument])
+    func `a release that keeps failing delays only its own lock, and is named`(code: HoldfastError.Code) async throws {
         try await inSession { session, client in
             let isPermitted = Record<Bool>()
             await session.cleanUp("lock a") { () throws(HoldfastError) in
-                if isPermitted.all.isEmpty { throw HoldfastError(.permissionDenied, .notApplied, "denied") }
+                if isPermitted.all.isEmpty { throw HoldfastError(code, .notApplied, "denied") }
             }
             for _ in 0..<2 { try await session.withLock("b") { _ in } }
             let error = try await failure { try await session.withLock("a") { _ in } }
-            #expect(error?.code == .permissionDenied)
+            #expect(error?.code == code)
             #expect(error?.message == "an earlier call of this session has not yet released lock a: denied")
             isPermitted.add(true)
             try await session.withLock("a") { _ in }

@@ -38,24 +38,31 @@ public final class QueueItem: Sendable {
         guard let request = taking(candidates[...], mark, session.lease) else { return nil }
         let subject = subject(of: candidates, queue.client)
         try await session.awaitCleanups(of: subject)
+        let release = releasing(candidates, mark, queue.client, session)
+        let response: TxnResponse?
         do throws(HoldfastError) {
-            let response: TxnResponse? =
+            response =
                 if let line { try await line.leave(with: request) } else {
                     try await queue.client.write(.kvTxn, request)
                 }
-            guard let response, let index = response.firstSuccess, index < ids.count else { return nil }
+        } catch {
+            await session.settle(subject, after: error, undo: release)
+            session.repeatIfUnsettled(subject, after: error, release)
+            throw error
+        }
+        guard let response, let index = response.firstSuccess, index < ids.count else { return nil }
+        do throws(HoldfastError) {
             // A separate read, because the stored result of a repeated write lacks long values.
             let found = try await queue.get([candidates[index].item, candidates[index].attempts])
             guard let item = found[0], let count = found[1] else {
-                await release(candidates, mark, queue.client, session)
+                await session.cleanUp(subject, release)
                 return nil
             }
             return QueueItem(
                 ids[index], of: queue, item.value, attempt: Int(count.version), mark: mark,
                 takenAt: queue.client.revision(response.header))
         } catch {
-            await session.settle(subject, after: error)
-            await release(candidates, mark, queue.client, session)
+            await session.cleanUp(subject, release)
             throw error
         }
     }
@@ -166,11 +173,13 @@ public final class QueueItem: Sendable {
         }
     }
 
-    func release(in session: Session) async { await Self.release([keys], mark, client, session) }
+    func release(in session: Session) async {
+        await session.cleanUp(Self.subject(of: [keys], client), Self.releasing([keys], mark, client, session))
+    }
 
     /// Deletes the mark from whichever item has it.
-    private static func release(_ candidates: [ItemKeys], _ mark: Value, _ client: HoldfastClient, _ session: Session)
-        async
+    private static func releasing(_ candidates: [ItemKeys], _ mark: Value, _ client: HoldfastClient, _ session: Session)
+        -> Session.Cleanup
     {
         var request = TxnRequest()
         request.success = candidates.map { keys in
@@ -179,7 +188,9 @@ public final class QueueItem: Sendable {
             transaction.then { $0.delete(.key(keys.taken)) }
             return RequestOp(request: .txn(transaction.request))
         }
-        await session.withoutPrefix.giveUp(subject(of: candidates, client), .kvTxn, client.addingPrefix(to: request))
+        return { [request = client.addingPrefix(to: request)] () throws(HoldfastError) in
+            try await session.withoutPrefix.writeInCleanup(.kvTxn, request)
+        }
     }
 
     /// All items of a queue have one subject, so that a session has few pending cleanups however many items it takes.

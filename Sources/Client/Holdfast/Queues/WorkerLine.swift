@@ -115,6 +115,8 @@ struct WorkerLine {
             response = try await entry.session.client.write(.locksRelease, release)
         } catch {
             guard error.code == .staleToken, error.outcome == .notApplied else { throw error }
+            // The stale token may be that of an enclosing lock.
+            await entry.leave()
             return nil
         }
         guard case .txn(var result)? = (try? TxnResponse(decoding: response.transaction))?.responses.first?.response

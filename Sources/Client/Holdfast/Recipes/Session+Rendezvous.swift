@@ -18,8 +18,6 @@ extension Session {
         func isPlace(_ found: KeyValue) -> Bool {
             found.lease.map { Key("\(places)\($0)") } == found.key
         }
-        try names.take("barrier \(name)")
-        defer { names.release("barrier \(name)") }
         let arrived = try await attach(place, "")
         do {
             // The first session that sees all participants creates the key `start`, which stays when some of them have left.
@@ -38,6 +36,7 @@ extension Session {
             while let other = try await client.list(.prefix(places)).content.last(where: isPlace) {
                 try await client.waitForEnd(of: other.key)
             }
+            forget(place)
             return result
         } catch {
             await giveUp(place, created: arrived)

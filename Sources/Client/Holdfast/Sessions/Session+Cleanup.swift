@@ -124,7 +124,7 @@ extension Session {
     /// The first cleanup after such a write.
     ///
     /// - Parameter undo: runs unless the write is known not to be applied.
-    func settle(_ subject: String, after error: HoldfastError, undo: @escaping Cleanup = {}) async {
+    func settle(_ subject: String, after error: HoldfastError, undo: @escaping Cleanup) async {
         guard error.outcome == .unknown, clock.isAlive else { return }
         await cleanUp(subject) { () throws(HoldfastError) in
             if case .notApplied = try await outcome(of: error.request) { return }
@@ -132,7 +132,18 @@ extension Session {
         }
     }
 
-    /// The same for a write that can be undone only with its response. If the cluster no longer has that, a second request returns it.
+    /// Nothing can stop a write without a request ID, as on etcd. So its cleanup runs again and again for two minutes.
+    func repeatIfUnsettled(_ subject: String, after error: HoldfastError, _ cleanup: @escaping Cleanup) {
+        guard error.outcome == .unknown, error.request == nil, clock.isAlive else { return }
+        Task(executorPreference: CurrentSimulation.system?.executor) {
+            for seconds in [1, 2, 4, 8, 16, 32, 64] {
+                guard (try? await client.pause(for: .seconds(seconds))) != nil, clock.isAlive else { return }
+                await cleanUp(subject, cleanup)
+            }
+        }
+    }
+
+    /// Like `settle(_:after:undo:)`, for a write that can be undone only with its response. If the cluster no longer has that, a second request returns it.
     func settle<Request, Response>(
         _ subject: String, after error: HoldfastError, of method: Method<Request, Response>, _ request: Request,
         undo: @escaping @Sendable (Response) async throws(HoldfastError) -> Void
@@ -180,12 +191,9 @@ extension Session {
 }
 
 extension HoldfastError {
-    /// Whether there is nothing to remove, or the client has stopped. A permission, in contrast, may come back.
+    /// Whether it proves that there is nothing to remove. Other errors, such as those of a login, say nothing about that.
     fileprivate var endsCleanup: Bool {
-        switch kind {
-        case .lost, .notFound, .invalid, .historyGone, .cancelled: !isPassing
-        case .conflict: code != .failedPrecondition
-        case .unavailable, .limit, .permissionDenied, .other: false
-        }
+        [.staleToken, .notFound, .expired, .notOwner, .taken, .exists, .policyRejected, .unsupported, .notRunning]
+            .contains(code)
     }
 }

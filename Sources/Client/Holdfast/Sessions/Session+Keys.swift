@@ -4,38 +4,50 @@ internal import Protobuf
 /// Keys that stand for a session: its candidate in an election, or its place at a barrier. Each call of a session uses the same key,
 /// and the create revision tells them apart.
 extension Session {
-    /// Writes the key, and returns its create revision. After an error no key stays.
+    /// Creates the key, and returns its create revision. After an error no key stays; otherwise call `giveUp` or `forget`.
     func attach(_ key: Key, _ value: Value) async throws(HoldfastError) -> Revision {
-        try await awaitCleanups(of: subject(key))
-        let outcome: Transaction.Outcome
-        do {
-            outcome = try await client.transaction {
-                $0.when(.missing(key))
-                $0.then { $0.put(key, value, lease: lease) }
-                // On etcd a write of an earlier call can arrive after its cleanup.
-                $0.otherwise {
-                    $0.put(key, value, lease: lease)
-                    $0.get(.key(key))
-                }
-            }
+        let subject = subject(key)
+        try names.take(subject)
+        do throws(HoldfastError) {
+            try await awaitCleanups(of: subject)
+            return try await create(key, value)
         } catch {
-            await settle(subject(key), after: error) { () throws(HoldfastError) in
-                guard let created = try await createRevision(of: key) else { return }
-                try await writeInCleanup(.kvTxn, deletion(of: key, created: created))
+            await settle(subject, after: error) { () throws(HoldfastError) in try await delete(key) { true } }
+            repeatIfUnsettled(subject, after: error) { () throws(HoldfastError) in
+                try await delete(key) { !names.has(subject) }
             }
+            forget(key)
             throw error
         }
-        switch outcome {
-        case .succeeded(let revision, _): return revision
-        case .otherwise(let revision, let responses):
-            guard case .get(let found)? = responses.last, let mine = found.first else { return revision }
-            return mine.created
+    }
+
+    /// A key that exists is left from an earlier call. It is not adopted, because its token may have been used.
+    private func create(_ key: Key, _ value: Value) async throws(HoldfastError) -> Revision {
+        while true {
+            let outcome = try await client.transaction {
+                $0.when(.missing(key))
+                $0.then { $0.put(key, value, lease: lease) }
+                // It must change nothing, because it may arrive during a later call.
+                $0.otherwise { $0.get(.key(key)) }
+            }
+            switch outcome {
+            case .succeeded(let revision, _): return revision
+            case .otherwise(_, let responses):
+                guard case .get(let found)? = responses.first, let old = found.first else {
+                    throw HoldfastError(.failed, .notApplied, "invalid response from the member")
+                }
+                _ = try await client.write(.kvTxn, deletion(of: key, created: old.created))
+            }
         }
     }
 
     func giveUp(_ key: Key, created: Revision) async {
         await giveUp(subject(key), .kvTxn, deletion(of: key, created: created))
+        forget(key)
     }
+
+    /// For a key that its call has deleted.
+    func forget(_ key: Key) { names.release(subject(key)) }
 
     func deletion(of key: Key, created: Revision) -> TxnRequest {
         var transaction = Transaction()
@@ -46,12 +58,13 @@ extension Session {
 
     private func subject(_ key: Key) -> String { "key \(client.absolute(key))" }
 
-    /// Unlike `get`, it goes on when the task is cancelled.
-    private func createRevision(of key: Key) async throws(HoldfastError) -> Revision? {
+    /// Deletes the key that exists now, if `isAbandoned` then says so. It goes on when the task is cancelled.
+    private func delete(_ key: Key, if isAbandoned: () -> Bool) async throws(HoldfastError) {
         let request = CallRequest(
             method: .kvRange, message: RangeRequest(key: client.absolute(key).bytes).encoded(), timeout: cleanupTime,
             grants: FencingContext())
         let response: RangeResponse = try client.decode(await client.runtime.perform(request, isFinal: true))
-        return response.kvs.first.map { Revision($0.createRevision) }
+        guard let found = response.kvs.first, isAbandoned() else { return }
+        try await writeInCleanup(.kvTxn, deletion(of: key, created: Revision(found.createRevision)))
     }
 }

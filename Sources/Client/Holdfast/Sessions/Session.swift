@@ -26,6 +26,8 @@ public struct Session: Sendable {
             }
         }
 
+        func has(_ name: String) -> Bool { taken.withLock { $0.contains(name) } }
+
         func release(_ name: String) { taken.withLock { _ = $0.remove(name) } }
     }
 
