@@ -12,6 +12,7 @@ extension HoldfastClient {
         public var requestTimeout: Duration = .seconds(10)
         /// Whether writes carry a request ID, which makes a retried write execute only once.
         /// Without it, a write whose response is lost has an unknown outcome, as always on an etcd cluster.
+        /// Requests for a lock or for membership of a group have an ID in any case.
         public var usesIdempotentWrites = true
 
         /// How long a connection can be idle before the client checks that the member still responds.

@@ -30,9 +30,11 @@ extension Engine {
 
     /// Sends a call, with a request ID if it needs one.
     private func pass(_ call: PendingCall) {
-        guard call.request.isWrite, call.request.takesID, configuration.usesIdempotentWrites, numbering.isSupported,
-            !call.hasID
-        else {
+        // Only its ID can stop a late request of these, which would block other clients for as long as its session lives.
+        let usesID =
+            configuration.usesIdempotentWrites || call.request.method == .locksAcquire
+            || call.request.method == .partitionsJoin
+        guard call.request.isWrite, call.request.takesID, usesID, numbering.isSupported, !call.hasID else {
             return route(call)
         }
         number(call)
@@ -194,7 +196,7 @@ extension Engine {
         // When the client stops, a call can end before the login or the client ID that it waits for.
         guard calls.removeValue(forKey: call.ticket) != nil else { return }
         let result = result.mapError { error in
-            guard call.mayHaveBeenApplied else { return error }
+            guard call.mayHaveBeenApplied || error.outcome == .unknown else { return error }
             var error = error
             (error.outcome, error.request) = (.unknown, call.id.map { RequestID(text: $0.text) })
             return error
