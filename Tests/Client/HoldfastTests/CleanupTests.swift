@@ -15,6 +15,19 @@ import TimeTestKit
         }
     }
 
+    /// For cleanups that go on in the background. In real time they would wait for a thread that other tests occupy.
+    private func inSimulatedSession(
+        usesIDs: Bool = true, _ body: @escaping @Sendable (Session, HoldfastClient) async throws -> Void
+    ) async throws {
+        try await simulate(members: 1, seeds: 0..<1) { world in
+            var configuration = try await world.afterFaults { $0.configuration }
+            configuration.usesIdempotentWrites = usesIDs
+            try await HoldfastClient.connected(with: configuration) { client in
+                try await client.withSession { try await body($0, client) }
+            }
+        }
+    }
+
     @Test func `a late resignation or announcement changes no later leadership`() async throws {
         try await inSession { session, client in
             let first = try await session.withLeadership(of: "boss", announcing: "first") { $0 }
@@ -34,7 +47,9 @@ import TimeTestKit
             let left = try await client.put("boss/\(session.lease)", "old", lease: session.lease)
             let value = Value([UInt8](repeating: 97, count: 800_000))
             try await session.withLeadership(of: "boss", announcing: value) { leadership in
-                let shared = try await failure { try await session.withKeyLock("boss", waitAtMost: .zero) { _, _ in } }
+                let shared = try await FencingContext.$current.withValue(FencingContext()) {
+                    try await failure { try await session.withKeyLock("boss") { _, _ in } }
+                }
                 let isAnnounced = try await client.get(leadership.key).content?.value == value
                 #expect(leadership.token.number > left.number && isAnnounced)
                 #expect(shared?.code == .failedPrecondition)
@@ -43,28 +58,25 @@ import TimeTestKit
     }
 
     @Test func `without request IDs, a candidacy that arrives after its cleanup is removed`() async throws {
-        try await TestServer.run { server in
-            let line = try Line(to: server.endpoint)
-            var configuration = try HoldfastClient.Configuration.forTests(line.endpoint)
-            configuration.usesIdempotentWrites = false
-            try await HoldfastClient.connected(with: configuration) { client in
-                try await client.withSession(timeToLive: .seconds(600)) { session in
-                    line.plan(.loseCall, at: await line.countCalls() + 1)
-                    _ = await line.countCalls()
-                    let error = try await failure {
-                        try await session.withLeadership(of: "boss", announcing: "") { _ in }
-                    }
-                    #expect(error?.outcome == .unknown)
-                    try await client.put("boss/\(session.lease)", "late", lease: session.lease)
-                    try await eventually { try await client.count(.prefix("boss/")).content == 0 }
+        try await inSimulatedSession(usesIDs: false) { session, client in
+            let error = try await withThrowingTaskGroup(of: HoldfastError?.self) { group in
+                group.addTask {
+                    try await failure { try await session.withLeadership(of: "boss", announcing: "") { _ in } }
                 }
+                try await client.clock.sleep(for: .microseconds(50))
+                group.cancelAll()
+                return try await group.next() ?? nil
             }
+            try await client.put("boss/\(session.lease)", "late", lease: session.lease)
+            try await client.clock.sleep(for: .seconds(2))
+            let left = try await client.count(.prefix("boss/")).content
+            #expect(error?.outcome == .unknown && error?.request == nil && left == 0)
         }
     }
 
     @Test(arguments: [HoldfastError.Code.permissionDenied, .invalidArgument])
     func `a release that keeps failing delays only its own lock, and is named`(code: HoldfastError.Code) async throws {
-        try await inSession { session, client in
+        try await inSimulatedSession { session, _ in
             let isPermitted = Record<Bool>()
             await session.cleanUp("lock a") { () throws(HoldfastError) in
                 if isPermitted.all.isEmpty { throw HoldfastError(code, .notApplied, "denied") }

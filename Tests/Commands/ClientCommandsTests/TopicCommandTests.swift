@@ -70,7 +70,7 @@ extension ServedCommands {
                 phase.withLock { $0 = 2 }
                 #expect(await reader.value == .init(code: 0, output: ""))
                 let gap = await shell.run(all + ["2"])
-                #expect(gap.code == 1 && gap.errors.contains("offset 2 of topic t is not kept"))
+                #expect(gap.code == 1 && gap.errors.contains("OFFSET_GONE"))
             }
         }
 

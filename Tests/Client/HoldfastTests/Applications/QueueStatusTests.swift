@@ -15,13 +15,16 @@ import TimeTestKit
                 for id in 0..<10 { try await other.put(Key(id % 3 == 0 ? "q/\(id)" : "q.failed/\(id)"), "") }
                 try await other.put("q/4/nested", "")
                 let (isWaiting, hasChanged) = (Gate(), Record<Bool>())
-                line.plan(
-                    .precede {
-                        isWaiting.open()
-                        _ = waitUntil { !hasChanged.all.isEmpty }
-                    }, at: 2)
                 let status = Task.onOwnThread {
-                    try await HoldfastClient.connected(with: configuration) { try await $0.queue("q").status() }
+                    try await HoldfastClient.connected(with: configuration) { client in
+                        _ = try await client.get("q")
+                        line.plan(
+                            .precede {
+                                isWaiting.open()
+                                _ = waitUntil { !hasChanged.all.isEmpty }
+                            }, at: await line.countCalls() + 2)
+                        return try await client.queue("q").status()
+                    }
                 }
                 try await isWaiting.wait()
                 for id in [1, 2, 4, 5, 7, 8] {
