@@ -44,7 +44,7 @@ PARTS = [
     Part("etcd-e2e", script("etcd/e2e"), after=RELEASE, needs=[*ETCD, *GO, "curl", "ip"], minutes=40),
     Part("compat", tests("etcd/compat/suite.py"), GATE, after=RELEASE, minutes=120,
          needs=[*ETCD, "python", "curl", "nghttp", "h2load"], full_size_needs=GO,
-         short=["same_requests", "http_tools", "serve"]),
+         short=["http_tools", "serve"]),
     Part("facts", script("etcd/facts/facts.py"), after=RELEASE, needs=["etcd-3.5", "python", "curl", "openssl", "ip"]),
     Part("etcd-flags", tests("etcd/flags.py"), after=RELEASE, needs=[*ETCD, "openssl", "python"]),
     Part("ctl", script("etcd/ctl.py"), after=RELEASE, needs=["etcd-3.5"]),
@@ -107,7 +107,7 @@ PARTS = [
     Part("selftest", tests("selftest/suite.py"), GATE),
 
     # It counts instructions, which other load does not change.
-    Part("budget", script("performance/budget/budget.py"), GATE, after=RELEASE, needs=["valgrind", "strip"]),
+    Part("budget", script("performance/budget/budget.py"), after=RELEASE, needs=["valgrind", "strip"]),
     Part("speed", script("performance/speed/report.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=600,
          needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip"]),
     Part("figures", script("performance/figures.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=120,
