@@ -66,7 +66,11 @@ final class Engine {
         let request = CallRequest(
             method: .leaseRevoke, message: LeaseRevokeRequest(id: lease.number).encoded(), timeout: .seconds(3_600),
             isWrite: true, takesID: false, grants: FencingContext())
-        _ = beginOwn(request) { _ in }
+        _ = beginOwn(request) { [weak self] result in
+            // A full disk, for example, rejects it.
+            guard case .failure(let error) = result, error.isPassing else { return }
+            _ = self?.schedule(after: .milliseconds(200)) { self?.revoke(lease) }
+        }
     }
 
     func forget(_ lease: LeaseID) { keepers[lease] = nil }

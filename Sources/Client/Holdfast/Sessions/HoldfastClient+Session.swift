@@ -147,9 +147,13 @@ struct SessionLease: Sendable {
             if !wasAlive, hasMutation(.lostSessionIsNotRevoked) { return }
         #endif
         guard wasAlive else { return client.runtime.revokeLater(session.lease) }
-        // If this fails, the lease expires by itself.
-        let _: LeaseRevokeResponse? = try? await client.write(
-            .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: min(timeToLive, .seconds(5)),
-            grants: FencingContext(), isFinal: true)
+        do throws(HoldfastError) {
+            let _: LeaseRevokeResponse = try await client.write(
+                .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: min(timeToLive, .seconds(5)),
+                grants: FencingContext(), isFinal: true)
+        } catch {
+            // Otherwise the lease expires by itself.
+            if error.isPassing { client.runtime.revokeLater(session.lease) }
+        }
     }
 }
