@@ -27,7 +27,7 @@ struct PlainStore {
 
     mutating func execute(_ operation: RequestOp) -> PlainResult {
         let response = run(operation)
-        if !errors.isEmpty || isUnknown { changes = [] }
+        if !errors.isEmpty { changes = [] }
         return PlainResult(
             revision: changes.isEmpty ? base : base + 1, response: errors.isEmpty && !isUnknown ? response : nil,
             errors: errors)
