@@ -59,6 +59,13 @@ package final class RevocationWorkload: Workload {
                 try await group.next()
             }
             try await users.grant(name, to: name)
+            let granted = host.now
+            while try await worker.client.count(.prefix(Key("\(election)/"))).content > 0 {
+                if let calm = host.calmSince, max(calm, granted) + .seconds(5) < host.now {
+                    return host.violate(.leftBehind, "\(name) still leads, because its resignation was denied once")
+                }
+                try await user.clock.sleep(for: .milliseconds(200))
+            }
             let second = try await session.withLeadership(of: election, announcing: "") { $0.token }
             if second == first.value { host.violate(.fencing, "\(name) has led twice with \(second)") }
         }

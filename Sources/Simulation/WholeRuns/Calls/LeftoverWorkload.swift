@@ -22,16 +22,21 @@ final class LeftoverWorkload: ModelWorkload {
     }
 
     func work(_ worker: Worker) async throws {
-        try await worker.makeCalls(every: .milliseconds(200)) {
-            var lease: Int64 = 0
-            do {
-                try await worker.client.withSession(timeToLive: worker.pick([.seconds(7), .seconds(7), .seconds(20)])) {
-                    [self] session in
-                    lease = session.lease.number
-                    try await makeCalls(in: session, worker)
+        // With a short timeout, cleanups fail in outages that the session survives.
+        var configuration = worker.client.configuration
+        configuration.requestTimeout = worker.pick([.milliseconds(300), .seconds(1), configuration.requestTimeout])
+        try await HoldfastClient.connected(with: configuration) { client in
+            try await worker.makeCalls(every: .milliseconds(200)) {
+                var lease: Int64 = 0
+                do {
+                    try await client.withSession(timeToLive: worker.pick([.seconds(7), .seconds(7), .seconds(20)])) {
+                        [self] session in
+                        lease = session.lease.number
+                        try await makeCalls(in: session, worker)
+                    }
+                } catch let error as HoldfastError where error.code == .sessionExpired {
+                    try await checkRevoked(MVCC.LeaseID(lease), worker)
                 }
-            } catch let error as HoldfastError where error.code == .sessionExpired {
-                try await checkRevoked(MVCC.LeaseID(lease), worker)
             }
         }
     }
