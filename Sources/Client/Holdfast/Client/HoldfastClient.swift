@@ -117,11 +117,13 @@ extension HoldfastClient {
     /// - Parameters:
     ///   - id: a request ID that the application has chosen.
     ///   - takesID: false to send no request ID, although the method takes one.
+    ///   - isIdempotent: whether a second execution changes nothing, however late it comes. The write is then repeated without a request ID,
+    ///     and does not wait for a cluster that is short of client IDs.
     ///   - isFinal: whether the request continues when the task is cancelled.
     func write<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil, within timeout: Duration? = nil,
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
-        isFinal: Bool = false
+        isIdempotent: Bool = false, isFinal: Bool = false
     ) async throws(HoldfastError) -> Response {
         let message = addingPrefix(to: message)
         // A guard differs with each holder, and the repeated write would count as another one. Its ID already keeps it from happening twice.
@@ -130,8 +132,8 @@ extension HoldfastClient {
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
             timeout: timeout ?? configuration.requestTimeout)
         (request.isWrite, request.isFenced) = (true, true)
-        request.takesID = takesID && method.effect == .conditionalWrite
-        request.isRepeatable = false
+        request.takesID = takesID && !isIdempotent && method.effect == .conditionalWrite
+        request.isRepeatable = isIdempotent
         request.fields = fields
         request.grants = grants
         var response = try await send(request, id: id, isFinal: isFinal)

@@ -219,10 +219,10 @@ struct PartitionWorker {
         var mayBeApplied = false
         while true {
             do throws(HoldfastError) {
-                _ = try await client.write(method, request)
+                _ = try await client.write(method, request, isIdempotent: true)
                 return
             } catch {
-                if mayBeApplied, error.code == .notOwner { return }
+                if mayBeApplied || error.outcome == .unknown, error.code == .notOwner { return }
                 guard error.isPassing else { throw error }
                 mayBeApplied = mayBeApplied || error.outcome == .unknown
             }

@@ -97,12 +97,13 @@ extension Session {
     /// The time limit of each request of a cleanup.
     var cleanupTime: Duration { max(min(remaining, client.configuration.requestTimeout), .milliseconds(100)) }
 
-    /// A write of a cleanup. It goes on when the task is cancelled, and carries no fencing tokens.
+    /// A removal. It goes on when the task is cancelled, and carries no fencing tokens.
     @discardableResult
     func writeInCleanup<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request
     ) async throws(HoldfastError) -> Response {
-        try await client.write(method, message, within: cleanupTime, grants: FencingContext(), isFinal: true)
+        try await client.write(
+            method, message, within: cleanupTime, grants: FencingContext(), isIdempotent: true, isFinal: true)
     }
 
     /// Releases something for which other clients may wait.
@@ -160,7 +161,8 @@ extension Session {
             }
             let response: Response
             do throws(HoldfastError) {
-                response = try await writeInCleanup(method, request)
+                response = try await client.write(
+                    method, request, within: cleanupTime, grants: FencingContext(), isFinal: true)
             } catch {
                 if error.outcome == .unknown { last.withLock { $0 = error.request } }
                 throw error
