@@ -159,9 +159,11 @@ package final class LoadWorkload: Workload {
         if !state.isBalanced, now - max(state.membersSince, began) > Self.round * 10 {
             host.violate(.balance, "after 10 rounds \(finding)")
         }
-        guard isBalanced else { return (.balance, finding) }
         // On a network that loses packets, sessions also end without a fault. Each change of members begins new moves.
-        guard state.membersSince - began < Self.round * 15 else { return nil }
+        let membersStillChange = state.membersSince - began >= Self.round * 15
+        let losesPackets = host.calmSince.map { $0 > state.membersSince - Self.round } ?? true
+        if membersStillChange, isBalanced || losesPackets { return nil }
+        guard isBalanced else { return (.balance, finding) }
         return now - state.epochsSince < Self.round * 5 ? (.fewMoves, "partitions still change under steady load") : nil
     }
 }
