@@ -265,6 +265,17 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case exitCodeDependsOnFormat = 429
     case deleteOmitsRequestID = 430
     case deniedCleanupIsDropped = 431
+    case delayBlocksOtherHolders = 432
+    case keepsNoMinimumTime = 433
+    case leaderIgnoresLockDelay = 434
+    case successorInheritsNothing = 435
+    case rejectedWatchEndsMember = 436
+    case failedPartitionEndsMember = 437
+    case stopUsesAttempt = 438
+    case ignoresSuccessAfterStop = 439
+    case secondCopyTakesRegistration = 440
+    case listedWhileStopping = 441
+    case ignoresFailedHealthCheck = 442
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -337,11 +337,16 @@ final class MirrorCopy {
     }
 
     private func add(_ keyValue: MVCC.KeyValue, isChange: Bool) async throws {
-        guard (claimed.allows(.unicodeNames) && claimed.allows(.partitionLoad)) || !keyValue.needsNewestRegistries
-        else {
+        if let feature = keyValue.neededFeature, !claimed.allows(feature) {
+            let records =
+                switch feature {
+                case .delayPerHolder: "a lock delay or a minimum time of a lock"
+                case .partitionSuccessors: "a member of a partition group that restarts"
+                default: "names with the step unicode, or partitions that follow load"
+                }
             throw MirrorError(
-                "the first site has names with the step unicode, or partitions that follow load, and the second site is below feature level "
-                    + "\(max(Feature.unicodeNames.level, Feature.partitionLoad.level)). Upgrade the second site")
+                "the first site has \(records), and the second site is below feature level \(feature.level). Upgrade the second site"
+            )
         }
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
         // A takeover undoes a part of a revision by writing its keys again, which changes their revisions and versions.

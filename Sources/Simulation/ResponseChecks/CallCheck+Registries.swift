@@ -61,6 +61,12 @@ extension CallCheck {
                 queue.name == Array(request.name.utf8) && token == request.token,
                 (request.transaction, response.transaction)
             )
+        case .hold(.keep(let queue, let token, let milliseconds)):
+            let request: KeepLockRequest = try decode(call.message)
+            return (
+                queue.name == Array(request.name.utf8) && token == request.token
+                    && milliseconds == request.milliseconds, nil
+            )
         case .topic(.configure(let topic, let retention)):
             let (request, response): (ConfigureTopicRequest, ConfigureTopicResponse) = (
                 try decode(call.message), try decode(message)

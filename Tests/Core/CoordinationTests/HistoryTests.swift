@@ -97,7 +97,7 @@ import Testing
 
     private func expectFree(from second: UInt64, _ claims: ClaimLog) throws {
         var claims = claims
-        #expect(queue.delayedUntil(in: claims.log.state.view) == second * 1_000_000_000)
+        #expect(queue.delays(in: claims.log.state.view).end == second * 1_000_000_000)
         claims.log.seconds = second - 1
         #expect(try claims.rejections(claims.step("n/a", "bob")).values.first == .quarantined)
         #expect(try claims.rejections(claims.step("n/b", "bob")).values.first == .taken)
@@ -179,7 +179,7 @@ import Testing
         #expect(log.state.migration?.status == .copying(source: 1, attempt: 0, complete: source.state.revision))
         try log.add(.migration(.takeOver(source: 1)))
         #expect(log.state.quotas.quotas == [quota])
-        #expect(queue.delayedUntil(in: log.state.view) == 7_050 * 1_000_000_000)
+        #expect(queue.delays(in: log.state.view).end == 7_050 * 1_000_000_000)
     }
 
     @Test("a cluster authenticates if it or the other one did", arguments: [false, true], [false, true])

@@ -19,7 +19,7 @@ import Testing
         return led
     }
 
-    @Test(arguments: [CommandSet.current, .previous], [false, true])
+    @Test(arguments: [CommandSet.current, .before(level: Feature.batches.level)], [false, true])
     func `each has its own revision, and below the feature level its own entry`(set: CommandSet, isForwarded: Bool)
         throws
     {

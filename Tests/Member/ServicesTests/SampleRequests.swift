@@ -124,6 +124,7 @@ enum SampleRequests {
         .locksAcquire: #"{"name":"other","lease":2}"#,
         .locksWait: #"{"name":"held","token":4}"#,
         .locksRelease: #"{"name":"held","token":4}"#,
+        .locksKeep: #"{"name":"held","token":4,"milliseconds":1000}"#,
         .locksDescribe: #"{"name":"held"}"#,
         .uniqueChange: #"{"changes":[{"namespace":"users","value":"ann","owner":"1"}]}"#,
         .uniqueFind: #"{"namespace":"users","values":["ann"]}"#,

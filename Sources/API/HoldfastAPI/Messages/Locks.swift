@@ -24,7 +24,7 @@ public struct AcquireRequest: DescribedMessage {
     public var permits: UInt32 = 0
     /// Whether to fail instead of waiting if the lock is not free.
     public var tryOnly = false
-    /// If this holder loses the lock because its lease expires: how long the lock then stays blocked for everyone.
+    /// If this holder loses the lock because its lease expires: how long its place then stays taken.
     public var delayMilliseconds: UInt64 = 0
     /// A description of the holder, for people.
     public var label = ""
@@ -76,7 +76,22 @@ public struct PlaceRequest: DescribedMessage {
     ]
 }
 
-/// The entry now holds the lock, or was released, depending on the method.
+/// Keeps the place of a holder taken for a minimum time.
+public struct KeepLockRequest: DescribedMessage {
+    public var name = ""
+    public var token: Int64 = 0
+    /// From now on. With 0 the token is ignored, and all minimum times and delays of the lock end.
+    public var milliseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.KeepLockRequest"
+    public static let fields: MessageFields<Self> = [
+        .string(1, "name", \.name), .int64(2, "token", \.token), .uint64(3, "milliseconds", \.milliseconds),
+    ]
+}
+
+/// The entry now holds the lock, was released or is kept, depending on the method.
 public struct PlaceResponse: DescribedMessage {
     public var header: ResponseHeader?
     public var transaction: [UInt8] = []
@@ -116,7 +131,7 @@ public struct DescribeLockResponse: DescribedMessage {
     public var header: ResponseHeader?
     /// The first thousand entries, in queue order.
     public var places: [LockPlace] = []
-    /// How long the lock still stays blocked because a holder's lease expired; 0 if it is not.
+    /// How long a former holder's place still stays taken, by a delay or a minimum time; 0 if none is.
     public var delayedMilliseconds: UInt64 = 0
 
     public init() {}
@@ -130,7 +145,7 @@ public struct DescribeLockResponse: DescribedMessage {
 
 /// holdfast.v1.Locks.
 extension AnyMethod {
-    static let ofLocks: [AnyMethod] = [.locksAcquire, .locksWait, .locksRelease, .locksDescribe]
+    static let ofLocks: [AnyMethod] = [.locksAcquire, .locksWait, .locksRelease, .locksDescribe, .locksKeep]
 
     public static let locksAcquire = Method<AcquireRequest, AcquireResponse>(
         "/holdfast.v1.Locks/Acquire", .unary, json: .standard, page: .none,
@@ -144,4 +159,7 @@ extension AnyMethod {
     public static let locksDescribe = Method<DescribeLockRequest, DescribeLockResponse>(
         "/holdfast.v1.Locks/Describe", .unary, json: .standard, page: .none,
         access: .byContents, effect: .read, needs: .read)
+    public static let locksKeep = Method<KeepLockRequest, PlaceResponse>(
+        "/holdfast.v1.Locks/Keep", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
 }

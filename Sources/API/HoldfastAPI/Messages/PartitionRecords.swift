@@ -72,13 +72,14 @@ public struct PartitionMemberMessage: DescribedMessage {
     public var zone = ""
     public var metadata: [UInt8] = []
     public var knowsRanges = false
+    public var isAway = false
 
     public init() {}
 
     public static let name = "holdfast.v1.PartitionMember"
     public static let fields: MessageFields<Self> = [
         .string(1, "name", \.memberName), .uint32(2, "weight", \.weight), .string(3, "zone", \.zone),
-        .bytes(4, "metadata", \.metadata), .bool(5, "knows_ranges", \.knowsRanges),
+        .bytes(4, "metadata", \.metadata), .bool(5, "knows_ranges", \.knowsRanges), .bool(6, "away", \.isAway),
     ]
 }
 

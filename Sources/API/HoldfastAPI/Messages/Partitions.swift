@@ -20,6 +20,8 @@ public struct JoinPartitionsRequest: DescribedMessage {
     public var group = ""
     public var member: PartitionMemberMessage?
     public var lease: Int64 = 0
+    /// Whether to wait as the successor of a member that has the name, instead of failing.
+    public var wait = false
     public var transaction: [UInt8] = []
 
     public init() {}
@@ -27,6 +29,7 @@ public struct JoinPartitionsRequest: DescribedMessage {
     public static let name = "holdfast.v1.JoinPartitionsRequest"
     public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .message(2, "member", \.member), .int64(3, "lease", \.lease),
+        .bool(4, "wait", \.wait),
         .bytes(15, "transaction", \.transaction),
     ]
 }

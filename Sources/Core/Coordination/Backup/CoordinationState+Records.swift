@@ -47,15 +47,22 @@ extension ClientRequestRecord {
 }
 
 extension KeyValue {
-    /// Whether this is a record of a registry that releases without ``Feature/unicodeNames`` and ``Feature/partitionLoad`` cannot read.
-    public var needsNewestRegistries: Bool {
+    /// The feature without which a release cannot read this record of a registry; nil if all can.
+    public var neededFeature: Feature? {
         if key.starts(with: ClaimName.namespaceKey([])) {
-            return UniqueNamespace.read(value)?.policy.steps.contains(.unicode) == true
+            return UniqueNamespace.read(value)?.policy.steps.contains(.unicode) == true ? .unicodeNames : nil
         }
         if ClaimName(claimKey: key) != nil {
-            return ClaimRecord.read(value, under: [], lease: .none)?.lookalikes.isEmpty == false
+            return ClaimRecord.read(value, under: [], lease: .none)?.lookalikes.isEmpty == false ? .unicodeNames : nil
         }
-        guard key.starts(with: PartitionKeys.all) else { return false }
+        if key.starts(with: FencedLockQueue.delays) { return LockDelays(value).isPerHolder ? .delayPerHolder : nil }
+        guard key.starts(with: PartitionKeys.all) else { return nil }
+        if PartitionKeys.successor(in: key) != nil { return .partitionSuccessors }
+        if PartitionKeys.member(in: key) != nil, PartitionMember(value)?.isAway == true { return .partitionSuccessors }
+        return isOfLoad ? .partitionLoad : nil
+    }
+
+    private var isOfLoad: Bool {
         if PartitionKeys.member(in: key) != nil { return PartitionMember(value)?.knowsRanges == true }
         if key.suffix(9).elementsEqual("/settings".utf8) { return PartitionSettings(value)?.assignor == .load }
         return PartitionBlock(value)?.partitions.contains { !$0.hasInitialShape || $0.cause != .none } == true

@@ -97,7 +97,7 @@ extension Command {
             let conditions = try Conditions(&reader)
             guard let id = conditions.operation, conditions.fences.isEmpty else { throw CommandReader.Malformed() }
             return .operation(.settle(id))
-        case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad:
+        case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }
             var own = ReusedFields()

@@ -21,12 +21,13 @@ extension RegistryCommand {
     fileprivate var needsRoom: Bool {
         switch self {
         case .hold(.release), .topic(.delete): false
+        case .hold(.keep(_, _, let milliseconds)): milliseconds > 0
         case .topic(.commit(let commit)): commit.change != .forget
         case .unique(.change(let steps)): steps.contains { $0.action != .release && $0.action != .unblock }
         case .partitions(let command):
             switch command.action {
             case .remove, .release, .leave: false
-            case .configure, .join, .decide, .propose: true
+            case .configure, .join, .succeed, .decide, .propose: true
             }
         case .fence, .hold(.acquire), .topic(.configure), .topic(.publish), .unique(.submit), .unique(.allocate),
             .unique(.define),

@@ -57,6 +57,8 @@ enum CommandFormat {
         /// The same formats, with parts that older releases cannot read.
         case unicodeNames = 69
         case partitionLoad = 70
+        case keepLock = 71
+        case partitionSuccessor = 72
     }
 
     enum OperationKind: UInt8 {
@@ -83,7 +85,7 @@ enum CommandFormat {
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
-            .unicodeNames, .partitionLoad:
+            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor:
             1
         }
     }
@@ -104,6 +106,8 @@ enum CommandFormat {
         case .reclaim: Feature.reclaim.level
         case .unicodeNames: Feature.unicodeNames.level
         case .partitionLoad: Feature.partitionLoad.level
+        case .keepLock: Feature.delayPerHolder.level
+        case .partitionSuccessor: Feature.partitionSuccessors.level
         case .timeOfDay: Feature.timeOfDay.level
         case .batch: Feature.batches.level
         }

@@ -24,9 +24,10 @@ public struct CommandSet: Hashable, Sendable {
     public static let newerInRehearsal = CommandSet(
         level: Command.featureLevel + 1, newestLevel: Command.featureLevel + 1, countsLeasesAsNewest: true)
 
-    /// The release with the feature level before this one, for upgrade tests. It stops at newer commands.
-    public static let previous = CommandSet(
-        level: Command.featureLevel - 1, newestLevel: Command.featureLevel, countsLeasesAsNewest: false)
+    /// The release before a feature level, for upgrade tests. It stops at newer commands.
+    public static func before(level: UInt32) -> CommandSet {
+        CommandSet(level: level - 1, newestLevel: Command.featureLevel, countsLeasesAsNewest: false)
+    }
 
     /// The commands of this release with another limit for short commands, to test long commands with short ones.
     public static func current(shortCommandBytesMax: Int) -> CommandSet {

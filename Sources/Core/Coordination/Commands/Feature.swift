@@ -41,6 +41,11 @@ public enum Feature: CaseIterable, Sendable {
     /// A migration or a takeover never disables authentication.
     case lastingAuthentication
 
+    /// A lock delay takes up only the place of its own holder, and a holder can keep its place for a minimum time: ``LockDelays``.
+    case delayPerHolder
+    /// A member of a partition group can wait for its name, and then gets the partitions of the member that had it.
+    case partitionSuccessors
+
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
@@ -51,6 +56,7 @@ public enum Feature: CaseIterable, Sendable {
             .lastingConfirmations, .nestedLockNames, .queueDraining, .queueItemTokens, .fullMirrors, .takeoverHistory,
             .lastingAuthentication:
             5
+        case .delayPerHolder, .partitionSuccessors: 6
         }
     }
 }

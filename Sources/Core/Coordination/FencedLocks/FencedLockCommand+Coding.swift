@@ -15,6 +15,11 @@ extension FencedLockCommand {
             bytes.append(3)
             bytes.appendLengthPrefixed(queue.name)
             bytes.append(signed: token)
+        case .keep(let queue, let token, let milliseconds):
+            bytes.append(4)
+            bytes.appendLengthPrefixed(queue.name)
+            bytes.append(signed: token)
+            bytes.appendVarint(milliseconds)
         }
     }
 
@@ -32,6 +37,10 @@ extension FencedLockCommand {
             else { throw CommandReader.Malformed() }
             self = .acquire(request)
         case 3: self = .release(queue, token: try reader.signed())
+        case 4:
+            let (token, milliseconds) = (try reader.signed(), try reader.varint())
+            guard milliseconds <= FencedLockLimits.keptMillisecondsMax else { throw CommandReader.Malformed() }
+            self = .keep(queue, token: token, milliseconds: milliseconds)
         default: throw CommandReader.Malformed()
         }
     }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -11,6 +15,20 @@ extension FencedLockCommand {
                 return .rejected(RegistryError(.staleToken, "no place of this lock has token \(token) any more"))
             }
             return .done([.deleteRange(DeleteRangeOperation(KeyRange(key: key)))], .hold(.released))
+        case .keep(let queue, _, milliseconds: 0):
+            let deletion = MVCC.Operation.deleteRange(DeleteRangeOperation(KeyRange(key: queue.delayKey)))
+            return .done(registry[queue.delayKey] == nil ? [] : [deletion], .hold(.released))
+        case .keep(let queue, let token, let milliseconds):
+            guard let holder = registry[queue.key(of: token)].flatMap(FencedLockEntry.init),
+                queue.standing(of: token, in: registry.store, at: registry.time) == .holds
+            else { return .rejected(RegistryError(.staleToken, "token \(token) does not hold this lock")) }
+            #if Mutations
+                if hasMutation(.keepsNoMinimumTime) { return .done([], .hold(.released)) }
+            #endif
+            var delays = queue.delays(in: registry.store)
+            delays.add(of: holder, milliseconds: milliseconds, after: registry.time, isPerHolder: true)
+            let put = MVCC.Operation.put(PutOperation(key: queue.delayKey, value: delays.encoded))
+            return .done([put] + registry.deletionsOfEndedDelays(besides: queue), .hold(.released))
         }
     }
 }
@@ -30,8 +48,8 @@ extension FencedLockRequest {
             }
             return .done([], output(own.token, queue.standing(of: own.token, in: store, at: registry.time)))
         }
-        let count = store.count(range)
-        guard count < FencedLockLimits.placesMax else {
+        let (count, former) = (store.count(range), queue.formerHolders(in: store, at: registry.time))
+        guard count + former.count(where: { $0.token != 0 }) < FencedLockLimits.placesMax else {
             return .rejected(
                 RegistryError(.limit, "as many wait for this lock as may", current: Int64(FencedLockLimits.placesMax)))
         }
@@ -45,7 +63,7 @@ extension FencedLockRequest {
                     .exists, "the lock is in use with another number of permits, or without any", current: other.token))
         }
         let holders = FencedLockQueue.holders(of: places)
-        let isDelayed = queue.delayedUntil(in: store) > registry.time
+        let isDelayed = !former.isEmpty && !hold.fits(beside: former + holders)
         let fits = mode == .exclusive ? count == 0 : holders.count == places.count && hold.fits(beside: holders)
         guard mayWait || (fits && !isDelayed) else {
             return .rejected(RegistryError(.taken, "the lock is held", current: firstToken(store)))
@@ -69,42 +87,4 @@ extension FencedLockRequest {
     }
 
     private func firstToken(_ store: StoreView) -> Int64 { queue.places(in: store, atMost: 1).first?.token ?? 0 }
-}
-
-extension RegistryView {
-    /// Delays for locks whose holders lost them with their leases, if the holders had requested a delay.
-    func delays(after keys: [[UInt8]]) -> [PutOperation] {
-        var ends: [FencedLockQueue: UInt64] = [:]
-        var queues: [FencedLockQueue] = []
-        for key in keys {
-            guard let queue = FencedLockQueue.place(ofKey: key)?.queue,
-                let hold = store.get(key).flatMap(FencedLockEntry.init),
-                hold.delayMilliseconds > 0, queue.standing(of: hold.token, in: store, at: time) == .holds
-            else { continue }
-            if ends[queue] == nil { queues.append(queue) }
-            let (end, overflow) = time.addingReportingOverflow(hold.delayMilliseconds * 1_000_000)
-            ends[queue] = max(ends[queue] ?? 0, overflow ? .max : end)
-        }
-        return queues.map { queue in
-            var value: [UInt8] = []
-            value.appendBigEndian(max(ends[queue] ?? 0, queue.delayedUntil(in: store)))
-            return PutOperation(key: queue.delayKey, value: value)
-        }
-    }
-
-    /// The delays that have not ended, each with a later end.
-    func delays(postponedBy nanoseconds: UInt64) -> [PutOperation] {
-        var queues: [FencedLockQueue] = []
-        store.scan(.prefix(FencedLockQueue.delays)) { key, _ in
-            if let queue = FencedLockQueue(Array(key.dropFirst(FencedLockQueue.delays.count))) { queues.append(queue) }
-            return true
-        }
-        return queues.compactMap { queue in
-            let end = queue.delayedUntil(in: store)
-            guard end > time else { return nil }
-            var value: [UInt8] = []
-            value.appendBigEndian(end + min(nanoseconds, .max - end))
-            return PutOperation(key: queue.delayKey, value: value)
-        }
-    }
 }

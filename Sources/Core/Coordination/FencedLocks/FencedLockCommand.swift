@@ -7,13 +7,17 @@ public enum FencedLockCommand: Hashable, Sendable {
     case acquire(FencedLockRequest)
     /// Removes the entry with this token, whether it holds the lock or waits.
     case release(FencedLockQueue, token: Int64)
+    /// Keeps the place of this holder taken for a time, also if it is released or its lease ends. With 0, ends all such times and all delays of the lock.
+    case keep(FencedLockQueue, token: Int64, milliseconds: UInt64)
 
     var queue: FencedLockQueue {
         switch self {
         case .acquire(let request): request.queue
-        case .release(let queue, _): queue
+        case .release(let queue, _), .keep(let queue, _, _): queue
         }
     }
+
+    var kind: CommandFormat.Kind { if case .keep = self { .keepLock } else { .hold } }
 }
 
 /// The parameters of a new entry.
@@ -44,5 +48,6 @@ public struct FencedLockRequest: Hashable, Sendable {
 public enum FencedLockResult: Hashable, Sendable {
     /// The token of the entry, and the number of entries ahead of it: 0 if it holds the lock, or waits only for a delay.
     case placed(token: Int64, isHeld: Bool, behind: Int)
+    /// Also the result of ``FencedLockCommand/keep(_:token:milliseconds:)``.
     case released
 }

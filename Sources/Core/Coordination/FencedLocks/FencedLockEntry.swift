@@ -16,7 +16,7 @@ public struct FencedLockEntry: Hashable, Sendable {
 
     public var token: Int64
     public var mode: Mode
-    /// How long no client can acquire the lock after the lease of this holder has expired, in milliseconds. For resources that cannot check tokens.
+    /// How long its place stays taken after the lease of this holder has ended, in milliseconds. For resources that cannot check tokens.
     public var delayMilliseconds: UInt64
     /// The client's description of itself, for people.
     public var label: [UInt8]
@@ -31,13 +31,7 @@ public struct FencedLockEntry: Hashable, Sendable {
     /// The value of the entry's key.
     func encode() -> [UInt8] {
         var bytes: [UInt8] = []
-        switch mode {
-        case .exclusive: bytes.append(1)
-        case .shared: bytes.append(2)
-        case .permit(let count):
-            bytes.append(3)
-            bytes.appendVarint(UInt64(count))
-        }
+        mode.encode(to: &bytes)
         bytes.appendVarint(delayMilliseconds)
         bytes.appendLengthPrefixed(label)
         return bytes
@@ -61,6 +55,18 @@ public struct FencedLockEntry: Hashable, Sendable {
         case .exclusive: others.isEmpty
         case .shared: others.allSatisfy { $0.mode == .shared }
         case .permit(let count): others.count < count && others.allSatisfy { $0.mode == mode }
+        }
+    }
+}
+
+extension FencedLockEntry.Mode {
+    func encode(to bytes: inout [UInt8]) {
+        switch self {
+        case .exclusive: bytes.append(1)
+        case .shared: bytes.append(2)
+        case .permit(let count):
+            bytes.append(3)
+            bytes.appendVarint(UInt64(count))
         }
     }
 }

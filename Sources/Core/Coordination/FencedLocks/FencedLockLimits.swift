@@ -6,4 +6,6 @@ public enum FencedLockLimits {
     public static let placesMax = 10_000
     /// Ten minutes.
     public static let delayMillisecondsMax: UInt64 = 600_000
+    /// 31 days.
+    public static let keptMillisecondsMax: UInt64 = 31 * 86_400_000
 }

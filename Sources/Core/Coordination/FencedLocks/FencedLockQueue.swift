@@ -21,7 +21,7 @@ public struct FencedLockQueue: Hashable, Sendable {
 
     /// The prefix of the entries of all locks.
     public static let places = SystemKeyspace.prefix + Array("lock/".utf8)
-    static let delays = SystemKeyspace.prefix + Array("lock-delay/".utf8)
+    public static let delays = SystemKeyspace.prefix + Array("lock-delay/".utf8)
 
     /// The keys of all entries.
     public var range: KeyRange { .prefix(prefix) }
@@ -43,7 +43,7 @@ public struct FencedLockQueue: Hashable, Sendable {
         return key
     }
 
-    /// The key that stores until when no client can acquire the lock.
+    /// The key of its ``LockDelays``.
     var delayKey: [UInt8] { Self.delays + name }
 
     /// The queue and the token of an entry's key; nil for other keys.
@@ -60,12 +60,29 @@ public struct FencedLockQueue: Hashable, Sendable {
         return found.keyValues.compactMap(FencedLockEntry.init)
     }
 
-    /// Cluster time until which no client can acquire the lock, because the lease of a holder expired.
-    public func delayedUntil(in store: StoreView) -> UInt64 {
-        guard let value = store.get(delayKey)?.value else { return 0 }
-        return value.withUnsafeBytes { bytes in
-            var cursor = ByteCursor(bytes)
-            return cursor.readBigEndian(UInt64.self) ?? 0
+    /// The lock to which the key of delays belongs; nil for other keys.
+    public init?(delayKey key: [UInt8]) {
+        guard key.starts(with: Self.delays) else { return nil }
+        self.init(Array(key.dropFirst(Self.delays.count)))
+    }
+
+    public func delays(in store: StoreView) -> LockDelays {
+        store.get(delayKey).map { LockDelays($0.value) } ?? LockDelays()
+    }
+
+    /// The delays at `time` whose holders have left.
+    public func delays(in store: StoreView, at time: UInt64) -> [LockDelays.Delay] {
+        delays(in: store).all.filter { $0.end > time && store.get(key(of: $0.token)) == nil }
+    }
+
+    /// They come before all entries. Each has taken the place of a holder, so the other holders stay.
+    func formerHolders(in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
+        delays(in: store, at: time).map { delay in
+            var mode = delay.mode
+            #if Mutations
+                if mode != .exclusive, hasMutation(.delayBlocksOtherHolders) { mode = .exclusive }
+            #endif
+            return FencedLockEntry(token: delay.token, mode: mode, delayMilliseconds: 0, label: [])
         }
     }
 
@@ -92,28 +109,33 @@ public struct FencedLockQueue: Hashable, Sendable {
         if case .exclusive = own.mode {
             // Count the entries ahead without reading them: there may be thousands.
             let count = store.count(KeyRange(key: prefix, end: key))
-            return count == 0 && delayedUntil(in: store) <= time ? .holds : .waits(behind: count)
+            return count == 0 && delays(in: store, at: time).isEmpty ? .holds : .waits(behind: count)
         }
         let before = places(in: store).prefix { $0.token < token }
         let holders = Self.holders(of: Array(before))
         guard holders.count == before.count, own.fits(beside: holders) else { return .waits(behind: before.count) }
-        return delayedUntil(in: store) <= time ? .holds : .waits(behind: 0)
+        return own.fits(beside: formerHolders(in: store, at: time) + holders) ? .holds : .waits(behind: 0)
     }
 
     /// The tokens of the entries that hold the lock at `time`.
     public func holders(in store: StoreView, at time: UInt64) -> [Int64] {
-        guard delayedUntil(in: store) <= time, let first = places(in: store, atMost: 1).first else { return [] }
+        guard let first = places(in: store, atMost: 1).first else { return [] }
         // There may be thousands of entries behind an exclusive holder, which need not be read.
-        return first.mode == .exclusive ? [first.token] : Self.holders(of: places(in: store)).map(\.token)
+        return holders(among: first.mode == .exclusive ? [first] : places(in: store), in: store, at: time)
     }
 
-    /// The entries that hold the lock, unless a delay is in effect. No entry overtakes an earlier one.
-    public static func holders(of places: [FencedLockEntry]) -> [FencedLockEntry] {
-        var holders: [FencedLockEntry] = []
+    /// The same among the first entries.
+    public func holders(among places: [FencedLockEntry], in store: StoreView, at time: UInt64) -> [Int64] {
+        Self.holders(of: places, beside: formerHolders(in: store, at: time)).map(\.token)
+    }
+
+    /// No entry overtakes an earlier one.
+    static func holders(of places: [FencedLockEntry], beside former: [FencedLockEntry] = []) -> [FencedLockEntry] {
+        var holders = former
         for place in places {
             guard place.fits(beside: holders) else { break }
             holders.append(place)
         }
-        return holders
+        return Array(holders.dropFirst(former.count))
     }
 }

@@ -11,6 +11,7 @@ extension PartitionCommand {
         case leave = 5
         case decide = 6
         case propose = 7
+        case succeed = 8
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -22,6 +23,10 @@ extension PartitionCommand {
         case .remove: bytes.append(Kind.remove.rawValue)
         case .join(let member, let lease):
             bytes.append(Kind.join.rawValue)
+            bytes.appendLengthPrefixed(member.encoded)
+            bytes.appendBigEndian(lease.rawValue)
+        case .succeed(let member, let lease):
+            bytes.append(Kind.succeed.rawValue)
             bytes.appendLengthPrefixed(member.encoded)
             bytes.appendBigEndian(lease.rawValue)
         case .release(let member, let grants):
@@ -59,6 +64,9 @@ extension PartitionCommand {
         case .join:
             guard let member = PartitionMember(try reader.bytes()) else { throw CommandReader.Malformed() }
             return .join(member, try reader.lease())
+        case .succeed:
+            guard let member = PartitionMember(try reader.bytes()) else { throw CommandReader.Malformed() }
+            return .succeed(member, try reader.lease())
         case .release:
             let member = Revision(try reader.signed())
             let count = try reader.varint()

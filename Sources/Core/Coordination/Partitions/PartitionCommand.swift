@@ -9,9 +9,11 @@ public struct PartitionCommand: Hashable, Sendable {
         case remove
         /// Adds a member, which gets partitions until its lease ends.
         case join(PartitionMember, LeaseID)
+        /// The same, but while another member has the name this one waits, and then gets its partitions.
+        case succeed(PartitionMember, LeaseID)
         /// Releases partitions with these epochs, if the member owns them. One that should not move can return with a higher epoch.
         case release(member: Revision, [PartitionGrant])
-        /// Removes a member, and releases all its partitions.
+        /// Removes a member or a successor, and releases all its partitions.
         case leave(member: Revision)
         case decide(PartitionDecision)
         /// Starts the changes of the leader's plan that are still possible, or stores them for approval. No client can send it.
@@ -33,19 +35,24 @@ public struct PartitionCommand: Hashable, Sendable {
 
     var isOfLeader: Bool { if case .propose = action { true } else { false } }
 
-    /// Whether it needs ``Feature/partitionLoad``.
-    var isOfLoad: Bool {
+    /// It determines the feature level that the command needs.
+    var kind: CommandFormat.Kind {
         switch action {
-        case .configure(let settings): settings.assignor == .load
-        case .join(let member, _): member.knowsRanges
-        case .propose: true
-        case .remove, .release, .leave, .decide: false
+        case .configure(let settings): settings.assignor == .load ? .partitionLoad : .partitions
+        case .join(let member, _):
+            member.isAway ? .partitionSuccessor : member.knowsRanges ? .partitionLoad : .partitions
+        case .succeed: .partitionSuccessor
+        case .propose: .partitionLoad
+        case .remove, .release, .leave, .decide: .partitions
         }
     }
 
     /// The lease to which the command attaches a key.
     var lease: LeaseID? {
-        if case .join(_, let lease) = action { lease } else { nil }
+        switch action {
+        case .join(_, let lease), .succeed(_, let lease): lease
+        case .configure, .remove, .release, .leave, .decide, .propose: nil
+        }
     }
 }
 

@@ -8,6 +8,7 @@ extension PartitionGroup {
         let move = plan.moves.first { $0.partition == partition }
         var text =
             place.owner == .zero ? "no owner" : "owned by \(name(of: place.owner)) since revision \(place.epoch.number)"
+        if members.contains(where: { $0.number == place.owner && $0.isAway }) { text += ", which is restarting" }
         if place.next != .zero {
             text += "; \(change(of: place)) \(time(of: place))" + Self.text(of: place.cause, owner: "its owner")
         } else if place.cause != .none {

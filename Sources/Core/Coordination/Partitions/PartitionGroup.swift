@@ -10,6 +10,8 @@ public struct PartitionGroup: Sendable {
     public internal(set) var settings: PartitionSettings
     /// In the order in which they joined.
     public internal(set) var members: [PartitionMember] = []
+    /// Oldest first.
+    public internal(set) var successors: [Successor] = []
     public internal(set) var partitions: [Partition] = []
     public internal(set) var decision: PartitionDecision?
     /// The leader's plan that waits for approval.
@@ -39,6 +41,13 @@ public struct PartitionGroup: Sendable {
                 guard var member = PartitionMember(record.value) else { return nil }
                 member.number = number
                 members.append(member)
+            } else if let (_, number) = PartitionKeys.successor(in: record.key) {
+                guard var member = PartitionMember(record.value) else { return nil }
+                member.number = number
+                // The key stays until its lease ends. Those of the members come before it.
+                if !members.contains(where: { $0.number == number }) {
+                    successors.append(Successor(member: member, lease: record.lease))
+                }
             } else {
                 guard let block = PartitionBlock(record.value) else { return nil }
                 partitions += block.partitions

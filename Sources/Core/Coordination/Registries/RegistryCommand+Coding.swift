@@ -6,10 +6,10 @@ extension RegistryCommand {
     var kind: CommandFormat.Kind {
         switch self {
         case .fence: .fence
-        case .hold: .hold
+        case .hold(let command): command.kind
         case .topic: .topic
         case .unique(let command): command.isOfUnicode ? .unicodeNames : .unique
-        case .partitions(let command): command.isOfLoad ? .partitionLoad : .partitions
+        case .partitions(let command): command.kind
         }
     }
 
@@ -29,10 +29,10 @@ extension RegistryCommand {
     init?(_ kind: CommandFormat.Kind, _ reader: inout CommandReader) throws(CommandReader.Malformed) {
         switch kind {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
-        case .hold: self = .hold(try FencedLockCommand(&reader))
+        case .hold, .keepLock: self = .hold(try FencedLockCommand(&reader))
         case .topic: self = .topic(try TopicCommand(&reader))
         case .unique, .unicodeNames: self = .unique(try UniqueCommand(&reader))
-        case .partitions, .partitionLoad: self = .partitions(try PartitionCommand(&reader))
+        case .partitions, .partitionLoad, .partitionSuccessor: self = .partitions(try PartitionCommand(&reader))
         default: return nil
         }
         guard self.kind == kind else { return nil }
@@ -56,7 +56,7 @@ extension RegistryCommand {
         case .unique(let command): command.allEffects(permitted)
         case .hold(.acquire(let request)): mayWrite && permitted(.attaches(request.lease))
         case .partitions(let command): mayWrite && (command.lease.map { permitted(.attaches($0)) } ?? true)
-        case .fence, .hold(.release), .topic: mayWrite
+        case .fence, .hold(.release), .hold(.keep), .topic: mayWrite
         }
     }
 }

@@ -345,6 +345,11 @@ public struct CoordinationState: Sendable {
         case nil: break
         case .ending(let ended, let endResult):
             movesKeys = false
+            // A successor in a partition group has become a member.
+            for change in outcome.changes.reversed().prefix(while: { $0.kind != .delete })
+            where change.current.lease != .none {
+                leases.note(change.summary, of: change.current.key)
+            }
             for lease in ended {
                 leases.remove(lease)
                 changes.add(UInt64(bitPattern: lease.rawValue))

@@ -71,16 +71,23 @@ public struct Topic: Hashable, Sendable {
     }
 
     /// The topics after a name, in order. Each takes one search, however many messages it has.
-    public static func all(after name: [UInt8], atMost most: Int, in store: StoreView) -> [Topic] {
+    ///
+    /// - Parameter ranges: ascending parts of ``all``. Only topics whose record is in one are returned.
+    public static func all(
+        after name: [UInt8], atMost most: Int, in store: StoreView, within ranges: [KeyRange] = [all]
+    ) -> [Topic] {
         var topics: [Topic] = []
-        var next = name.isEmpty ? all.key : all.key + name + [1]
-        while topics.count < most {
-            let range = KeyRange(key: next, end: all.end)
-            guard let key = (try? store.range(RangeQuery(range, limit: 1, keysOnly: true)))?.keyValues.first?.key,
-                let topic = Topic(ofKey: key)
-            else { break }
-            topics.append(topic)
-            next = topic.keys.end
+        let first = name.isEmpty ? all.key : all.key + name + [1]
+        for range in ranges {
+            var next = KeyRange.precedes(range.key, first) ? first : range.key
+            while topics.count < most, KeyRange.precedes(next, range.end) {
+                let query = RangeQuery(KeyRange(key: next, end: range.end), limit: 1, keysOnly: true)
+                guard let key = (try? store.range(query))?.keyValues.first?.key, let topic = Topic(ofKey: key) else {
+                    break
+                }
+                if range.contains(topic.recordKey) { topics.append(topic) }
+                next = topic.keys.end
+            }
         }
         return topics
     }

@@ -36,7 +36,7 @@ struct FencedLockWaiters {
     /// The queue entry for which each call waits.
     private var places: [RequestID: (queue: FencedLockQueue, wait: Wait)] = [:]
     private(set) var share = FairShare(limit: waitsMax)
-    /// Locks that no client can acquire before this cluster time.
+    /// The cluster time at which the next delay of a lock ends.
     private var delayed: [FencedLockQueue: UInt64] = [:]
     private var seen = Revision.zero
 
@@ -50,7 +50,7 @@ struct FencedLockWaiters {
     func queue(of wait: Wait) -> FencedLockQueue? { places[wait.id]?.queue }
 
     /// `view` is the state in which the entry was found to be waiting.
-    mutating func enter(_ wait: Wait, for queue: FencedLockQueue, at view: StoreView) {
+    mutating func enter(_ wait: Wait, for queue: FencedLockQueue, in view: StoreView, at time: UInt64) {
         if isEmpty { seen = view.revision }
         #if Mutations
             if seen < view.revision, hasMutation(.newWaiterHidesRelease) { seen = view.revision }
@@ -58,8 +58,8 @@ struct FencedLockWaiters {
         waits[queue, default: [:]][wait.token, default: []].append(wait)
         places[wait.id] = (queue, wait)
         share.add(1, of: wait.user)
-        let end = queue.delayedUntil(in: view)
-        if end > 0 { delayed[queue] = end }
+        // An earlier end may have passed in this turn, and other calls have not seen that yet.
+        if let end = queue.delays(in: view).nextEnd(after: time) { delayed[queue] = min(end, delayed[queue] ?? .max) }
     }
 
     mutating func remove(_ call: Call) {
@@ -81,8 +81,7 @@ struct FencedLockWaiters {
         var decisions: [Decision] = []
         for (queue, changed) in stirred(view, at: time) {
             guard let waiting = waits[queue] else { continue }
-            let end = queue.delayedUntil(in: view)
-            delayed[queue] = end > time ? end : nil
+            delayed[queue] = queue.delays(in: view).nextEnd(after: time)
             for token in (changed ?? waiting.keys.sorted()) where view.get(queue.key(of: token)) == nil {
                 decisions += take(queue, token).map { Decision(wait: $0, isHeld: false) }
             }
@@ -106,6 +105,7 @@ struct FencedLockWaiters {
             } else {
                 for number in (seen.number + 1)...view.revision.number {
                     for key in view.changedKeys(at: Revision(number), ofKeysLike: SystemKeyspace.prefix) {
+                        if let queue = FencedLockQueue(delayKey: key), found[queue] == nil { found[queue] = [] }
                         guard let (queue, token) = FencedLockQueue.place(ofKey: key), waits[queue] != nil else {
                             continue
                         }

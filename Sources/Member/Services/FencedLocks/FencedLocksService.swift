@@ -21,6 +21,14 @@ final class FencedLocksService: Service {
             Route(.locksRelease) { [self] request, call throws(RequestError) in
                 try write(.release(try queue(request.name), token: request.token), with: request.transaction, call)
             },
+            Route(.locksKeep) { [self] request, call throws(RequestError) in
+                guard request.milliseconds <= FencedLockLimits.keptMillisecondsMax else {
+                    throw RequestError(.invalidArgument, "holdfast: a lock can be kept for at most 31 days")
+                }
+                try write(
+                    .keep(try queue(request.name), token: request.token, milliseconds: request.milliseconds), with: [],
+                    call)
+            },
             Route(.locksWait) { [self] request, call throws(RequestError) in
                 let queue = try self.queue(request.name)
                 member.read(call) { [unowned self] () throws(RequestError) in
@@ -115,7 +123,9 @@ final class FencedLocksService: Service {
                     "holdfast: this member has its maximum of \(FencedLockWaiters.waitsMax) calls that wait for locks, or this user its share of them; use another member"
                 )
             }
-            waiters.enter(FencedLockWaiters.Wait(call: call, token: token, user: user), for: queue, at: state.view)
+            waiters.enter(
+                FencedLockWaiters.Wait(call: call, token: token, user: user), for: queue, in: state.view, at: state.time
+            )
         }
     }
 
@@ -166,7 +176,7 @@ final class FencedLocksService: Service {
             }
             return place
         }
-        let end = queue.delayedUntil(in: state.view)
+        let end = queue.delays(in: state.view, at: state.time).map(\.end).max() ?? 0
         response.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
         call.respond(response.encoded())
     }

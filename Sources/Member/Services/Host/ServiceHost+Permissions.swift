@@ -81,6 +81,17 @@ extension ServiceHost {
         try requirePermission(call) { $0.readError(transaction, $1) }
     }
 
+    /// The parts of a range of the registries that the caller may read, in ascending order. Lists show only these.
+    func readableParts(of range: KeyRange, _ call: Call) throws(RequestError) -> [KeyRange] {
+        guard isAuthEnabled else { return [range] }
+        let principal = try principal(of: call)
+        do throws(AuthError) {
+            return try node.state.auth.readableRangesOfRegistries(principal).compactMap(range.overlap)
+        } catch {
+            throw RequestError(error)
+        }
+    }
+
     /// For information about these keys that only callers with write permission for all of them may get.
     func requireWritable(_ keys: [[UInt8]], _ call: Call) throws(RequestError) {
         try requirePermission(call) { $0.writeError(keys, $1) }

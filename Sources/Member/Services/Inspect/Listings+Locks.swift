@@ -53,7 +53,7 @@ extension Listings {
         var lock = ListedLock()
         (lock.name, lock.length) = (queue.name, UInt64(view.count(queue.range)))
         let places = queue.places(in: view, atMost: isAlone ? Self.entriesMax : Self.entriesInList)
-        let holders = queue.delayedUntil(in: view) > state.time ? 0 : FencedLockQueue.holders(of: places).count
+        let holders = queue.holders(among: places, in: view, at: state.time).count
         lock.entries = places.enumerated().map { position, place in
             var entry = ListedLockEntry()
             let key = queue.key(of: place.token)

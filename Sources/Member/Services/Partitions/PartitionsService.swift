@@ -51,7 +51,8 @@ final class PartitionsService: Service {
                 "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
             )
         }
-        let join = PartitionCommand.Action.join(member, LeaseID(request.lease))
+        let lease = LeaseID(request.lease)
+        let join: PartitionCommand.Action = request.wait ? .succeed(member, lease) : .join(member, lease)
         try change(request.group, join, with: request.transaction, call)
     }
 

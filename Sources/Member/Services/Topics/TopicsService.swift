@@ -89,11 +89,11 @@ final class TopicsService: Service {
     private static let describedMax = 1_000
 
     private func describe(_ subject: Topic?, after name: [UInt8], _ call: Call) throws(RequestError) {
-        try member.requireReadable(subject.map { KeyRange(key: $0.recordKey) } ?? Topic.all, call)
         let view = member.node.state.view
         var response = DescribeTopicsResponse()
         response.header = member.header()
         if let subject {
+            try member.requireReadable(KeyRange(key: subject.recordKey), call)
             guard let status = TopicStatus(of: subject, in: view) else {
                 throw RequestError(RegistryError(.notFound, "topic \(subject.text) does not exist"))
             }
@@ -104,7 +104,8 @@ final class TopicsService: Service {
             response.topics = [described]
         } else {
             let most = member.slice(Self.describedMax)
-            let topics = Topic.all(after: name, atMost: most + 1, in: view)
+            let topics = Topic.all(
+                after: name, atMost: most + 1, in: view, within: try member.readableParts(of: Topic.all, call))
             response.more = topics.count > most
             response.topics = topics.prefix(most).compactMap { topic in
                 TopicStatus(of: topic, in: view).map { TopicDescription(topic, $0) }

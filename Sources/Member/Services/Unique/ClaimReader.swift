@@ -133,20 +133,21 @@ struct ClaimReader {
     /// The keys of the requested namespaces.
     static func range(of request: NamespacesRequest) -> KeyRange {
         let key = ClaimName.namespaceKey(Array(request.name.utf8))
-        return request.name.isEmpty ? .prefix(key) : KeyRange(key: key)
+        guard request.name.isEmpty else { return KeyRange(key: key) }
+        return KeyRange(
+            key: request.after.isEmpty ? key : key + request.after.utf8 + [0], end: KeyRange.prefix(key).end)
     }
 
-    func namespaces(_ request: NamespacesRequest) -> NamespacesResponse {
-        var range = Self.range(of: request)
-        if request.name.isEmpty, !request.after.isEmpty {
-            range.key = ClaimName.namespaceKey(Array(request.after.utf8)) + [0]
+    /// - Parameter ranges: in ascending order.
+    func namespaces(in ranges: [KeyRange]) -> NamespacesResponse {
+        let most = Int(min(Self.namespacesMax, sliceMax))
+        var found: [MVCC.KeyValue] = []
+        for range in ranges where found.count <= most {
+            found += (try? view.range(RangeQuery(range, limit: Int64(most + 1 - found.count))))?.keyValues ?? []
         }
         var response = NamespacesResponse()
-        guard let found = try? view.range(RangeQuery(range, limit: min(Self.namespacesMax, sliceMax))) else {
-            return response
-        }
-        response.more = found.more
-        for entry in found.keyValues {
+        response.more = found.count > most
+        for entry in found.prefix(most) {
             let name = Array(entry.key.dropFirst(ClaimName.namespaceKey([]).count))
             var namespace = NamespaceMessage(name, UniqueNamespace(entry.value))
             let claims = try? view.range(RangeQuery(.prefix(ClaimName.claims(in: name)), countOnly: true))

@@ -55,8 +55,12 @@ final class UniqueService: Service {
 
     /// The claims as they are now. Rejects the call if the caller may not read `range`.
     private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader {
-        let state = member.node.state
         try member.requireReadable(range, call)
+        return reader
+    }
+
+    private var reader: ClaimReader {
+        let state = member.node.state
         return ClaimReader(view: state.view, time: state.time, sliceMax: Int64(member.slice(.max)))
     }
 
@@ -75,8 +79,9 @@ final class UniqueService: Service {
     }
 
     private func listNamespaces(_ request: NamespacesRequest, _ call: Call) throws(RequestError) {
-        let reader = try self.reader(of: ClaimReader.range(of: request), call)
-        var response = reader.namespaces(request)
+        let range = ClaimReader.range(of: request)
+        if !request.name.isEmpty { try member.requireReadable(range, call) }
+        var response = reader.namespaces(in: request.name.isEmpty ? try member.readableParts(of: range, call) : [range])
         response.header = member.header()
         call.respond(response.encoded())
     }

@@ -80,6 +80,8 @@ import TimeTestKit
             let user = try Client(member)
             try user.login("u", "p")
             var request = NamespacesRequest()
+            #expect(try user.reported(.uniqueNamespaces, request) == "ok")
+            request.name = "others"
             #expect(try user.reported(.uniqueNamespaces, request) == denied)
             request.name = "names"
             #expect(try user.reported(.uniqueNamespaces, request) == "ok")

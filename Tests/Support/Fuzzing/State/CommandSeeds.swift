@@ -87,6 +87,7 @@ enum CommandSeeds {
         FencedLockQueue(text("jobs")).map {
             .registry(.hold(.acquire(FencedLockRequest($0, .exclusive, lease: lease, label: text("me")))), nil)
         } ?? .stamp,
+        FencedLockQueue(text("jobs")).map { .registry(.hold(.keep($0, token: 3, milliseconds: 500)), nil) } ?? .stamp,
         FencedLockQueue(text("jobs")).map { .registry(.hold(.release($0, token: 3)), nil) } ?? .stamp,
         .conditional(
             Conditions(fences: [Fence(.lease(lease), token: 1)]), .put(PutOperation(key: key, value: text("fenced")))),
@@ -127,6 +128,7 @@ enum CommandSeeds {
             ask(.configure(PartitionSettings(partitions: 8))), .grantLease(LeaseID(1), second),
             ask(.join(PartitionMember(name: text("a")), LeaseID(1))), .grantLease(LeaseID(2), second),
             ask(.join(PartitionMember(name: text("b")), LeaseID(2))),
+            ask(.succeed(PartitionMember(name: text("a")), LeaseID(2))),
             ask(.release(member: Revision(3), [PartitionGrant(0, epoch: Revision(3))])),
             ask(.leave(member: Revision(3))), ask(.decide(PartitionDecision(.approve, plan: 1))), ask(.remove),
             ask(.configure(byLoad)),

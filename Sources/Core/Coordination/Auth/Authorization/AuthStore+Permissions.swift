@@ -35,6 +35,17 @@ extension AuthStore {
         return ranges
     }
 
+    /// The same for the keys of the registries.
+    public func readableRangesOfRegistries(_ principal: Principal?) throws(AuthError) -> [KeyRange] {
+        var ranges = [KeyRange.prefix(SystemKeyspace.prefix)]
+        let rejection = evaluate(principal) { user in
+            ranges = KeyCoverage(user.names.flatMap { self[$0]?.readableOfRegistries.ranges ?? [] }).ranges
+            return true
+        }
+        if let rejection { throw rejection }
+        return ranges
+    }
+
     /// The error if the principal may not execute a transaction that only reads.
     public func readError(_ transaction: Transaction, _ principal: Principal?) -> AuthError? {
         evaluate(principal) { user in transaction.allEffects { user.permits($0) } }

@@ -19,7 +19,7 @@ extension PartitionCommand {
         switch action {
         case .configure(let settings): return configure(settings, &state, registry)
         case .remove:
-            guard state.members.isEmpty else {
+            guard state.members.allSatisfy(\.isAway) else {
                 return .rejected(
                     RegistryError(.taken, "the group has members", current: Int64(state.members.count)))
             }
@@ -27,7 +27,8 @@ extension PartitionCommand {
                 [KeyRange.prefix(keys.prefix)]
                 + [keys.rollback, keys.proposal].filter { registry[$0] != nil }.map { KeyRange(key: $0) }
             return .done(ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .partitions(.zero))
-        case .join(let member, let lease): return join(member, lease, &state, registry)
+        case .join(let member, let lease): return join(member, lease, mayWait: false, &state, registry)
+        case .succeed(let member, let lease): return join(member, lease, mayWait: true, &state, registry)
         case .release(let member, let grants):
             guard state.seats[member] != nil else { return .rejected(Self.notMember(member)) }
             for grant in grants where state.partitions.indices.contains(grant.partition) {
@@ -49,11 +50,7 @@ extension PartitionCommand {
                 }
             }
             return settle(&state, registry)
-        case .leave(let member):
-            guard let seat = state.seats[member] else { return .rejected(Self.notMember(member)) }
-            state.members.remove(at: seat)
-            let deletion = DeleteRangeOperation(KeyRange(key: keys.member(member)))
-            return settle(&state, registry, [.deleteRange(deletion)])
+        case .leave(let member): return leave(member, &state, registry)
         case .decide(let decision): return decide(decision, &state, registry)
         case .propose(let plan): return propose(plan, &state, registry)
         }
@@ -115,48 +112,7 @@ extension PartitionCommand {
         return settle(&state, registry, [put] + (isWaiting ? [] : withdrawal(state, registry)))
     }
 
-    private func join(
-        _ member: PartitionMember, _ lease: LeaseID, _ state: inout PartitionGroup, _ registry: RegistryView
-    ) -> RegistryDecision {
-        guard registry.leases[lease] != nil else {
-            return .rejected(RegistryError(.expired, "there is no such lease; a member is there as long as its lease"))
-        }
-        guard member.knowsRanges || !state.hasRanges else {
-            return .rejected(
-                RegistryError(
-                    .policyRejected, "the group has split partitions, and the member does not support key ranges"))
-        }
-        var member = member
-        member.number = registry.revision
-        if let seat = state.members.firstIndex(where: { $0.name == member.name }) {
-            let number = state.members[seat].number
-            guard registry[state.keys.member(number)]?.lease == lease else {
-                return .rejected(
-                    RegistryError(
-                        .taken, "a member of this name is there with another lease; it is gone when that ends",
-                        current: number.number))
-            }
-            member.number = number
-            state.members[seat] = member
-        } else {
-            guard state.members.count < PartitionLimits.membersMax else {
-                return .rejected(
-                    RegistryError(
-                        .limit, "a group has so many members at most", current: Int64(PartitionLimits.membersMax)))
-            }
-            guard registry.memberships(of: lease) < PartitionLimits.membersPerLeaseMax else {
-                return .rejected(
-                    RegistryError(
-                        .limit, "the lease is that of a member in so many groups; join with another one",
-                        current: Int64(PartitionLimits.membersPerLeaseMax)))
-            }
-            state.members.append(member)
-        }
-        let put = PutOperation(key: state.keys.member(member.number), value: member.encoded, lease: lease)
-        return settle(&state, registry, [.put(put)], member.number)
-    }
-
-    private func settle(
+    func settle(
         _ state: inout PartitionGroup, _ registry: RegistryView, _ changes: [MVCC.Operation] = [],
         _ result: Revision = .zero, isApproved: Bool = false
     ) -> RegistryDecision {
@@ -164,7 +120,7 @@ extension PartitionCommand {
         return .done(changes + state.changes.map(MVCC.Operation.put), .partitions(result))
     }
 
-    private static func notMember(_ number: Revision) -> RegistryError {
+    static func notMember(_ number: Revision) -> RegistryError {
         RegistryError(.notOwner, "member \(number.number) is not there any more, and has no partitions")
     }
 

@@ -152,7 +152,7 @@ struct PartitionPlacement {
     }
 
     private mutating func placeRange() {
-        let rooms = rooms(holding: group.members.map { _ in 0 })
+        let rooms = rooms(holding: group.members.map { _ in 0 }, order: group.members.map(\.seniority.number))
         let names = group.members.map(\.name)
         var receivers = rooms.indices.sorted { names[$0].lexicographicallyPrecedes(names[$1]) }
             .flatMap { Array(repeating: $0, count: rooms[$0]) }[...]
@@ -166,13 +166,13 @@ struct PartitionPlacement {
         }
     }
 
-    private func rooms(holding held: [Int]) -> [Int] {
+    private func rooms(holding held: [Int], order: [Int64]? = nil) -> [Int] {
         var fixed = group.members.map { _ in 0 }
         var free = 0
         for partition in open {
             if let target = targets[partition] { fixed[target] += 1 } else { free += 1 }
         }
-        return shares.rooms(for: free, besides: fixed, holding: held)
+        return shares.rooms(for: free, besides: fixed, holding: held, order: order)
     }
 
     private func counts(_ member: (Partition) -> Int?) -> [Int] {

@@ -6,7 +6,8 @@ struct PartitionShares {
     /// Returns how many more items each member gets if `count` items are free and it already has `fixed` ones that it keeps.
     ///
     /// If the exact shares are not whole numbers, members that hold more now are rounded up first, so that as few items as possible move.
-    func rooms(for count: Int, besides fixed: [Int], holding held: [Int]) -> [Int] {
+    /// Among equal claims the lowest `order` wins, or else the first member.
+    func rooms(for count: Int, besides fixed: [Int], holding held: [Int], order: [Int64]? = nil) -> [Int] {
         var rooms = weights.map { _ in 0 }
         var receivers = weights.indices.filter { weights[$0] > 0 }
         var total = count + receivers.reduce(0) { $0 + fixed[$1] }
@@ -24,7 +25,7 @@ struct PartitionShares {
             let (first, second) = (held[a] > rooms[a], held[b] > rooms[b])
             if first != second { return first }
             let rests = (total * weights[a] % weight, total * weights[b] % weight)
-            return rests.0 != rests.1 ? rests.0 > rests.1 : a < b
+            return rests.0 != rests.1 ? rests.0 > rests.1 : order.map { $0[a] < $0[b] } ?? (a < b)
         }
         for member in byClaim.prefix(left) { rooms[member] += 1 }
         for member in receivers { rooms[member] -= fixed[member] }

@@ -26,10 +26,14 @@ struct PartitionKeys {
     var decision: [UInt8] { prefix + Array("decision".utf8) }
     /// ``PartitionMember``s, each attached to its lease.
     var members: [UInt8] { prefix + Array("member/".utf8) }
+    /// ``PartitionMember``s that wait for their names, each attached to its lease.
+    var successors: [UInt8] { prefix + Array("successor/".utf8) }
     /// ``PartitionBlock``s.
     var table: [UInt8] { prefix + Array("table/".utf8) }
 
     func member(_ number: Revision) -> [UInt8] { Self.numbered(members, UInt64(bitPattern: number.number)) }
+
+    func successor(_ number: Revision) -> [UInt8] { Self.numbered(successors, UInt64(bitPattern: number.number)) }
 
     func block(of partition: Int) -> [UInt8] { Self.numbered(table, UInt64(partition / PartitionBlock.partitionsMax)) }
 
@@ -43,11 +47,16 @@ struct PartitionKeys {
     private static let slash = UInt8(ascii: "/")
 
     /// The group and the member's number in the key of a member; nil for other keys.
-    static func member(in key: [UInt8]) -> (group: [UInt8], number: Revision)? {
+    static func member(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.members } }
+
+    static func successor(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.successors } }
+
+    private static func number(in key: [UInt8], below folder: (Self) -> [UInt8]) -> (group: [UInt8], number: Revision)?
+    {
         guard key.starts(with: all), let end = key[all.count...].firstIndex(of: slash) else { return nil }
         let group = Array(key[all.count..<end])
-        let members = Self(group).members
-        guard key.count == members.count + 8, key.starts(with: members) else { return nil }
+        let prefix = folder(Self(group))
+        guard key.count == prefix.count + 8, key.starts(with: prefix) else { return nil }
         return (group, Revision(key.suffix(8).reduce(0) { $0 << 8 | Int64($1) }))
     }
 }

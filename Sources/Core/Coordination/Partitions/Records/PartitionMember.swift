@@ -14,6 +14,10 @@ public struct PartitionMember: Hashable, Sendable {
     public var metadata: [UInt8] = []
     /// Whether it knows ``PartitionRange``s. A member of an earlier release would work on all keys of a partition that was split.
     public var knowsRanges = false
+    /// Whether it only keeps the partitions for a process that restarts. The next member of its name replaces it at once.
+    public var isAway = false
+    /// For a successor: the number of the member that began the succession. It keeps that place in the order of joining.
+    var origin = Revision.zero
 
     /// The revision at which the member joined, which identifies it. A later process with the same name gets another number,
     /// unless it has the same lease.
@@ -36,6 +40,8 @@ public struct PartitionMember: Hashable, Sendable {
             case 3: zone = try field.text()
             case 4: metadata = try field.bytes(atMost: PartitionLimits.metadataBytesMax)
             case 5: knowsRanges = try field.integer(atMost: 1) == 1
+            case 6: isAway = try field.integer(atMost: 1) == 1
+            case 7: origin = Revision(Int64(try field.integer(atMost: UInt64(Int64.max))))
             default: throw CommandReader.Malformed()
             }
         }
@@ -48,6 +54,8 @@ public struct PartitionMember: Hashable, Sendable {
         bytes.append(field: 3, zone)
         bytes.append(field: 4, metadata)
         bytes.append(field: 5, knowsRanges ? 1 : 0)
+        bytes.append(field: 6, isAway ? 1 : 0)
+        bytes.append(field: 7, UInt64(origin.number))
         return bytes
     }
 }

@@ -27,6 +27,7 @@ struct RegistryModel {
         (locks, claims, partitions, topics) = (
             LockModel(state.view), ClaimModel(state), PartitionChecker(state.view), TopicModel(state.view)
         )
+        locks.delaysPerHolder = state.allows(.delayPerHolder)
         leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
         (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
     }
@@ -90,6 +91,7 @@ struct RegistryModel {
         case (.registry(let command, _), _): return check(command, outcome, in: context)
         case (.raiseFeatureLevel(let level), _):
             if level >= Feature.lastingConfirmations.level { claims.keepsPermanent = true }
+            if level >= Feature.delayPerHolder.level { locks.delaysPerHolder = true }
             if level >= Feature.nestedLockNames.level { hasNestedLockNames = true }
         case (.grantLease(let lease, _), .success(.grantLease)):
             grants += 1

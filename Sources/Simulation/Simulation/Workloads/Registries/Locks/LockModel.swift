@@ -10,21 +10,37 @@ struct LockModel {
         var delay: UInt64
     }
 
+    /// The place of a holder stays taken until this time, once that has left.
+    private struct Delay {
+        var token: Int64
+        var mode: FencedLockEntry.Mode
+        var end: UInt64
+    }
+
     private struct Queue {
         var places: [Place] = []
         /// All tokens that were ever issued, in order.
         var tokens: [Int64] = []
-        var delayedUntil: UInt64 = 0
+        var delays: [Delay] = []
 
-        /// The tokens of the current holders: the longest start of the queue whose modes are compatible.
+        /// The tokens of the current holders: the longest start of the queue whose modes are compatible with each other and with the delays.
         func holders(at time: UInt64) -> [Int64] {
-            guard delayedUntil <= time else { return [] }
+            let former = delays.filter { delay in delay.end > time && !places.contains { $0.token == delay.token } }
+                .map(\.mode)
             var count = 0
-            while count < places.count, HeldResource.fit(places[...count].map(\.mode)) { count += 1 }
+            while count < places.count, HeldResource.fit(former + places[...count].map(\.mode)) { count += 1 }
             return places[..<count].map(\.token)
+        }
+
+        mutating func delay(_ place: Place, as mode: FencedLockEntry.Mode, until end: UInt64) {
+            let last = delays.first { $0.token == place.token }?.end ?? 0
+            delays.removeAll { $0.token == place.token }
+            delays.append(Delay(token: place.token, mode: mode, end: max(last, end)))
         }
     }
 
+    /// Below feature level 6 a delay blocks all entries.
+    var delaysPerHolder = false
     private var queues: [FencedLockQueue: Queue] = [:]
     /// The highest token that each guarded resource has seen.
     private var seen: [[UInt8]: Int64] = [:]
@@ -42,11 +58,10 @@ struct LockModel {
                 Place(token: token, mode: entry.mode, lease: stored.lease, delay: entry.delayMilliseconds))
         }
         for stored in view.list(registry: "lock-delay/") {
-            guard
-                let name = FencedLockQueue(
-                    Array(stored.key.dropFirst(SystemKeyspace.prefix.count + "lock-delay/".count)))
-            else { continue }
-            queues[name, default: Queue()].delayedUntil = name.delayedUntil(in: view)
+            guard let name = FencedLockQueue(delayKey: stored.key) else { continue }
+            queues[name, default: Queue()].delays = name.delays(in: view).all.map {
+                Delay(token: $0.token, mode: $0.mode, end: $0.end)
+            }
         }
         for stored in view.list(registry: "fence/") { seen[stored.key] = FenceAdvance.token(in: stored.value) }
         for queue in queues.values { fronts.formUnion(queue.holders(at: .max)) }
@@ -61,7 +76,25 @@ struct LockModel {
         switch command {
         case .acquire(let request): take(request, outcome, isAlive: leases.contains(request.lease), at: time)
         case .release(let queue, let token): release(token, of: queue, outcome)
+        case .keep(let queue, let token, let milliseconds): keep(token, of: queue, for: milliseconds, outcome, at: time)
         }
+    }
+
+    private mutating func keep(
+        _ token: Int64, of queue: FencedLockQueue, for milliseconds: UInt64, _ outcome: Outcome, at time: UInt64
+    )
+        -> RegistryModel.Finding?
+    {
+        let isKept = outcome.rejection == nil
+        guard isKept == (milliseconds == 0 || holds(token, of: queue, at: time)) else {
+            return (.l9, "\(isKept ? "keeps" : "does not keep") the place of token \(token)")
+        }
+        if milliseconds == 0 {
+            queues[queue]?.delays = []
+        } else if isKept, let place = queues[queue]?.places.first(where: { $0.token == token }) {
+            queues[queue]?.delay(place, as: place.mode, until: time + milliseconds * 1_000_000)
+        }
+        return nil
     }
 
     /// Why the request must be rejected.
@@ -111,8 +144,12 @@ struct LockModel {
             else {
                 return (.l6, "leaves lock \(name.name.text) with other entries than \(queue.places.map(\.token))")
             }
-            guard max(name.delayedUntil(in: view), time) == max(queue.delayedUntil, time) else {
-                return (.l9, "leaves lock \(name.name.text) with another delay than until \(queue.delayedUntil)")
+            let end = queue.delays.map(\.end).max() ?? 0
+            guard max(name.delays(in: view).end, time) == max(end, time) else {
+                return (.l9, "leaves lock \(name.name.text) with another delay than until \(end)")
+            }
+            guard end <= time || name.holders(in: view, at: time) == queue.holders(at: time) else {
+                return (.l9, "leaves lock \(name.name.text) with other holders than \(queue.holders(at: time))")
             }
         }
         return nil
@@ -138,7 +175,7 @@ struct LockModel {
             let holders = queue.holders(at: time)
             for place in queue.places where leases.contains(place.lease) && place.delay > 0 {
                 guard holders.contains(place.token) else { continue }
-                queue.delayedUntil = max(queue.delayedUntil, time + place.delay * 1_000_000)
+                queue.delay(place, as: delaysPerHolder ? place.mode : .exclusive, until: time + place.delay * 1_000_000)
             }
             queue.places.removeAll { leases.contains($0.lease) }
             queues[name] = queue

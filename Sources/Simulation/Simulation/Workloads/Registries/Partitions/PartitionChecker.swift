@@ -23,8 +23,11 @@ struct PartitionChecker {
         let (last, group) = (groups[name], PartitionGroup(name, in: view))
         groups[name] = group
         guard let last else { return nil }
-        guard let group else { return last.members.isEmpty ? nil : (.a3, "deletes a group that has members") }
-        return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkPlacement(last, group)
+        guard let group else {
+            return last.members.allSatisfy(\.isAway) ? nil : (.a3, "deletes a group that has members")
+        }
+        return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkSuccessors(last, group)
+            ?? checkPlacement(last, group)
     }
 
     /// After the end of leases.
@@ -73,20 +76,43 @@ struct PartitionChecker {
         return nil
     }
 
+    /// A5: no successor waits for a name that is free, and one that gets the name gets the partitions that were not recalled.
+    private func checkSuccessors(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
+        for waiting in group.successors.map(\.member) where waiting.knowsRanges {
+            guard group.members.contains(where: { $0.name == waiting.name && (waiting.isAway || !$0.isAway) }) else {
+                return (.a5, "lets member \(waiting.number.number) wait for a name that is free")
+            }
+        }
+        for old in last.members {
+            guard let new = group.members.first(where: { $0.name == old.name }), new.number != old.number else {
+                continue
+            }
+            let kept = zip(last.partitions, group.partitions).filter { before, _ in
+                before.owner == old.number && !before.isRecalled
+            }
+            guard kept.allSatisfy({ _, after in after.owner == new.number }) else {
+                return (.a5, "does not give member \(new.number.number) the partitions of the one that had its name")
+            }
+        }
+        return nil
+    }
+
     /// Checks A5 and A6 for the intended owners of the partitions.
     private func checkPlacement(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
-        let (before, after) = (Set(last.members.map(\.number)), Set(group.members.map(\.number)))
-        guard !after.isEmpty, before != after, last.isEven, group.isEven else { return nil }
+        // A successor counts as the member that had its name.
+        let (before, after) = (Set(last.members.map(\.name)), Set(group.members.map(\.name)))
+        guard !after.isEmpty, last.members.map(\.number) != group.members.map(\.number), last.isEven, group.isEven
+        else { return nil }
         // If partitions were already moving, an earlier owner may get them back, and more than its share.
         if last.partitions.allSatisfy({ $0.next == .zero }) {
-            let moved = zip(last.partitions, group.partitions).filter { $0.meant != $1.meant }
+            let moved = zip(last.meantNames, group.meantNames).filter { $0 != $1 }
             let most = after.isSubset(of: before) ? Int.max : (group.partitions.count + after.count - 1) / after.count
-            let needless = moved.count { before.contains($1.meant) && after.contains($0.meant) }
+            let needless = moved.count { before.contains($1) && after.contains($0) }
             if moved.count > most || needless > 0 {
                 return (.a5, "moves \(moved.count) partitions, \(needless) of them between members that stay")
             }
         }
-        let counts = after.map { member in group.partitions.count { $0.meant == member } }
+        let counts = group.members.map { member in group.partitions.count { $0.meant == member.number } }
         guard (counts.max() ?? 0) - (counts.min() ?? 0) > 1 else { return nil }
         return (.a6, "divides partitions as \(counts.sorted())")
     }
@@ -98,6 +124,11 @@ extension PartitionGroup {
         settings.assignor != .manual && settings.approval != .everything && !settings.splits
             && partitions.count == settings.partitions
             && members.contains { !settings.cordoned.contains($0.name) && !settings.draining.contains($0.name) }
+    }
+
+    /// For each partition, the name of the member that is going to own it.
+    fileprivate var meantNames: [[UInt8]] {
+        partitions.map { partition in members.first { $0.number == partition.meant }?.name ?? [] }
     }
 
     /// Whether it has the default settings, and its members have equal weights.
@@ -119,7 +150,7 @@ extension PartitionCommand.Action {
         case .release(let member, let grants):
             member == old.owner && grants.contains(PartitionGrant(partition, epoch: old.epoch))
         case .leave(let member): member == old.owner
-        case .configure, .remove, .join, .decide, .propose: false
+        case .configure, .remove, .join, .succeed, .decide, .propose: false
         }
     }
 }

@@ -1,0 +1,109 @@
+internal import Bytes
+internal import MVCC
+
+/// The places that former holders of a lock still take up: for their lock delay, or their minimum time.
+///
+/// The value of the key is the latest end (8 bytes). From ``Feature/delayPerHolder`` each delay follows: token · end · mode.
+/// An end alone keeps every entry from holding the lock.
+public struct LockDelays: Hashable, Sendable {
+    public struct Delay: Hashable, Sendable {
+        /// That of the holder. It is 0 for shared holders, because one delay stands for all of them.
+        public var token: Int64
+        public var mode: FencedLockEntry.Mode
+        /// In cluster time.
+        public var end: UInt64
+    }
+
+    public private(set) var all: [Delay] = []
+    /// False for a value that is only an end.
+    private(set) var isPerHolder = false
+
+    init() {}
+
+    init(_ value: [UInt8]) {
+        value.withUnsafeBytes { bytes in
+            var reader = CommandReader(cursor: ByteCursor(bytes))
+            let last = reader.cursor.readBigEndian(UInt64.self) ?? 0
+            while let token = try? reader.signed(), let end = try? reader.varint(), let mode = try? reader.holdMode() {
+                all.append(Delay(token: token, mode: mode, end: end))
+            }
+            isPerHolder = !all.isEmpty
+            if !isPerHolder { all = [Delay(token: 0, mode: .exclusive, end: last)] }
+        }
+    }
+
+    var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.appendBigEndian(end)
+        for delay in all where isPerHolder {
+            bytes.append(signed: delay.token)
+            bytes.appendVarint(delay.end)
+            delay.mode.encode(to: &bytes)
+        }
+        return bytes
+    }
+
+    /// When the last one ends; 0 if there is none.
+    public var end: UInt64 { all.map(\.end).max() ?? 0 }
+
+    /// When the next one ends.
+    public func nextEnd(after time: UInt64) -> UInt64? { all.map(\.end).filter { $0 > time }.min() }
+
+    /// Keeps the place of a holder taken for at least this time after `time`, and drops the delays that have ended.
+    ///
+    /// - Parameter isPerHolder: false below ``Feature/delayPerHolder``.
+    mutating func add(of holder: FencedLockEntry, milliseconds: UInt64, after time: UInt64, isPerHolder: Bool) {
+        let token = holder.mode == .shared ? 0 : holder.token
+        var delay = Delay(token: token, mode: holder.mode, end: time + min(milliseconds * 1_000_000, .max - time))
+        func isSame(_ other: Delay) -> Bool { other.token == delay.token && other.mode == delay.mode }
+        delay.end = all.filter(isSame).reduce(delay.end) { max($0, $1.end) }
+        all.removeAll { $0.end <= time || isSame($0) }
+        all.append(delay)
+        self.isPerHolder = isPerHolder
+    }
+
+    mutating func postpone(endsAfter time: UInt64, by nanoseconds: UInt64) {
+        for index in all.indices where all[index].end > time {
+            all[index].end += min(nanoseconds, .max - all[index].end)
+        }
+    }
+}
+
+extension RegistryView {
+    /// Delays for locks whose holders lost them with their leases, if the holders had requested a delay.
+    func delays(after keys: [[UInt8]]) -> [PutOperation] {
+        let isPerHolder = featureLevel >= Feature.delayPerHolder.level
+        var changed: [FencedLockQueue: LockDelays] = [:]
+        var queues: [FencedLockQueue] = []
+        for key in keys {
+            guard let queue = FencedLockQueue.place(ofKey: key)?.queue,
+                let holder = store.get(key).flatMap(FencedLockEntry.init),
+                holder.delayMilliseconds > 0, queue.standing(of: holder.token, in: store, at: time) == .holds
+            else { continue }
+            if changed[queue] == nil { queues.append(queue) }
+            changed[queue, default: queue.delays(in: store)]
+                .add(of: holder, milliseconds: holder.delayMilliseconds, after: time, isPerHolder: isPerHolder)
+        }
+        return queues.map { PutOperation(key: $0.delayKey, value: changed[$0]?.encoded ?? []) }
+    }
+
+    /// The delays that have not ended, each with a later end.
+    func delays(postponedBy nanoseconds: UInt64) -> [PutOperation] {
+        let found = (try? store.range(RangeQuery(.prefix(FencedLockQueue.delays))))?.keyValues ?? []
+        return found.compactMap { record in
+            var delays = LockDelays(record.value)
+            guard delays.end > time else { return nil }
+            delays.postpone(endsAfter: time, by: nanoseconds)
+            return PutOperation(key: record.key, value: delays.encoded)
+        }
+    }
+
+    /// Deletes some keys of other locks whose delays have ended. Otherwise a lock with a new name for each period would leave a key each time.
+    func deletionsOfEndedDelays(besides queue: FencedLockQueue) -> [MVCC.Operation] {
+        let all = KeyRange.prefix(FencedLockQueue.delays)
+        return [KeyRange(key: all.key, end: queue.delayKey), KeyRange(key: queue.delayKey + [0], end: all.end)]
+            .flatMap { (try? store.range(RangeQuery($0, limit: 4)))?.keyValues ?? [] }
+            .filter { LockDelays($0.value).end <= time }
+            .map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0.key))) }
+    }
+}

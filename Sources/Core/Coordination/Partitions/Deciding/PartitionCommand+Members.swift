@@ -1,0 +1,87 @@
+internal import MVCC
+
+/// Members join and leave.
+extension PartitionCommand {
+    func join(
+        _ member: PartitionMember, _ lease: LeaseID, mayWait: Bool, _ state: inout PartitionGroup,
+        _ registry: RegistryView
+    ) -> RegistryDecision {
+        guard registry.leases[lease] != nil else {
+            return .rejected(RegistryError(.expired, "there is no such lease; a member is there as long as its lease"))
+        }
+        guard member.knowsRanges || !state.hasRanges else {
+            return .rejected(
+                RegistryError(
+                    .policyRejected, "the group has split partitions, and the member does not support key ranges"))
+        }
+        var member = member
+        member.number = registry.revision
+        var changes: [MVCC.Operation] = []
+        if let seat = state.members.firstIndex(where: { $0.name == member.name }) {
+            let old = state.members[seat]
+            if registry[state.keys.member(old.number)]?.lease == lease {
+                (member.number, member.origin) = (old.number, old.origin)
+                state.members[seat] = member
+            } else if old.isAway, !member.isAway {
+                if let error = Self.limit(members: 0, lease, registry) { return .rejected(error) }
+                changes = Self.deletions(of: old.number, state.keys, registry)
+                member.origin = old.seniority
+                state.replace(old.number, by: member, at: registry.revision)
+            } else if mayWait {
+                return wait(member, lease, state, registry)
+            } else {
+                return .rejected(
+                    RegistryError(
+                        .taken, "a member of this name is there with another lease; it is gone when that ends",
+                        current: old.number.number))
+            }
+        } else {
+            guard !member.isAway else {
+                return .rejected(
+                    RegistryError(.notOwner, "no member has this name, so there are no partitions to keep"))
+            }
+            if let error = Self.limit(members: state.members.count, lease, registry) { return .rejected(error) }
+            state.members.append(member)
+        }
+        changes.append(.put(PutOperation(key: state.keys.member(member.number), value: member.encoded, lease: lease)))
+        return settle(&state, registry, changes, member.number)
+    }
+
+    private func wait(_ member: PartitionMember, _ lease: LeaseID, _ state: PartitionGroup, _ registry: RegistryView)
+        -> RegistryDecision
+    {
+        let own = state.successors.first { $0.lease == lease && $0.member.name == member.name }
+        if own == nil, let error = Self.limit(members: state.successors.count, lease, registry) {
+            return .rejected(error)
+        }
+        let number = own?.member.number ?? member.number
+        return .done(
+            [.put(PutOperation(key: state.keys.successor(number), value: member.encoded, lease: lease))],
+            .partitions(number))
+    }
+
+    func leave(_ member: Revision, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision {
+        let deletions = Self.deletions(of: member, state.keys, registry)
+        guard !deletions.isEmpty else { return .rejected(Self.notMember(member)) }
+        let puts = state.remove([member], at: registry.revision)
+        return settle(&state, registry, deletions + puts.map(MVCC.Operation.put))
+    }
+
+    private static func deletions(of member: Revision, _ keys: PartitionKeys, _ registry: RegistryView) -> [MVCC
+        .Operation]
+    {
+        [keys.member(member), keys.successor(member)].filter { registry[$0] != nil }
+            .map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0))) }
+    }
+
+    private static func limit(members count: Int, _ lease: LeaseID, _ registry: RegistryView) -> RegistryError? {
+        guard count < PartitionLimits.membersMax else {
+            return RegistryError(
+                .limit, "a group has so many members at most", current: Int64(PartitionLimits.membersMax))
+        }
+        guard registry.memberships(of: lease) >= PartitionLimits.membersPerLeaseMax else { return nil }
+        return RegistryError(
+            .limit, "the lease is that of a member in so many groups; join with another one",
+            current: Int64(PartitionLimits.membersPerLeaseMax))
+    }
+}

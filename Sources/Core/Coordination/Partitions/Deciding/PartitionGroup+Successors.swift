@@ -1,0 +1,54 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import MVCC
+
+/// A process that restarts gets its partitions back, and nothing else moves.
+///
+///     after a crash      the new process waits as a successor ─► the old lease ends ─► it has the partitions
+///     in a deployment    the old process adds a successor that is away, and leaves ─► the new process joins, and replaces that one
+extension PartitionGroup {
+    /// A member that waits until the one with its name has left.
+    public struct Successor: Hashable, Sendable {
+        public var member: PartitionMember
+        var lease: LeaseID
+    }
+
+    /// Removes members. Returns the keys of the successors that take their places.
+    mutating func remove(_ numbers: Set<Revision>, at revision: Revision) -> [PutOperation] {
+        var puts: [PutOperation] = []
+        for old in members where numbers.contains(old.number) {
+            let waiting = successors.filter { $0.member.name == old.name && ($0.member.knowsRanges || !hasRanges) }
+            guard var heir = waiting.first(where: { !$0.member.isAway }) ?? waiting.first else { continue }
+            heir.member.origin = old.seniority
+            replace(old.number, by: heir.member, at: revision)
+            puts.append(
+                PutOperation(key: keys.member(heir.member.number), value: heir.member.encoded, lease: heir.lease))
+        }
+        members.removeAll { numbers.contains($0.number) }
+        return puts
+    }
+
+    /// The new member gets the partitions in new epochs, except those that the old one was asked to release.
+    mutating func replace(_ old: Revision, by new: PartitionMember, at revision: Revision) {
+        members.removeAll { $0.number == old }
+        members.insert(new, at: members.firstIndex { $0.number > new.number } ?? members.count)
+        successors.removeAll { $0.member.number == new.number }
+        #if Mutations
+            if hasMutation(.successorInheritsNothing) { return }
+        #endif
+        for index in partitions.indices {
+            var partition = partitions[index]
+            let next = partition.next == old ? new.number : partition.next
+            if partition.owner == old, !partition.isRecalled {
+                partition.free()
+                partition.next = new.number
+                partition.grant(at: revision)
+            }
+            partition.next = next
+            partition.standbys = partition.standbys.map { $0 == old ? new.number : $0 }
+            partitions[index] = partition
+        }
+    }
+}
