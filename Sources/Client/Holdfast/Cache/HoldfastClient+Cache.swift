@@ -76,6 +76,7 @@ extension HoldfastClient {
 
     private func update(_ cache: KeyCache, _ range: KeyRange, _ listener: (WatchEvent) async -> Void) async throws {
         var isBehind = cache.isFromFile
+        var backoff = Backoff()
         while true {
             do {
                 if isBehind { for change in try await fill(cache, range) { await listener(change) } }
@@ -94,7 +95,7 @@ extension HoldfastClient {
                 guard error.code == .compacted || error.isOutage else { throw error }
                 isBehind = isBehind || error.code == .compacted
                 // The cache keeps its contents until a member is reachable again.
-                if error.isOutage { try await pauseBeforeRestart() }
+                if error.isOutage { try await backoff.pause() }
             }
         }
     }

@@ -109,7 +109,7 @@ extension HoldfastClient {
             timeout: timeout ?? configuration.requestTimeout)
         request.minRevision = minRevision
         request.attemptFor = attemptFor
-        return removingPrefix(from: try decode(try await runtime.perform(request)))
+        return removingPrefix(from: try decode(try await runtime.perform(request, isFinal: Self.finishesRequests)))
     }
 
     /// Sends a write request.
@@ -143,11 +143,25 @@ extension HoldfastClient {
     }
 
     /// Whether writes of this task wait for a quota's rate. Long-running calls set it, which would otherwise repeat much more than the write.
-    @TaskLocal static var waitsForRate = false
+    @TaskLocal package static var waitsForRate = false
+
+    @TaskLocal private static var finishesRequests = false
+
+    /// Runs `body` with requests that continue when the task is cancelled.
+    static func finishingRequests<Success>(
+        _ isOn: Bool = true, isolation: isolated (any Actor)? = #isolation,
+        _ body: () async throws(HoldfastError) -> Success
+    ) async throws(HoldfastError) -> Success {
+        let result: Result<Success, HoldfastError> = await $finishesRequests.withValue(isOn) {
+            do throws(HoldfastError) { return .success(try await body()) } catch { return .failure(error) }
+        }
+        return try result.get()
+    }
 
     func send(_ request: CallRequest, id: RequestID? = nil, isFinal: Bool = false) async throws(HoldfastError)
         -> CallResponse
     {
+        let isFinal = isFinal || Self.finishesRequests
         // A member delays each such rejection by 250 ms.
         var attemptsAfterCancellation = isFinal ? 20 : 0
         while true {
@@ -179,13 +193,14 @@ extension HoldfastClient {
     func whenAvailable<Success>(
         _ read: () async throws(HoldfastError) -> Success
     ) async throws(HoldfastError) -> Success {
+        var backoff = Backoff()
         while true {
             do throws(HoldfastError) {
                 return try await read()
             } catch {
                 guard configuration.waitsForMembers, error.isOutage else { throw error }
             }
-            try await pause(for: .milliseconds(100))
+            try await pause(for: backoff.next())
         }
     }
 
@@ -200,10 +215,6 @@ extension HoldfastClient {
             throw error
         }
     }
-
-    /// Waits before a long-running call begins again. With a typed error, its loops crash the optimiser of Swift 6.3.
-    @inline(never)
-    func pauseBeforeRestart() async throws { try await pause(for: .milliseconds(100)) }
 
     /// Waits before a retry.
     func pause(for time: Duration) async throws(HoldfastError) {

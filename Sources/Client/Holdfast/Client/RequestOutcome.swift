@@ -25,6 +25,8 @@ package struct RequestReport: Sendable {
     package var rejection: String?
     /// The revision at which a comparison failed. The write was applied if its second branch changed something.
     package var failedAt: Revision?
+    /// The encoded response.
+    var result: [UInt8] = []
 }
 
 extension RequestReport {
@@ -37,7 +39,7 @@ extension RequestReport {
             self.init(outcome: .notApplied, rejection: response.message)
             return
         }
-        self.init(outcome: .applied(Revision(response.revision)))
+        self.init(outcome: .applied(Revision(response.revision)), result: response.result)
         // That is also the type for a change of a registry whose transaction has failed.
         guard response.responseType == "etcdserverpb.TxnResponse",
             let transaction = try? TxnResponse(decoding: response.result, limits: .response), !transaction.succeeded

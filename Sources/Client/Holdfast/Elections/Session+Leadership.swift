@@ -29,7 +29,11 @@ extension Session {
             let condition = try await client.knowsTokens() ? nil : candidate.condition(since: entered)
             let grants = FencingContext.current.adding(token, while: condition, isExclusive: true)
             let result = try await client.run(
-                { try await FencingContext.$current.withValue(grants) { try await body(leadership) } },
+                {
+                    try await afterLockDelay(of: election) {
+                        try await FencingContext.$current.withValue(grants) { try await body(leadership) }
+                    }
+                },
                 until: { await candidate.loss(since: entered, of: name) }
             ).get()
             await candidate.leave(since: entered)
@@ -42,14 +46,14 @@ extension Session {
 }
 
 extension HoldfastClient {
-    /// Leads an election while `body` runs, in a session of its own: combines ``withSession(timeToLive:isolation:_:)`` and
+    /// Leads an election while `body` runs, in a session of its own: combines ``withSession(timeToLive:lockDelay:isolation:_:)`` and
     /// ``Session/withLeadership(of:announcing:isolation:_:)``.
     @discardableResult
     public func withLeadership<Success>(
-        of election: Key, announcing value: Value, timeToLive: Duration = .seconds(10),
+        of election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
         isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
             try await session.withLeadership(of: election, announcing: value, body)
         }
     }
@@ -59,10 +63,10 @@ extension HoldfastClient {
     /// It ends when `body` returns, or throws an error other than one about the loss, the outage, or a cluster that is overloaded or out of space.
     @discardableResult
     public func campaign<Success>(
-        in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10),
+        in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
         isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withRenewedSessions(timeToLive: timeToLive) { session in
+        try await withRenewedSessions(timeToLive: timeToLive, lockDelay: lockDelay) { session in
             try await session.withLeadership(of: election, announcing: value, body)
         }
     }

@@ -135,6 +135,10 @@ extension Engine {
         }
         let isWrite = call.request.isWrite || !call.request.isRepeatable
         var error = HoldfastError(last.status, trailers: last.trailers, mayBeApplied: mayBeApplied && isWrite)
+        if last.status.code == .permissionDenied {
+            let tokens = call.request.isFenced ? call.request.grants.tokens : []
+            error.denied = DeniedRequest(method: call.request.method, message: call.request.message, tokens: tokens)
+        }
         if login.mustRenew(after: last.status, call) {
             call.staleTokens += 1
             if error.outcome == .unknown { call.mayHaveBeenApplied = true }

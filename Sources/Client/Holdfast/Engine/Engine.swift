@@ -62,14 +62,16 @@ final class Engine {
     func giveBack(_ lease: LeaseID) { keepers[lease]?.end(nil) }
 
     /// Revokes the lease of a lost session as soon as the cluster responds. No lease expires in an outage, so its locks would stay for most of a TTL after it.
-    func revoke(_ lease: LeaseID) {
+    func revoke(_ lease: LeaseID, _ backoff: Backoff = Backoff(from: .milliseconds(200))) {
         let request = CallRequest(
             method: .leaseRevoke, message: LeaseRevokeRequest(id: lease.number).encoded(), timeout: .seconds(3_600),
             isWrite: true, takesID: false, grants: FencingContext())
         _ = beginOwn(request) { [weak self] result in
             // A full disk, for example, rejects it.
             guard case .failure(let error) = result, error.isPassing else { return }
-            _ = self?.schedule(after: .milliseconds(200)) { self?.revoke(lease) }
+            var backoff = backoff
+            let pause = backoff.next()
+            _ = self?.schedule(after: pause) { [backoff] in self?.revoke(lease, backoff) }
         }
     }
 

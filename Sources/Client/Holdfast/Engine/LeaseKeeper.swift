@@ -15,6 +15,8 @@ final class LeaseKeeper {
     private var call: RoutedCallID?
     private var trouble = "no response from the cluster in time"
     private var isOver = false
+    /// When this thread should run next at the latest, on the clock of sessions.
+    private var dueAt: UInt64 = 0
 
     init(_ session: Session, on engine: Engine) {
         self.engine = engine
@@ -29,7 +31,9 @@ final class LeaseKeeper {
     }
 
     private func wait(_ time: Duration) {
-        timer = engine.schedule(after: min(time, session.remaining)) { [unowned self] in renew() }
+        let time = min(time, session.remaining)
+        dueAt = engine.configuration.time.now + time.nanoseconds
+        timer = engine.schedule(after: time) { [unowned self] in renew() }
     }
 
     /// Renews the lease without waiting for the timer. If a renewal is already in progress and the session is still valid, that one is sufficient.
@@ -41,7 +45,8 @@ final class LeaseKeeper {
 
     private func renew() {
         timer = nil
-        guard session.clock.isAlive else { return lose("lease \(session.lease) may have expired: \(trouble)") }
+        guard session.clock.isAlive else { return loseForLackOfTime() }
+        dueAt = engine.configuration.time.now + session.remaining.nanoseconds
         let message = LeaseKeepAliveRequest(id: session.lease.number).encoded()
         let request = CallRequest(
             method: .leaseKeepAlive, message: message, timeout: session.remaining, attemptFor: session.timeToLive / 6,
@@ -63,12 +68,19 @@ final class LeaseKeeper {
                     session.clock.renewed(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
                 }
             #endif
-            waitForNextRenewal()
+            if session.clock.isAlive { waitForNextRenewal() } else { loseForLackOfTime() }
         case .failure(let error):
             trouble = error.message
+            guard session.clock.isAlive else { return loseForLackOfTime() }
             // Wait before the retry, because the error may have come immediately.
             wait(session.timeToLive / 20)
         }
+    }
+
+    private func loseForLackOfTime() {
+        let now = engine.configuration.time.now
+        let pause = session.pauseText(lateBy: .nanoseconds(Int64(clamping: now - min(now, dueAt))))
+        lose("lease \(session.lease) may have expired: \(pause ?? trouble)")
     }
 
     private func lose(_ reason: String) {

@@ -58,7 +58,9 @@ extension HoldfastError {
     }
 
     /// A watch beyond a quota ends with the other code.
-    var isQuota: Bool { (kind == .limit || code == .failedPrecondition) && message.contains("the quota of ") }
+    package var isQuota: Bool { (kind == .limit || code == .failedPrecondition) && message.contains("the quota of ") }
+
+    var lacksFeatureLevel: Bool { code == .failedPrecondition && message.contains("needs feature level") }
 
     var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
 

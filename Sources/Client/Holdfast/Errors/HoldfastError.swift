@@ -25,6 +25,8 @@ public struct HoldfastError: Error, Sendable {
     public var holders: [LockRequest] = []
     /// Set when a wait for a lock ends with ``Code/timedOut``, and the cluster has confirmed that others are ahead.
     package var isLockBusy = false
+    /// Set for ``Code/permissionDenied``.
+    package var denied: DeniedRequest?
 
     public init(_ code: Code, _ outcome: Outcome, _ message: String) {
         self.code = code

@@ -56,27 +56,33 @@ extension ChangeFeed {
     }
 
     /// ``follow(timeToLive:isolation:rebuild:apply:)`` for the holder of the lock.
+    ///
+    /// - Parameter commitsWhenCancelled: for closures that return only if their work is complete.
     package func followAlone(
-        isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
+        commitsWhenCancelled: Bool = false, isolation: isolated (any Actor)? = #isolation,
+        rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
-        try await HoldfastClient.$waitsForRate.withValue(true) { try await read(rebuild: rebuild, apply: apply) }
+        try await HoldfastClient.$waitsForRate.withValue(true) {
+            try await read(isFinal: commitsWhenCancelled, rebuild: rebuild, apply: apply)
+        }
     }
 
     private func read(
-        isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
+        isFinal: Bool, isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
-        var needsSnapshot = false
+        var (needsSnapshot, backoff) = (false, Backoff())
         while true {
             do {
                 if needsSnapshot {
                     let snapshot = try await snapshot()
                     try await rebuild(snapshot.keys)
-                    try await whenThereIsRoom { () throws(HoldfastError) in try await commit(snapshot) }
+                    try await whenThereIsRoom(isFinal: isFinal) { () throws(HoldfastError) in try await commit(snapshot)
+                    }
                 }
                 try await withChanges { changes in
-                    for try await batch in changes { try await process(batch, of: changes, apply) }
+                    for try await batch in changes { try await process(batch, of: changes, isFinal: isFinal, apply) }
                 }
             } catch let error as HoldfastError {
                 let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
@@ -85,32 +91,33 @@ extension ChangeFeed {
                     .warning, "a change feed starts again", ["feed": name, "reason": error.message])
                 // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
                 needsSnapshot = error.code == .snapshotNeeded
-                if !needsSnapshot { try await client.pauseBeforeRestart() }
+                if !needsSnapshot { try await backoff.pause(after: error) }
             }
         }
     }
 
     /// Repeats a commit while the store or a quota is full, so that the work before it is not repeated.
     private func whenThereIsRoom(
-        isolation: isolated (any Actor)? = #isolation, _ commit: () async throws(HoldfastError) -> Void
+        isFinal: Bool, isolation: isolated (any Actor)? = #isolation, _ commit: () async throws(HoldfastError) -> Void
     ) async throws(HoldfastError) {
+        var backoff = Backoff(from: .milliseconds(500))
         for attempt in 1... {
             do throws(HoldfastError) {
-                return try await commit()
+                return try await HoldfastClient.finishingRequests(isFinal, commit)
             } catch {
                 guard error.kind == .limit, error.isPassing else { throw error }
                 if attempt == 1 {
                     client.configuration.log(
                         .warning, "a change feed waits for room", ["feed": name, "reason": error.message])
                 }
+                try await client.pause(for: backoff.next(after: error))
             }
-            try await client.pause(for: .milliseconds(500))
         }
     }
 
     /// Commits the batch as a whole, or in parts that the cluster accepts. Its limits are not known here.
     private func process(
-        _ batch: WatchEventBatch, of changes: FeedChanges, isolation: isolated (any Actor)? = #isolation,
+        _ batch: WatchEventBatch, of changes: FeedChanges, isFinal: Bool, isolation: isolated (any Actor)? = #isolation,
         _ apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
         var (rest, size) = (batch.events[...], batch.events.count)
@@ -122,7 +129,7 @@ extension ChangeFeed {
             var operations = Transaction.Operations()
             if !part.isEmpty { try await apply(WatchEventBatch(events: Array(part), revision: complete), &operations) }
             do throws(HoldfastError) {
-                try await whenThereIsRoom { [operations] () throws(HoldfastError) in
+                try await whenThereIsRoom(isFinal: isFinal) { [operations] () throws(HoldfastError) in
                     try await changes.commit(through: complete, andEvents: part.count { $0.revision == next }) {
                         $0 = operations
                     }

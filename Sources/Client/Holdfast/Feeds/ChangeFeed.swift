@@ -172,10 +172,10 @@ extension HoldfastClient {
         ChangeFeed(name: name, range: range, client: self)
     }
 
-    /// Returns all feeds, ordered by name. Every key that delays compaction is among them; one that no reader wrote has an empty range.
+    /// Returns the feeds that the user may read, ordered by name. Every key that delays compaction is among them; one that no reader wrote has an empty range.
     public func changeFeeds() async throws(HoldfastError) -> [FeedStatus] {
         let start = FeedPosition.prefix + Array(prefix.utf8)
-        let found = try await withoutPrefix.list(.prefix(Key(start)))
+        let found = try await withoutPrefix.readableKeys(beginningWith: start)
         return found.content.compactMap { keyValue in
             guard let revision = FeedPosition.revision(in: keyValue.value.bytes) else { return nil }
             let position = FeedPosition(decoding: keyValue.value.bytes)
@@ -183,6 +183,23 @@ extension HoldfastClient {
                 name: String(decoding: keyValue.key.bytes.dropFirst(start.count), as: UTF8.self),
                 range: KeyRange(start: position?.start ?? [], end: position?.end ?? []), position: Revision(revision),
                 lag: max(0, found.revision.number - revision))
+        }
+    }
+
+    private func readableKeys(beginningWith start: [UInt8]) async throws(HoldfastError) -> Read<[KeyValue]> {
+        do throws(HoldfastError) {
+            return try await list(.prefix(Key(start)))
+        } catch {
+            let keys = try await readableParts(after: error, .inspectKeys, beginningWith: start) {
+                ($0.entries.map(\.key), $0.next)
+            }
+            var (found, revision) = ([KeyValue](), Revision(0))
+            for key in keys {
+                let read = try await get(Key(key))
+                if let position = read.content { found.append(position) }
+                revision = read.revision
+            }
+            return Read(found, at: revision)
         }
     }
 }

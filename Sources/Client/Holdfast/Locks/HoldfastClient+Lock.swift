@@ -1,5 +1,5 @@
 extension HoldfastClient {
-    /// Holds a lock while `body` runs, in a session of its own: combines ``withSession(timeToLive:isolation:_:)`` and
+    /// Holds a lock while `body` runs, in a session of its own: combines ``withSession(timeToLive:lockDelay:isolation:_:)`` and
     /// ``Session/withLock(_:_:waitAtMost:label:isolation:_:)``.
     ///
     /// ```swift
@@ -13,10 +13,10 @@ extension HoldfastClient {
     @discardableResult
     public func withLock<Success>(
         _ name: String, _ mode: LockMode = .exclusive, waitAtMost time: Duration? = nil, label: String = "",
-        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (HeldLock) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
             try await session.withLock(name, mode, waitAtMost: time, label: label, body)
         }
     }
@@ -25,10 +25,10 @@ extension HoldfastClient {
     @discardableResult
     public func withLock<Success>(
         _ name: String, _ mode: LockMode = .exclusive, timeout: Duration, label: String = "",
-        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (HeldLock) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
             try await session.withLock(name, mode, timeout: timeout, label: label, body)
         }
     }
@@ -37,10 +37,10 @@ extension HoldfastClient {
     @discardableResult
     public func withLocks<Success>(
         _ names: [String], _ mode: LockMode = .exclusive, timeout: Duration? = nil, label: String = "",
-        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping ([String: HeldLock]) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
             try await session.withLocks(names, mode, timeout: timeout, label: label, body)
         }
     }

@@ -59,6 +59,14 @@ extension Session {
         return try await hold(place, .exclusive, waitAtMost: time) { try await body($0, place.candidate.key) }
     }
 
+    /// Keeps the place of this holder taken for a time from now on, also after its release or the end of the session.
+    package func keep(_ lock: HeldLock, for time: Duration) async throws(HoldfastError) {
+        var request = KeepLockRequest()
+        (request.name, request.token) = (client.prefix + lock.name, lock.token.number)
+        request.milliseconds = time.wholeMilliseconds
+        _ = try await client.write(.locksKeep, request)
+    }
+
     private func enter(
         _ name: String, _ mode: LockMode, _ label: String, tryOnly: Bool, isBounded: Bool = false
     ) async throws(HoldfastError) -> any LockEntry {
@@ -73,11 +81,12 @@ extension Session {
         request.lease = lease.number
         (request.mode, request.permits) = mode.message
         request.tryOnly = tryOnly
+        request.delayMilliseconds = lockDelay.wholeMilliseconds
         request.label = label.isEmpty ? Self.processLabel : label
         do throws(HoldfastError) {
             return try await FencedLockEntry.enter(request, self)
         } catch {
-            guard error.code == .unsupported, mode == .exclusive else { throw error }
+            guard error.code == .unsupported, mode == .exclusive, lockDelay == .zero else { throw error }
             return try await EtcdLockEntry.enter(name, tryOnly: tryOnly, isBounded: isBounded, self)
         }
     }
@@ -87,12 +96,13 @@ extension Session {
     /// A timeout is no answer. So at the limit the cluster is asked whether other clients are ahead, and without a response that is the error.
     private func wait(for place: any LockEntry, atMost time: Duration?) async throws {
         guard let time else { return try await place.wait(within: nil) }
+        var backoff = Backoff()
         let deadline = HoldfastClock().now + time
         repeat {
             do {
                 return try await place.wait(within: max(deadline - .now, .milliseconds(1)))
             } catch let error as HoldfastError where error.kind == .unavailable {
-                try await client.pause(for: min(max(deadline - .now, .zero), .milliseconds(100)))
+                try await client.pause(for: min(max(deadline - .now, .zero), backoff.next()))
             }
         } while .now < deadline
         guard try await place.isBlocked() else {
@@ -109,19 +119,23 @@ extension Session {
         isolation: isolated (any Actor)? = #isolation,
         _ body: (HeldLock) async throws -> Result
     ) async throws -> Result {
+        var wasHeld = false
+        // A release would spare the next holder the delay. The end of the lease removes the entry.
+        var leavesDelay: Bool { wasHeld && lockDelay > .zero && !clock.isAlive }
         do {
             try await wait(for: place, atMost: time)
+            wasHeld = true
             let grants = FencingContext.current.adding(
                 place.lock.token, while: place.condition, isExclusive: mode == .exclusive)
             let result = try await client.run(
                 { try await FencingContext.$current.withValue(grants) { try await body(place.lock) } },
                 until: { await place.loss() }
             ).get()
-            await place.leave()
+            if !leavesDelay { await place.leave() }
             return result
         } catch {
             // Clients behind this entry should not wait for a client that has left.
-            await place.leave()
+            if !leavesDelay { await place.leave() }
             throw error
         }
     }

@@ -25,12 +25,18 @@ extension PartitionGroup {
 }
 
 extension HoldfastClient {
-    /// Returns the names of all partition groups in ascending order.
+    /// Returns the names of the partition groups that the user may read, in ascending order.
     public func partitionGroups() async throws(HoldfastError) -> [String] {
         // Each group has exactly one key with this name, below its own prefix.
         let (prefix, name) = (Array("\0holdfast/partition/".utf8), Array("/settings".utf8))
-        return try await list(.prefix(Key(prefix)), withValues: false).content.map(\.key.bytes)
-            .filter { $0.suffix(name.count).elementsEqual(name) }
-            .map { String(decoding: $0.dropFirst(prefix.count).dropLast(name.count), as: UTF8.self) }
+        do throws(HoldfastError) {
+            return try await list(.prefix(Key(prefix)), withValues: false).content.map(\.key.bytes)
+                .filter { $0.suffix(name.count).elementsEqual(name) }
+                .map { String(decoding: $0.dropFirst(prefix.count).dropLast(name.count), as: UTF8.self) }
+        } catch {
+            return try await readableParts(after: error, .inspectGroups) { ($0.groups, $0.next) }.sorted {
+                Key($0) < Key($1)
+            }
+        }
     }
 }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -52,6 +56,29 @@ public struct PartitionGroup: Sendable {
         let table = try await tableWhenAvailable()
         return try await client.withWatch(of: .prefix(Key(table.routes.prefix)), after: table.revision) { changes in
             try await body(PartitionTables(group: self, first: table, changes: changes))
+        }
+    }
+
+    /// Passes each new table to `take`. While a quota rejects the watch, it reads the table once a second: a member that left and joined
+    /// again would make all others restart their work.
+    func followTables(_ take: (PartitionTable) -> Void) async throws {
+        var hasWarned = false
+        while true {
+            do {
+                return try await withTables { for try await table in $0 { take(table) } }
+            } catch let error as HoldfastError {
+                guard error.isPassing else { throw error }
+                #if Mutations
+                    if hasMutation(.rejectedWatchEndsMember) { throw error }
+                #endif
+                if !hasWarned {
+                    client.configuration.log(
+                        .warning, "reading the table of group \(name) once a second", ["reason": error.message])
+                }
+                hasWarned = true
+            }
+            take(try await tableWhenAvailable())
+            try await client.pause(for: .seconds(1))
         }
     }
 }

@@ -7,6 +7,8 @@ public struct PartitionMember: Hashable, Sendable {
     public var zone: String
     /// How many partitions it gets compared with other members, from 1 to 1,000.
     public var weight: Int
+    /// In a table: whether its process has stopped, and its partitions wait for it to join again.
+    public internal(set) var isAway = false
 
     public init(_ name: String, metadata: Value = "", zone: String = "", weight: Int = 1) {
         self.name = name

@@ -57,10 +57,11 @@ public struct PartitionTable: Sendable {
     }
 
     private func owner(_ number: Int64) -> PartitionMember? {
-        routes.member(number).map {
-            PartitionMember(
-                $0.memberName, metadata: Value($0.metadata), zone: $0.zone, weight: Int(max($0.weight, 1)))
-        }
+        guard let record = routes.member(number) else { return nil }
+        var member = PartitionMember(
+            record.memberName, metadata: Value(record.metadata), zone: record.zone, weight: Int(max(record.weight, 1)))
+        member.isAway = record.isAway
+        return member
     }
 }
 

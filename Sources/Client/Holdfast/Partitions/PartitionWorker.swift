@@ -58,9 +58,7 @@ struct PartitionWorker {
             let group = group
             children.addTask {
                 do {
-                    try await group.withTables { tables in
-                        for try await table in tables { reported.yield(.table(table)) }
-                    }
+                    try await group.followTables { reported.yield(.table($0)) }
                 } catch {
                     reported.yield(.failed(error))
                 }
@@ -73,7 +71,7 @@ struct PartitionWorker {
                     reports.follow(table.routes.settings)
                     declareRanges(table, &children, reported)
                     for partition in 0..<table.count { settle(partition, &children, reported) }
-                    guard table.routes.member(member) != nil else {
+                    guard table.routes.member(member) != nil || isSuccessor(in: table) else {
                         throw HoldfastError(
                             .sessionExpired, .notApplied, "this client's member of group \(group.name) was removed")
                     }
@@ -89,6 +87,15 @@ struct PartitionWorker {
         }
     }
 
+    /// Whether it still waits for an earlier member with its name.
+    private func isSuccessor(in table: PartitionTable) -> Bool {
+        table.routes.memberNumbers.contains {
+            $0 < member && table.routes.member($0)?.memberName == joining.member?.memberName
+        }
+    }
+
+    var hasPartitions: Bool { !tasks.isEmpty }
+
     /// Tells a group that splits partitions that this member supports that. Other groups are not told, because an older cluster rejects it.
     private mutating func declareRanges(
         _ table: PartitionTable, _ children: inout ThrowingTaskGroup<Void, any Error>,
@@ -97,12 +104,8 @@ struct PartitionWorker {
         guard table.routes.settings.splits, !hasDeclaredRanges, table.routes.member(member)?.knowsRanges == false
         else { return }
         hasDeclaredRanges = true
-        var (request, condition) = (joining, Transaction())
+        var request = joining.ifPresent(member)
         request.member?.knowsRanges = true
-        // A request that is delayed must not bring back a member that has left.
-        let key = table.routes.prefix + Array("member/".utf8) + withUnsafeBytes(of: member.bigEndian, Array.init)
-        condition.when(.exists(Key(key)))
-        request.transaction = condition.request.encoded()
         children.addTask { [client, request] in
             do {
                 try await Self.send(.partitionsJoin, request, by: client)
@@ -216,7 +219,7 @@ struct PartitionWorker {
     )
         async throws
     {
-        var mayBeApplied = false
+        var (mayBeApplied, backoff) = (false, Backoff())
         while true {
             do throws(HoldfastError) {
                 _ = try await client.write(method, request, isIdempotent: true)
@@ -225,8 +228,8 @@ struct PartitionWorker {
                 if mayBeApplied || error.outcome == .unknown, error.code == .notOwner { return }
                 guard error.isPassing else { throw error }
                 mayBeApplied = mayBeApplied || error.outcome == .unknown
+                try await backoff.pause(after: error)
             }
-            try await client.pauseBeforeRestart()
         }
     }
 }

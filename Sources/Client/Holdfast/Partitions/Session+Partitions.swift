@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Protobuf
 
 extension Session {
     /// Joins a group, and works on every partition that this member gets, until the task is cancelled.
@@ -22,33 +23,61 @@ extension Session {
         let name = "the name \(owner.name) in group \(group.name)"
         try names.take(name)
         defer { names.release(name) }
-        try await self.work(in: group, as: owner, number: try await join(joining(group, owner), group), work)
+        try await self.work(
+            in: group, as: owner, number: try await join(joining(group, owner), group, waitsForName: true), work)
     }
 
-    /// After a crash the old session can last longer than its TTL, because a new leader extends leases.
-    fileprivate func joinUnlessTaken(_ group: PartitionGroup, as owner: PartitionMember) async throws -> Int64? {
-        do {
-            return try await join(joining(group, owner), group)
-        } catch let error as HoldfastError {
-            guard error.code == .taken else { throw error }
-            client.configuration.log(.warning, "waiting until the other member with the name \(owner.name) has left")
-            return nil
+    /// Returns the number of the member, which may be that of a successor. Below feature level 6 it asks until the name is free.
+    fileprivate func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws -> Int64 {
+        var (request, hasWarned) = (joining(group, owner), false)
+        var backoff = Backoff()
+        while true {
+            do {
+                return try await join(request, group, waitsForName: false)
+            } catch let error as HoldfastError {
+                guard error.code == .taken || (request.wait && error.lacksFeatureLevel) else { throw error }
+            }
+            if !hasWarned {
+                client.configuration.log(
+                    .warning, "waiting until the other member with the name \(owner.name) has left")
+            }
+            hasWarned = true
+            if request.wait { try await backoff.pause() }
+            request.wait.toggle()
+            let knowsRanges = request.wait
+            request.member?.knowsRanges = knowsRanges
         }
     }
 
+    /// - Parameter rejoinTime: how long the partitions are kept for the name after a cancellation.
     fileprivate func work(
-        in group: PartitionGroup, as owner: PartitionMember, number member: Int64,
+        in group: PartitionGroup, as owner: PartitionMember, number member: Int64, rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
+        var shift = PartitionWorker(
+            group: group, member: member, joining: joining(group, owner), client: client, work: work)
         do {
-            var shift = PartitionWorker(
-                group: group, member: member, joining: joining(group, owner), client: client, work: work)
             try await shift.run()
         } catch {
+            if rejoinTime > .zero, shift.hasPartitions, Task.isCancelled, clock.isAlive {
+                await keepPartitions(of: member, joining(group, owner), for: rejoinTime)
+            }
             await leave(group, member)
             throw error
         }
         await leave(group, member)
+    }
+
+    /// Adds a successor that is away. If that fails, as it does below feature level 6, the partitions go to the other members at once.
+    private func keepPartitions(of member: Int64, _ joining: JoinPartitionsRequest, for time: Duration) async {
+        try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in
+            var request = joining.ifPresent(member)
+            request.lease = try await client.grantLease(timeToLive: time).id.number
+            request.wait = true
+            request.member?.isAway = true
+            request.member?.knowsRanges = true
+            _ = try await client.write(.partitionsJoin, request)
+        }
     }
 
     private func joining(_ group: PartitionGroup, _ owner: PartitionMember) -> JoinPartitionsRequest {
@@ -64,9 +93,11 @@ extension Session {
         return request
     }
 
-    private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup) async throws -> Int64 {
+    private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup, waitsForName: Bool) async throws
+        -> Int64
+    {
         let timeLimit = HoldfastClock().now + timeToLive
-        var request = request
+        var (request, backoff) = (request, Backoff())
         while true {
             try await awaitCleanups(of: "group \(group.name)")
             do throws(HoldfastError) {
@@ -82,9 +113,9 @@ extension Session {
                     continue
                 }
                 // A member that lost its session and joins again may still be in the group until the old session has ended.
-                guard error.code == .taken, HoldfastClock().now < timeLimit else { throw error }
+                guard error.code == .taken, waitsForName, HoldfastClock().now < timeLimit else { throw error }
             }
-            try await HoldfastClock().sleep(for: .milliseconds(100))
+            try await backoff.pause()
         }
     }
 
@@ -101,28 +132,49 @@ extension Session {
     }
 }
 
+extension JoinPartitionsRequest {
+    /// A request that is delayed must not bring back a member that has left.
+    func ifPresent(_ member: Int64) -> Self {
+        var (request, condition) = (self, Transaction())
+        let key =
+            Array("\0holdfast/partition/\(group)/member/".utf8) + withUnsafeBytes(of: member.bigEndian, Array.init)
+        condition.when(.exists(Key(key)))
+        request.transaction = condition.request.encoded()
+        return request
+    }
+}
+
 extension PartitionGroup {
     /// Works on every partition that this member gets, until the task is cancelled or `work` throws. It joins again after each lost session,
-    /// also through outages, and waits while another member has the name.
+    /// also through outages.
+    ///
+    /// While another member has the name, it waits, and then gets that one's partitions. So a process that crashes keeps its partitions
+    /// if it is back before its old session has expired.
     ///
     /// See ``Session/withPartitions(of:as:_:)`` for when `work` runs.
+    ///
+    /// - Parameter rejoinTime: after a cancellation the partitions wait this long for a member with the same name, before they go to the others.
+    ///   It is rounded up to the TTL of a lease. Like the successor after a crash, it needs feature level 6.
     public func join(
-        as member: PartitionMember, timeToLive: Duration = .seconds(10),
+        as member: PartitionMember, timeToLive: Duration = .seconds(10), rejoinWithin rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
-        try await joinWithSessions(as: member, timeToLive: timeToLive) { partition, _ in try await work(partition) }
+        try await joinWithSessions(as: member, timeToLive: timeToLive, rejoinWithin: rejoinTime) { partition, _ in
+            try await work(partition)
+        }
     }
 
     /// The same for work that needs the session.
     package func joinWithSessions(
-        as member: PartitionMember, timeToLive: Duration,
+        as member: PartitionMember, timeToLive: Duration, rejoinWithin rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
-            var number: Int64?
-            while number == nil { number = try await session.joinUnlessTaken(self, as: member) }
-            if let number {
-                try await session.work(in: self, as: member, number: number) { try await work($0, session) }
+            // A member that cannot read the table would only make the others move their partitions.
+            _ = try await table()
+            let number = try await session.joinOrSucceed(self, as: member)
+            try await session.work(in: self, as: member, number: number, rejoinTime: rejoinTime) {
+                try await work($0, session)
             }
         }
     }

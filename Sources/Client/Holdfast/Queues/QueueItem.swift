@@ -173,6 +173,23 @@ public final class QueueItem: Sendable {
         }
     }
 
+    /// Later attempts are rare, and each costs a write to take back.
+    private static let attemptsTakenBackMax = 100
+
+    /// Call it before the release. The attempts are the version of a key, which only a deletion lowers.
+    func takeBackAttempt() async {
+        #if Mutations
+            if hasMutation(.stopUsesAttempt) { return }
+        #endif
+        guard attempt <= Self.attemptsTakenBackMax else { return }
+        for step in 0..<attempt {
+            let isDone = try? await Self.change(keys, mark, client, isFinal: true) {
+                if step == 0 { $0.delete(.key(keys.attempts)) } else { $0.put(keys.attempts, "") }
+            }
+            guard isDone == true else { return }
+        }
+    }
+
     func release(in session: Session) async {
         await session.cleanUp(Self.subject(of: [keys], client), Self.releasing([keys], mark, client, session))
     }

@@ -1,7 +1,7 @@
 extension WorkQueue {
     /// How often an item is tried.
     public struct Retries: Hashable, Sendable {
-        /// After this many attempts the item moves to the failed items. An attempt whose worker was stopped or lost counts too.
+        /// After this many attempts the item moves to the failed items. An attempt whose worker was lost counts too.
         public var attempts: Int
         /// The time after an error until the item is tried again, rounded up to the TTL of a lease.
         public var delay: Duration
@@ -17,6 +17,8 @@ extension WorkQueue {
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
     /// The cluster rejects the puts, deletions and transactions of `process` once another worker may have the item,
     /// except those with a ``RequestID`` of the application.
+    ///
+    /// If the task is cancelled and `process` then throws, the item comes back at once, and the attempt does not count.
     ///
     /// Writes wait for the rate of a quota, also those of `process`.
     ///
@@ -45,9 +47,11 @@ extension WorkQueue {
                 try await client.clock.sleep(for: min(timeToLive / 2, .seconds(1)) * (1 << min(losses - 1, 5)))
             }
             while goesOn() {
-                try await workOnce(in: session, retries) { item in
-                    hasItem = true
-                    try await process(item, session)
+                _ = try await HoldfastClient.$waitsForRate.withValue(true) {
+                    try await attempt(in: session, retries, countsCancellation: false) { item in
+                        hasItem = true
+                        try await process(item, session)
+                    }
                 }
                 (losses, hasItem) = (0, false)
             }
@@ -55,16 +59,21 @@ extension WorkQueue {
     }
 
     /// Waits for an item, and makes one attempt. Returns whether the item is complete; an error of `process` is recorded, not thrown.
+    ///
+    /// An attempt that is cancelled counts, so that a time limit around this call ends an item that hangs.
     @discardableResult
     public func workOnce(
         in session: Session, _ retries: Retries = Retries(), isolation: isolated (any Actor)? = #isolation,
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
-        try await HoldfastClient.$waitsForRate.withValue(true) { try await attempt(in: session, retries, process) }
+        try await HoldfastClient.$waitsForRate.withValue(true) {
+            try await attempt(in: session, retries, countsCancellation: true, process)
+        }
     }
 
     private func attempt(
-        in session: Session, _ retries: Retries, isolation: isolated (any Actor)? = #isolation,
+        in session: Session, _ retries: Retries, countsCancellation: Bool,
+        isolation: isolated (any Actor)? = #isolation,
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
         let item = try await next(in: session, retries)
@@ -78,6 +87,7 @@ extension WorkQueue {
             guard !item.isComplete else { return true }
             // An attempt that was only interrupted is no reason to give up on the item, or to wait.
             guard !Task.isCancelled else {
+                if !countsCancellation, Holding.current?.isLost != true { await item.takeBackAttempt() }
                 await item.release(in: session)
                 throw error
             }
@@ -109,11 +119,18 @@ extension WorkQueue {
     private func next(in session: Session, _ retries: Retries) async throws -> QueueItem {
         while true {
             let free = try await freeItems()
-            var item = try await QueueItem.take(oneOf: free.content, from: self, session, leaving: nil)
+            var item = try await take(oneOf: free.content, session, leaving: nil)
             if item == nil { item = try await waitInLine(session, after: free) }
             guard let item else { continue }
             guard item.attempt > max(1, retries.attempts) else { return item }
-            try await fail(item, "its worker was stopped or lost in attempt \(item.attempt - 1)", retries, in: session)
+            try await fail(item, "its worker was lost in attempt \(item.attempt - 1)", retries, in: session)
+        }
+    }
+
+    /// Once it has begun it goes on after a cancellation, so that the worker knows whether it has used an attempt.
+    private func take(oneOf ids: [[UInt8]], _ session: Session, leaving line: WorkerLine?) async throws -> QueueItem? {
+        try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
+            try await QueueItem.take(oneOf: ids, from: self, session, leaving: line)
         }
     }
 
@@ -123,7 +140,7 @@ extension WorkQueue {
             while true {
                 let free = try await freeItems()
                 guard free.content.isEmpty else {
-                    return try await QueueItem.take(oneOf: free.content, from: self, session, leaving: line)
+                    return try await take(oneOf: free.content, session, leaving: line)
                 }
                 try await waitForChange(after: free.revision)
             }

@@ -1,5 +1,7 @@
+internal import Bytes
 internal import EtcdAPI
 internal import LinuxSystem
+internal import Protobuf
 
 /// A queue of items, each of which one worker processes. Get it with ``HoldfastClient/queue(_:)``.
 ///
@@ -30,13 +32,44 @@ public struct WorkQueue: Sendable {
 
     fileprivate func newKey() -> Key { Key(items.bytes + Self.newID()) }
 
-    /// Begins with the time, so that workers find the oldest item without sorting. Earlier releases used hexadecimal digits, which come before the "t".
-    static func newID() -> [UInt8] {
-        func digits(_ number: UInt64) -> String {
-            let text = String(number, radix: 16)
-            return String(repeating: "0", count: 16 - text.count) + text
+    /// Adds the item only once, however often it is sent with this ID.
+    public func put(_ value: Value, id: RequestID) async throws(HoldfastError) {
+        try checkName()
+        let name = SHA256.of(Array(id.text.utf8)).bytes.prefix(16).reduce(into: (UInt64(0), UInt64(0))) { name, byte in
+            name = (name.1, name.0 << 8 | UInt64(byte))
         }
-        return Array("t\(digits(Clocks.realtime()))\(digits(SystemRandom.seed()))".utf8)
+        var timeID = RequestID("holdfast/queue/\(Self.digits(name.0))\(Self.digits(name.1))")
+        timeID.createdAt = id.createdAt
+        let time = try await timeOfFirstRequest(timeID)
+        try await client.put(Key(items.bytes + Self.newID(at: time, name.0)), value, id: id)
+    }
+
+    /// The key of an item begins with the time, and a repeated request must have the same key. So the time is stored first, as the result
+    /// of another request: the ID of a short lease, which every user may choose.
+    private func timeOfFirstRequest(_ id: RequestID) async throws(HoldfastError) -> UInt64 {
+        let now = Int64(Clocks.realtime() & ~0xFFF | SystemRandom.seed() & 0xFFF)
+        do throws(HoldfastError) {
+            let request = LeaseGrantRequest(ttl: 1, id: now)
+            return UInt64(clamping: (try await client.write(.leaseGrant, request, id: id) as LeaseGrantResponse).id)
+        } catch {
+            guard error.code == .requestMismatch else { throw error }
+            guard let first = try? LeaseGrantResponse(decoding: try await client.report(on: id).result), first.id > 0
+            else {
+                throw HoldfastError(
+                    .unavailable, .unknown, "cannot read when this request ID was first used; retry later")
+            }
+            return UInt64(first.id)
+        }
+    }
+
+    /// Begins with the time, so that workers find the oldest item without sorting. Earlier releases used hexadecimal digits, which come before the "t".
+    static func newID(at time: UInt64 = Clocks.realtime(), _ random: UInt64 = SystemRandom.seed()) -> [UInt8] {
+        Array("t\(digits(time))\(digits(random))".utf8)
+    }
+
+    private static func digits(_ number: UInt64) -> String {
+        let text = String(number, radix: 16)
+        return String(repeating: "0", count: 16 - text.count) + text
     }
 
     /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it.

@@ -28,15 +28,3 @@ extension HoldfastClient {
         }
     }
 }
-
-extension Session {
-    /// Attaches a key to this session, and runs `body`. If the key is deleted, `body` is cancelled and this throws ``HoldfastError/Code/sessionExpired``.
-    package func withKey<Result>(
-        _ key: Key, as value: Value, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
-    ) async throws -> Result {
-        let written = try await client.put(key, value, lease: lease)
-        return try await client.run(
-            body, until: { await client.lossOfEntry(key, of: "\(key)") { $0.created <= written } }
-        ).get()
-    }
-}

@@ -8,7 +8,7 @@ extension HoldfastClient {
     /// Runs `body` in the caller's isolation, and cancels it when `loss` returns an error. That error is then the result.
     ///
     /// - Parameter loss: is cancelled when `body` has ended.
-    func run<Success>(
+    package func run<Success>(
         _ body: () async throws -> Success, until loss: @escaping @Sendable () async -> HoldfastError?,
         isolation: isolated (any Actor)? = #isolation
     ) async -> Result<Success, any Error> {

@@ -1,6 +1,6 @@
 internal import EtcdAPI
 
-/// Manual use of leases. ``withSession(timeToLive:isolation:_:)`` does all of this automatically, and detects in time that a lease is lost.
+/// Manual use of leases. ``withSession(timeToLive:lockDelay:isolation:_:)`` does all of this automatically, and detects in time that a lease is lost.
 extension HoldfastClient {
     /// Grants a lease. It expires after its TTL unless it is renewed.
     ///

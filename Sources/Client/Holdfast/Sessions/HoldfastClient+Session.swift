@@ -14,17 +14,23 @@ extension HoldfastClient {
     /// if `body` ignores it, `body` continues, and this function returns only after it. Its writes through this client fail nevertheless.
     /// For effects outside the cluster, use a fencing token.
     ///
-    /// - Parameter timeToLive: how long the cluster waits for a renewal before other clients can get what this session held. At least 100 ms.
-    ///   A session with much less than two seconds does not survive a leader change.
+    /// - Parameters:
+    ///   - timeToLive: how long the cluster waits for a renewal before other clients can get what this session held. At least 100 ms.
+    ///     A session with much less than two seconds does not survive a leader change.
+    ///   - lockDelay: if the session is lost while it holds a lock or leads, the next holder waits for this time, up to ten minutes.
+    ///     For resources that cannot check fencing tokens; see <doc:LocksAndFencing>.
     /// - Throws: ``HoldfastError/Code/sessionExpired`` if the session was lost before `body` ended, whatever `body` returned or
     ///   threw; otherwise the error of `body`.
     @discardableResult
     public func withSession<Success>(
-        timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (Session) async throws -> Success
     ) async throws -> Success {
         let lease = SessionLease(client: self, timeToLive: timeToLive)
-        let session = try await lease.begin()
+        guard (.zero...Session.lockDelayMax).contains(lockDelay) else {
+            throw HoldfastError(.invalidArgument, .notApplied, "a lock delay can be up to ten minutes")
+        }
+        let session = try await lease.begin().with(lockDelay: lockDelay)
         let result = await FencingContext.$current.withValue(FencingContext.current.adding(session.clock)) {
             await run({ try await body(session) }, until: { await session.clock.waitForLoss() })
         }
@@ -34,12 +40,13 @@ extension HoldfastClient {
 
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
     package func withRenewedSessions<Success>(
-        timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration, lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (Session) async throws -> Success
     ) async throws -> Success {
+        var backoff = Backoff()
         while true {
             do {
-                return try await withSession(timeToLive: timeToLive) { session in
+                return try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
                     do {
                         return try await body(session)
                     } catch let error as HoldfastError {
@@ -53,8 +60,8 @@ extension HoldfastClient {
                     error.code == .sessionExpired ? outer.isAlive : outer.tokens.isEmpty && outer.conditions.isEmpty
                 guard error.kind == .lost && isOwnLoss || error.isPassing else { throw error }
                 configuration.log(.warning, "starting again with a new session", ["reason": error.message])
+                try await backoff.pause(after: error)
             }
-            try await pauseBeforeRestart()
         }
     }
 }
@@ -114,7 +121,7 @@ struct SessionLease: Sendable {
             isKept.isOn.store(true, ordering: .releasing)
             engine.keep(session)
         }
-        _ = try await client.runtime.perform(request) {
+        try await send(request, of: session) {
             keep($0, granted: (try? LeaseGrantResponse(decoding: $0.message))?.ttl, $1)
         }
         // The TTL counts from when a request was sent, and the grant may have waited for the end of an outage.
@@ -133,6 +140,27 @@ struct SessionLease: Sendable {
             guard (try? LeaseKeepAliveResponse(decoding: response.message))?.ttl ?? 0 > 0 else { return nil }
         }
         return session
+    }
+
+    private func send(
+        _ grant: CallRequest, of session: Session, first: @escaping @Sendable (CallResponse, Engine) -> Void
+    )
+        async throws(HoldfastError)
+    {
+        while true {
+            do throws(HoldfastError) {
+                _ = try await client.runtime.perform(grant, first: first)
+                return
+            } catch {
+                if HoldfastClient.waitsForRate, error.isWriteRate, error.outcome == .notApplied { continue }
+                if error.code == .cancelled, error.outcome == .unknown {
+                    let _: LeaseRevokeResponse? = try? await client.write(
+                        .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: .seconds(1),
+                        grants: FencingContext(), isIdempotent: true, isFinal: true)
+                }
+                throw error
+            }
+        }
     }
 
     private final class Switch: Sendable {

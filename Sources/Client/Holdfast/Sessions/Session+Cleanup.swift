@@ -68,6 +68,7 @@ extension Session {
     }
 
     private func repeatCleanups(of subject: String) async {
+        var backoff = Backoff(from: .milliseconds(200), to: .seconds(1))
         while let cleanup = cleanups[subject]?.cleanups.first {
             let error = await failure(of: cleanup)
             let isDone = cleanups.pending.withLock { pending in
@@ -77,7 +78,7 @@ extension Session {
                 return pending[subject] == nil
             }
             if isDone { return }
-            if let error { try? await client.pause(for: error.isPassing ? .milliseconds(200) : .seconds(1)) }
+            if error != nil { try? await backoff.pause() }
         }
     }
 

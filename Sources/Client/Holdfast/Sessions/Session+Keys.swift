@@ -60,11 +60,15 @@ extension Session {
 
     /// Deletes the key that exists now, if `isAbandoned` then says so. It goes on when the task is cancelled.
     private func delete(_ key: Key, if isAbandoned: () -> Bool) async throws(HoldfastError) {
+        guard let found = try await readInCleanup(key), isAbandoned() else { return }
+        try await writeInCleanup(.kvTxn, deletion(of: key, created: found.created))
+    }
+
+    func readInCleanup(_ key: Key) async throws(HoldfastError) -> KeyValue? {
         let request = CallRequest(
             method: .kvRange, message: RangeRequest(key: client.absolute(key).bytes).encoded(), timeout: cleanupTime,
             grants: FencingContext())
         let response: RangeResponse = try client.decode(await client.runtime.perform(request, isFinal: true))
-        guard let found = response.kvs.first, isAbandoned() else { return }
-        try await writeInCleanup(.kvTxn, deletion(of: key, created: Revision(found.createRevision)))
+        return response.kvs.first.map(KeyValue.init)
     }
 }

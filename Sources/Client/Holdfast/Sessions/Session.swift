@@ -2,13 +2,15 @@ internal import Synchronization
 
 /// A lease that this client renews, and everything that depends on it: locks, leaderships and attached keys.
 ///
-/// Get one with ``HoldfastClient/withSession(timeToLive:isolation:_:)``. The task of its body is cancelled before the lease can have expired on any member:
+/// Get one with ``HoldfastClient/withSession(timeToLive:lockDelay:isolation:_:)``. The task of its body is cancelled before the lease can have expired on any member:
 /// the time counts from when the last successful renewal was *sent*. From then on, every request of that task, and of tasks that it started,
 /// fails with ``HoldfastError/Code/sessionExpired`` before anything is sent, even if the whole process was paused in the meantime.
 public struct Session: Sendable {
     public let lease: LeaseID
     /// The requested TTL. The cluster keeps the lease at least this long after a renewal.
     public let timeToLive: Duration
+    /// How long the next holder waits if this session is lost while it holds a lock or leads.
+    public private(set) var lockDelay = Duration.zero
     package private(set) var client: HoldfastClient
     let clock: SessionClock
     /// The locks and elections that the session holds or waits for. The cluster allows a lease only one entry in each queue.
@@ -29,6 +31,21 @@ public struct Session: Sendable {
         func has(_ name: String) -> Bool { taken.withLock { $0.contains(name) } }
 
         func release(_ name: String) { taken.withLock { _ = $0.remove(name) } }
+    }
+
+    package static let lockDelayMax = Duration.seconds(600)
+
+    func with(lockDelay: Duration) -> Session {
+        var session = self
+        session.lockDelay = lockDelay
+        return session
+    }
+
+    /// The cause of trouble for code that should have run this much earlier; nil if that is usual.
+    package func pauseText(lateBy time: Duration) -> String? {
+        guard time > max(timeToLive / 20, .milliseconds(200)) else { return nil }
+        let tenths = time.wholeMilliseconds / 100
+        return "this process was paused for at least \(tenths / 10).\(tenths % 10) s"
     }
 
     var withoutPrefix: Session {

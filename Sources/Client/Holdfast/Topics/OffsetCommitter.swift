@@ -77,11 +77,13 @@ package final class OffsetCommitter: Sendable {
     /// Returns the error of a commit; nil if the task is cancelled.
     func run() async -> HoldfastError? {
         async let _ = endOldBacklogs()
+        var backoff = Backoff()
         for await _ in due.stream {
             let offset = state.withLock { $0.processed }
             do throws(HoldfastError) {
                 try await topic.commit(offset, of: consumer)
                 state.withLock { $0.committed = offset }
+                backoff = Backoff()
             } catch {
                 if Task.isCancelled { break }
                 #if Mutations
@@ -89,7 +91,7 @@ package final class OffsetCommitter: Sendable {
                 #endif
                 guard error.isPassing else { return error }
                 due.continuation.yield()
-                try? await topic.client.pauseBeforeRestart()
+                try? await backoff.pause(after: error)
             }
         }
         return nil

@@ -4,11 +4,15 @@ internal import HoldfastAPI
 extension Topic {
     /// Sets the position of a consumer, or of all partitions of a group.
     ///
-    /// - Parameter start: if nil, only positions whose messages were deleted move, to the oldest message.
+    /// - Parameters:
+    ///   - start: if nil, only positions whose messages were deleted move, to the oldest message.
+    ///   - progress: gets the number of positions so far.
     /// - Returns: the positions that have changed.
-    package func reset(_ consumer: String, to start: Start?) async throws(HoldfastError) -> [(
-        consumer: String, from: Int64, to: Int64
-    )] {
+    package func reset(_ consumer: String, to start: Start?, progress: (Int) -> Void = { _ in })
+        async throws(HoldfastError) -> [(
+            consumer: String, from: Int64, to: Int64
+        )]
+    {
         var request = DescribeTopicsRequest()
         request.topic = name
         let response: DescribeTopicsResponse = try await client.read(.topicsDescribe, request)
@@ -43,6 +47,7 @@ extension Topic {
             (commit.change, commit.token) = (start == nil ? .advance : .reset, position.token)
             _ = try await client.write(.topicsCommit, commit)
             changes.append((position.consumer, position.offset, offset))
+            progress(changes.count)
         }
         return changes
     }

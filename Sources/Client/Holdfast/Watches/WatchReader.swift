@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import Protobuf
 internal import Synchronization
 
 /// Reads one watch.
@@ -90,7 +91,10 @@ final class WatchReader: Sendable {
         case .ended(let reason, let isPassing):
             let isDenied = reason.hasSuffix(EtcdError.permissionDenied.message)
             guard isPassing else {
-                throw HoldfastError(isDenied ? .permissionDenied : .failedPrecondition, .notApplied, reason)
+                var error = HoldfastError(isDenied ? .permissionDenied : .failedPrecondition, .notApplied, reason)
+                var course = stream.course
+                if isDenied { error.denied = DeniedRequest(method: .watch, message: course.begin().encoded()) }
+                throw error
             }
             try await stream.beginAgain()
             return .nothing

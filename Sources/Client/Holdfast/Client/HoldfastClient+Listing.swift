@@ -1,0 +1,27 @@
+package import EtcdAPI
+package import HoldfastAPI
+internal import Protobuf
+
+extension HoldfastClient {
+    /// For a list that was denied: reads what the user may see of it from `holdfast.v1.Inspect`. Throws any other error again.
+    ///
+    /// - Parameter page: returns the elements of a response, and where the list continues.
+    package func readableParts<Response, Element>(
+        after error: HoldfastError, _ method: Method<InspectRequest, Response>, beginningWith start: [UInt8] = [],
+        _ page: (Response) -> ([Element], next: [UInt8])
+    ) async throws(HoldfastError) -> [Element] {
+        guard error.denied != nil else { throw error }
+        var (request, elements) = (InspectRequest(), [Element]())
+        (request.name, request.linearizable, request.flat) = (start, true, true)
+        repeat {
+            do throws(HoldfastError) {
+                let (found, next) = page(try await read(method, request))
+                elements += found
+                request.from = next
+            } catch let other {
+                throw other.code == .unsupported ? error : other
+            }
+        } while !request.from.isEmpty
+        return elements
+    }
+}

@@ -1,0 +1,42 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import HoldfastAPI
+
+/// The keys of an election are those of etcd, which has no lock delay. So a leader with a delay also holds the lock `holdfast/elections/NAME`.
+extension Session {
+    /// Runs `body` for a candidate that has won, once the delay of the leader before it has passed.
+    func afterLockDelay<Result>(
+        of election: Key, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
+    ) async throws -> Result {
+        let bytes = client.absolute(election).bytes
+        let text = String(validating: bytes, as: UTF8.self).flatMap { bytes.contains(0) ? nil : $0 }
+        let name = "holdfast/elections/" + (text ?? FencingToken.escaped(bytes))
+        guard lockDelay > .zero else {
+            try await waitUntilFree(name)
+            return try await body()
+        }
+        return try await withoutPrefix.withLock(name) { _ in try await body() }
+    }
+
+    /// A candidate that may not read the lock does not wait, and neither does one on etcd.
+    private func waitUntilFree(_ name: String) async throws(HoldfastError) {
+        #if Mutations
+            if hasMutation(.leaderIgnoresLockDelay) { return }
+        #endif
+        var (request, backoff) = (DescribeLockRequest(), Backoff())
+        request.name = name
+        while true {
+            do throws(HoldfastError) {
+                let lock = try await client.read(.locksDescribe, request)
+                guard !lock.places.isEmpty || lock.delayedMilliseconds > 0 else { return }
+            } catch {
+                if error.kind == .permissionDenied || error.kind == .invalid { return }
+                throw error
+            }
+            try await client.pause(for: backoff.next())
+        }
+    }
+}

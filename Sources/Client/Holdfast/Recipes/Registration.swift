@@ -1,0 +1,80 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+
+/// A key of a session that is there while a service is ready. It never replaces or deletes the key of another session.
+package struct Registration: Sendable {
+    package let session: Session
+    private let key: Key
+    private let value: Value
+
+    private var client: HoldfastClient { session.client }
+    private var subject: String { "key \(client.absolute(key))" }
+
+    package init(of key: Key, as value: Value, in session: Session) {
+        (self.key, self.value, self.session) = (key, value, session)
+    }
+
+    /// Writes the key, unless another session has it. Returns whether it is this session's.
+    package func write() async throws(HoldfastError) -> Bool {
+        try await session.awaitCleanups(of: subject)
+        do throws(HoldfastError) {
+            return try await create()
+        } catch {
+            await session.settle(subject, after: error) { () throws(HoldfastError) in try await delete() }
+            throw error
+        }
+    }
+
+    private func create() async throws(HoldfastError) -> Bool {
+        #if Mutations
+            if hasMutation(.secondCopyTakesRegistration) {
+                return try await client.put(key, value, lease: session.lease).number > 0
+            }
+        #endif
+        do throws(HoldfastError) {
+            let outcome = try await client.transaction {
+                // That is also true of a missing key.
+                $0.when(.comparison(Transaction.Comparison(key, .equal, .lease(nil))))
+                $0.then { $0.put(key, value, lease: session.lease) }
+            }
+            return outcome.isSuccess ? true : try await client.get(key).content?.lease == session.lease
+        } catch {
+            // A user who may only write cannot see the other session.
+            guard error.code == .permissionDenied else { throw error }
+            _ = try await client.put(key, value, lease: session.lease)
+            return true
+        }
+    }
+
+    /// Deletes the key, if it is this session's. That goes on when the task is cancelled, and is repeated after an error.
+    package func remove() async { await session.cleanUp(subject) { () throws(HoldfastError) in try await delete() } }
+
+    private func delete() async throws(HoldfastError) {
+        var transaction = Transaction()
+        do throws(HoldfastError) {
+            guard let found = try await session.readInCleanup(key), found.lease == session.lease else { return }
+            transaction.when(.revision(key, equals: found.modified))
+        } catch {
+            guard error.code == .permissionDenied else { throw error }
+        }
+        transaction.then { $0.delete(.key(key)) }
+        try await session.writeInCleanup(.kvTxn, transaction.request)
+    }
+
+    /// Returns when the key is deleted, or another session has replaced it.
+    ///
+    /// - Parameter isOwn: what ``write()`` has returned.
+    /// - Returns: the error for a key of this session that was deleted.
+    package func waitForEnd(isOwn: Bool) async throws -> HoldfastError? {
+        var isReplaced = false
+        let loss = await client.lossOfEntry(key, of: "\(key)") { found in
+            isReplaced = isOwn && found.lease != nil && found.lease != session.lease
+            return !isReplaced
+        }
+        guard let loss else { throw CancellationError() }
+        return isOwn && !isReplaced ? loss : nil
+    }
+}
