@@ -104,13 +104,18 @@ int clinux_wait(int32_t pid, int block, int *exit_code, int *signal) {
     return 1;
 }
 
-int clinux_await_end(int32_t pid, int reaps_others) {
-    for (;;) {
-        siginfo_t ending;
-        if (waitid(reaps_others ? P_ALL : P_PID, (id_t)pid, &ending, WEXITED | WNOWAIT) != 0) return -1;
-        if (ending.si_pid == pid) return 0;
-        waitpid(ending.si_pid, NULL, WNOHANG);
-    }
+int32_t clinux_await_end(int32_t pid) {
+    siginfo_t ending;
+    return waitid(pid == 0 ? P_ALL : P_PID, (id_t)pid, &ending, WEXITED | WNOWAIT) == 0 ? ending.si_pid : -1;
+}
+
+void clinux_suspend(void) {
+    sigset_t stop, before;
+    sigemptyset(&stop);
+    sigaddset(&stop, SIGTSTP);
+    pthread_sigmask(SIG_UNBLOCK, &stop, &before);
+    raise(SIGTSTP);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
 }
 
 int clinux_adopt_orphans(void) { return prctl(PR_SET_CHILD_SUBREAPER, 1); }

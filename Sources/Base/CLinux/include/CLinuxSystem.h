@@ -178,8 +178,16 @@ int64_t clinux_read(int descriptor, void *bytes, size_t count);
 // 1 when the child has ended (with its exit code or, if that is -1, its signal), 0 while it runs, -1 on failure.
 int clinux_wait(int32_t pid, int block, int *exit_code, int *signal);
 // Waits until the child has exited, without reaping it: its PID is not reused until clinux_wait is called.
-// With `reaps_others`, other children that exit meanwhile are reaped.
-int clinux_await_end(int32_t pid, int reaps_others);
+// With a PID of 0 it waits for any child. Returns the PID of the child.
+int32_t clinux_await_end(int32_t pid);
+// Finds the processes of a session that have a variable whose `NAME=value` begins with `mark`, except those in the `skipped` groups.
+// Returns their number, at most `found_max`. It allocates nothing, so a child may call it after fork.
+int clinux_marked_processes(
+    int32_t session, const char *mark, const int32_t *skipped, int skipped_count, int32_t *found, int found_max);
+// Forks a process that waits for the end of the pipe, and then kills the processes of this session that have the mark.
+int32_t clinux_start_guard(int reader, const char *mark);
+// Stops this process as SIGTSTP does by default, and returns when it continues.
+void clinux_suspend(void);
 // Descendants whose parent ends become children of this process.
 int clinux_adopt_orphans(void);
 int clinux_kill(int32_t pid, int signal);

@@ -66,9 +66,14 @@ public final class ChildProcess {
 
     /// Waits on any thread until a child has ended, without reaping it. Only the owner reaps it, so the owner can still send signals until then.
     ///
-    /// - Parameter reapsOthers: for a process with one child of its own, and orphans that it has adopted.
-    public static func awaitEnd(of pid: Int32, reapsOthers: Bool = false) throws(SystemError) {
-        _ = try Syscall.perform("waitid", on: "\(pid)") { clinux_await_end(pid, reapsOthers ? 1 : 0) }
+    /// - Parameter isOrphan: for a process that adopts orphans: whether another child that has ended is one. Those are reaped meanwhile.
+    public static func awaitEnd(of pid: Int32, isOrphan: ((Int32) -> Bool)? = nil) throws(SystemError) {
+        while true {
+            let ended = try Syscall.perform("waitid", on: "\(pid)") { clinux_await_end(isOrphan == nil ? pid : 0) }
+            guard ended != pid else { return }
+            // Otherwise its owner is about to reap it.
+            if isOrphan?(ended) == true { waitpid(ended, nil, WNOHANG) } else { usleep(1_000) }
+        }
     }
 
     private func wait(blocking: Bool) throws(SystemError) -> Ending? {

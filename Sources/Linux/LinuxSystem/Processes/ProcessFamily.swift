@@ -19,7 +19,7 @@ public struct ProcessFamily: Sendable {
 
     private init(_ extent: Extent) { self.extent = extent }
 
-    /// For the next child, which stays in the group of this process. This process adopts orphans from now on, and must start no other child.
+    /// For the next child, which stays in the group of this process. This process adopts orphans from now on, and its later children count too.
     public static func ofNextChild() throws(SystemError) -> ProcessFamily {
         _ = try Syscall.perform("prctl") { clinux_adopt_orphans() }
         return ProcessFamily(.descendants(except: Set(allProcesses().filter { $1.parent == ThisProcess.id }.keys)))
@@ -37,6 +37,11 @@ public struct ProcessFamily: Sendable {
                 _ = clinux_kill(pid, signal.rawValue)
             }
         }
+    }
+
+    /// Adds groups that were found in another way, to a family of a child with `ownGroup`.
+    public mutating func add(groups: Set<Int32>) {
+        if case .groups(let known, let child) = extent { extent = .groups(known.union(groups), child: child) }
     }
 
     /// Whether one of the processes runs. Zombies do not count, because a container may have no process that reaps them.

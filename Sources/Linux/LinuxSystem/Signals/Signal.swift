@@ -9,12 +9,17 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
 
     public static let hangup = Signal(rawValue: SIGHUP)
     public static let interrupt = Signal(rawValue: SIGINT)
+    public static let quit = Signal(rawValue: SIGQUIT)
     public static let kill = Signal(rawValue: SIGKILL)
     public static let terminate = Signal(rawValue: SIGTERM)
     public static let stop = Signal(rawValue: SIGSTOP)
+    /// Ctrl-Z.
+    public static let suspend = Signal(rawValue: SIGTSTP)
     public static let resume = Signal(rawValue: SIGCONT)
     public static let user1 = Signal(rawValue: SIGUSR1)
     public static let user2 = Signal(rawValue: SIGUSR2)
+    public static let alarm = Signal(rawValue: SIGALRM)
+    public static let windowChange = Signal(rawValue: SIGWINCH)
     /// A process that does not handle it ignores it.
     public static let urgent = Signal(rawValue: SIGURG)
 
@@ -23,6 +28,10 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
         switch self {
         case .hangup: "SIGHUP"
         case .interrupt: "SIGINT"
+        case .quit: "SIGQUIT"
+        case .suspend: "SIGTSTP"
+        case .alarm: "SIGALRM"
+        case .windowChange: "SIGWINCH"
         case .kill: "SIGKILL"
         case .terminate: "SIGTERM"
         case .stop: "SIGSTOP"
@@ -36,6 +45,9 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
 
     /// Makes a write to a pipe without a reader return an error instead of ending the process. Programs call this once at startup.
     public static func ignoreBrokenPipe() { _ = clinux_ignore_broken_pipe() }
+
+    /// Stops this process as Ctrl-Z does, although it handles that signal. Returns when it continues.
+    public static func suspendThisProcess() { clinux_suspend() }
 
     /// Sends the signal to the calling thread.
     public func raise() { _ = clinux_raise(rawValue) }

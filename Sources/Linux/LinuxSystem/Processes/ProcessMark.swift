@@ -1,0 +1,56 @@
+internal import CLinux
+internal import Glibc
+
+/// A variable in the environment of the programs that this process starts. Their descendants inherit it, so it finds those that have
+/// lost their parent and changed their group. Processes of other sessions are daemons, and do not count.
+public struct ProcessMark: Sendable {
+    public let name: String
+    public private(set) var value = ""
+
+    /// The name differs each time, so that the mark of an enclosing command stays.
+    public init() { name = "_HOLDFAST_RUN_\(String(SystemRandom.seed(), radix: 16))" }
+
+    /// The mark of one program.
+    public func numbered(_ number: Int) -> ProcessMark {
+        var mark = self
+        mark.value = "\(number)."
+        return mark
+    }
+
+    fileprivate var text: String { "\(name)=\(value)" }
+
+    /// The groups of the marked processes.
+    public func groups(except skipped: [Int32]) -> Set<Int32> {
+        let most: Int32 = 256
+        var found = [Int32](repeating: 0, count: Int(most))
+        let count = clinux_marked_processes(getsid(0), text, skipped, Int32(skipped.count), &found, most)
+        return Set(found.prefix(Int(count)).map { getpgid($0) }.filter { $0 > 0 })
+    }
+}
+
+/// A process that kills the marked ones when this process ends in any way, or when this value is destroyed.
+///
+/// ``KillOnExit`` reaches only one group, but works also if the guard is killed.
+public struct ProcessGuard: ~Copyable, Sendable {
+    private let pid: Int32
+    private let writer: Int32
+
+    public init(of mark: ProcessMark) throws(SystemError) {
+        var (reader, writer): (Int32, Int32) = (-1, -1)
+        _ = try Syscall.perform("pipe") { clinux_pipe(&reader, &writer) }
+        defer { close(reader) }
+        let pid: Int32
+        do throws(SystemError) {
+            pid = try Syscall.perform("fork") { clinux_start_guard(reader, mark.text) }
+        } catch {
+            close(writer)
+            throw error
+        }
+        (self.pid, self.writer) = (pid, writer)
+    }
+
+    deinit {
+        close(writer)
+        while waitpid(pid, nil, 0) < 0, errno == EINTR {}
+    }
+}
